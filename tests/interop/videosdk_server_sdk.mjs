@@ -1,4 +1,4 @@
-// Tests gateways, rules, numbers, calls and webhooks of a node with VideoSDK's unmodified Node SDK (@videosdk.live/server-sdk).
+// Tests rooms, gateways, rules, numbers, calls and webhooks of a node with VideoSDK's unmodified Node SDK (@videosdk.live/server-sdk).
 // Reads VIDEOSDK_API_ENDPOINT, VIDEOSDK_API_KEY, VIDEOSDK_SECRET and the SDK's folder in SDK. Exits with 0 if all checks pass.
 import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 
 const require = createRequire(process.env.SDK + "/");
 const { VideoSDK } = require("@videosdk.live/server-sdk");
-const { sip, webhooks } = new VideoSDK();
+const { rooms, sip, webhooks } = new VideoSDK();
 const [one, two, three] = ["+14155551234", "+14155555678", "+14155550100"];
 
 const incoming = await sip.trunks.inbound.create({
@@ -45,6 +45,20 @@ await assert.rejects(sip.routingRules.update(individual.id, { headers: { "X-A": 
 await assert.rejects(sip.routingRules.get("rr_none"), /not found/);
 const rule = await sip.routingRules.create({ name: "out", type: "outbound", phoneNumbers: [one], headers: { "X-A": "1" } });
 assert.deepEqual(rule.headers, { "X-A": "1" });
+
+const room = await rooms.create();
+assert.match(room.roomId, /^[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{4}$/);
+const custom = await rooms.create({ customRoomId: "stand-up", geoFence: "sg001", autoCloseConfig: { afterInactiveSeconds: 60 } });
+assert.deepEqual([custom.roomId, custom.warnings], ["stand-up", ["geoFence has no effect"]]);
+assert.equal((await rooms.create({ customRoomId: "stand-up" })).id, custom.id);
+assert.equal((await rooms.get(room.roomId)).id, room.id);
+assert.equal((await rooms.validate(room.roomId)).valid, true);
+assert.equal((await rooms.end(room.roomId)).disabled, true);
+assert.equal((await rooms.validate(room.roomId)).valid, false);
+const open = [];
+for await (const one of await rooms.list()) open.push(one.roomId);
+assert.deepEqual(open, ["stand-up"]);
+await assert.rejects(rooms.create({ allowedParticipantIds: ["a"] }), /is not supported/);
 
 const all = async (list) => {
   const found = [];

@@ -276,7 +276,11 @@ impl Caller {
                 admin: true,
                 call: true,
             },
-            ..Self::default()
+            video: VideoGrant {
+                room_create: true,
+                room_list: true,
+                ..VideoGrant::default()
+            },
         }
     }
 

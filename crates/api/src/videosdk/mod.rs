@@ -1,4 +1,4 @@
-//! VideoSDK's SIP API over the same trunks, rules and calls: `/v2/sip/…`.
+//! VideoSDK's API over the same trunks, rules, calls and rooms: `/v2/sip/…` and `/v2/rooms`.
 //!
 //! ```text
 //! request ─► endpoint ─► token ─┬─► this node: fields ─► command ─► response
@@ -22,6 +22,7 @@ mod numbers;
 mod openapi;
 mod page;
 mod request;
+mod rooms;
 mod route;
 mod rule_from_wire;
 mod rule_to_wire;

@@ -9,7 +9,8 @@ use super::route::{ENDPOINTS, Endpoint, LEGACY_RULES, Operation};
 const PAGING: [&str; 2] = ["page", "perPage"];
 
 /// The filters of each list.
-const FILTERS: [(Operation, &[&str]); 6] = [
+const FILTERS: [(Operation, &[&str]); 7] = [
+    (Operation::ListRooms, &["query"]),
     (
         Operation::ListRules,
         &["search", "type", "ruleIds", "roomType"],
@@ -43,9 +44,9 @@ pub(super) fn description() -> Value {
     json!({
         "openapi": "3.1.0",
         "info": {
-            "title": "Tandem: VideoSDK's SIP API",
+            "title": "Tandem: VideoSDK's API",
             "version": env!("CARGO_PKG_VERSION"),
-            "description": "Routing rules, gateways, phone numbers and calls over the trunks and rules of a cluster.",
+            "description": "Routing rules, gateways, phone numbers, calls and rooms of a cluster.",
         },
         "paths": paths,
         "webhooks": webhooks(),
@@ -123,7 +124,9 @@ fn parameters(endpoint: &Endpoint) -> Vec<Value> {
 }
 
 /// The schemas of request bodies.
-const BODIES: [(Operation, &str); 15] = [
+const BODIES: [(Operation, &str); 17] = [
+    (Operation::CreateRoom, "NewRoom"),
+    (Operation::EndRoom, "RoomName"),
     (Operation::CreateRule, "NewRoutingRule"),
     (Operation::UpdateRule, "RoutingRuleChange"),
     (Operation::CreateInboundGateway, "NewInboundGateway"),
@@ -194,6 +197,8 @@ fn answer(endpoint: &Endpoint) -> Value {
         | Operation::SwitchRoom => {
             json!({"type": "object", "required": ["data"], "properties": {"data": reference("Call")}})
         }
+        Operation::CreateRoom | Operation::GetRoom | Operation::EndRoom => reference("Room"),
+        Operation::ListRooms => page("Room"),
         Operation::Describe => json!({"type": "object"}),
     }
 }
@@ -287,6 +292,7 @@ fn schemas() -> Value {
         number_schemas(),
         call_schemas(),
         webhook_schemas(),
+        room_schemas(),
     ];
     parts.into_iter().fold(common, with)
 }
@@ -421,6 +427,20 @@ fn call_schemas() -> Value {
         }))),
         "RoomSwitch": object(&["callId", "roomId"], with(call_id, json!({"roomId": some_text()}))),
         "Call": object(&["id", "callId", "status"], json!({"id": text(), "callId": text(), "status": text()})),
+    })
+}
+
+fn room_schemas() -> Value {
+    let closing = json!({"duration": {"type": "integer", "minimum": 0, "maximum": u32::MAX}});
+    json!({
+        "NewRoom": {"type": "object", "properties": {
+            "customRoomId": {"type": ["string", "null"], "minLength": 1, "maxLength": 256},
+            "autoCloseConfig": {"type": "object", "properties": closing},
+        }},
+        "RoomName": object(&["roomId"], json!({"roomId": some_text()})),
+        "Room": object(&["id", "roomId", "disabled"], with(object_fields(), json!({
+            "roomId": text(), "customRoomId": text(), "disabled": flag(), "participants": whole_number(), "warnings": texts(),
+        }))),
     })
 }
 

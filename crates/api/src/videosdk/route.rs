@@ -40,6 +40,10 @@ pub(crate) enum Operation {
     GetWebhook,
     UpdateWebhook,
     DeleteWebhook,
+    CreateRoom,
+    ListRooms,
+    GetRoom,
+    EndRoom,
     PublicKey,
     Describe,
 }
@@ -118,6 +122,11 @@ endpoints! {
     GET "sip/webhooks/{id}" GetWebhook;
     PATCH "sip/webhooks/{id}" UpdateWebhook;
     DELETE "sip/webhooks/{id}" DeleteWebhook;
+    POST "rooms" CreateRoom;
+    GET "rooms" ListRooms;
+    POST "rooms/deactivate" EndRoom;
+    GET "rooms/{id}" GetRoom;
+    GET "rooms/validate/{id}" GetRoom;
     GET "public/rsa-public-key" PublicKey;
     GET "openapi.json" Describe;
 }
@@ -133,11 +142,16 @@ impl Operation {
         matches!(self, Self::Describe | Self::PublicKey)
     }
 
-    /// Whether any node can carry it out: operations on calls are not recorded in the log.
+    /// Whether any node can carry it out: operations on calls and rooms are not recorded in the log.
     pub(crate) fn runs_on_any_node(self) -> bool {
         matches!(
             self,
-            Self::PlaceCall | Self::TransferCall | Self::EndCall | Self::SwitchRoom
+            Self::PlaceCall
+                | Self::TransferCall
+                | Self::EndCall
+                | Self::SwitchRoom
+                | Self::CreateRoom
+                | Self::EndRoom
         )
     }
 

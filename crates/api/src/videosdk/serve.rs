@@ -168,6 +168,10 @@ impl VideoSdk {
             Operation::GetWebhook => self.get_webhook(request),
             Operation::UpdateWebhook => self.update_webhook(request).await,
             Operation::DeleteWebhook => self.delete_webhook(request).await,
+            Operation::CreateRoom => self.create_room(request).await,
+            Operation::ListRooms => self.list_rooms(request).await,
+            Operation::GetRoom => self.get_room(request).await,
+            Operation::EndRoom => self.end_room(request).await,
             Operation::PublicKey => self.public_key(),
             Operation::Describe => Ok((openapi::description(), None)),
         }
