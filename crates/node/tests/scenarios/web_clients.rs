@@ -37,9 +37,11 @@ impl Script {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let tools = root.join("target/tools");
         let python = tools.join("python/bin/python").display().to_string();
-        let needed = match name.ends_with(".py") {
-            true => vec![&*python],
-            false => vec!["node", "chromium"],
+        let go_client = tools.join("peers/livekit-go").display().to_string();
+        let needed = match name {
+            "livekit_go.py" => vec![&*python, &*go_client],
+            name if name.ends_with(".py") => vec![&*python],
+            _ => vec!["node", "chromium"],
         };
         if !needed.iter().all(|name| tool(name)) {
             return None;
@@ -48,6 +50,7 @@ impl Script {
         let output = File::create(&log).expect("made");
         let child = Command::new(needed[0])
             .env("SDK", tools.join("node"))
+            .env("GO_CLIENT", &go_client)
             .arg(root.join("tests/interop").join(name))
             .env("LIVEKIT_URL", format!("ws://{node}"))
             .env("LIVEKIT_API_KEY", "devkey")
@@ -136,6 +139,15 @@ fn node_clients_and_caller_talk() {
     });
     caller.bye();
     clients.into_inner().wait();
+}
+
+#[test]
+fn go_client_returns_voice_and_messages() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), "50100-50199", &[]);
+    if let Some(script) = Script::start(&node, data.path(), "livekit_go.py", "web") {
+        script.wait();
+    }
 }
 
 #[test]
