@@ -79,12 +79,20 @@ impl Peer {
         let offer = self.connection.create_offer(Some(options))?;
         let sdp = offer.sdp.clone();
         self.connection.set_local_description(now, offer)?;
-        for sent in self.subscriptions.iter_mut().filter_map(|one| one.sent.as_mut()) {
+        for sent in self
+            .subscriptions
+            .iter_mut()
+            .filter_map(|one| one.sent.as_mut())
+        {
             sent.mid = mid_of(&mut self.connection, sent.sender).unwrap_or_default();
         }
         self.connects_by.get_or_insert(now + CONNECT_TIMEOUT);
         let track_by_mid = self.track_by_mid();
-        Ok(Offer { id, sdp, track_by_mid })
+        Ok(Offer {
+            id,
+            sdp,
+            track_by_mid,
+        })
     }
 
     /// The client publishes on its other connection.

@@ -33,7 +33,8 @@ const MAX_BUFFERED: usize = 4 << 20;
 /// The most octets of messages that wait for a client to open its channel.
 const MAX_EARLY: usize = 256 << 10;
 /// The labels of LiveKit's data channels.
-pub(crate) const LABELS: [(&str, Channel); 2] = [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
+pub(crate) const LABELS: [(&str, Channel); 2] =
+    [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
 
 /// The connection of one client.
 pub(crate) struct Peer {

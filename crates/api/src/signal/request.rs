@@ -123,7 +123,10 @@ mod tests {
 
     #[test]
     fn returning_and_wrong_clients() {
-        let message = parse("reconnect=1&sid=PA_1").older_request().expect("valid").message;
+        let message = parse("reconnect=1&sid=PA_1")
+            .older_request()
+            .expect("valid")
+            .message;
         assert!(message.reconnect);
         assert_eq!(message.participant_sid, "PA_1");
         assert!(parse("attributes=e30").older_request().is_ok());

@@ -190,7 +190,8 @@ impl Session {
                 self.rtc.offer(self.peers.publishing, offer.id, offer.sdp);
             }
             Request_::Answer(answer) => {
-                self.rtc.answer(self.peers.receiving(), answer.id, answer.sdp);
+                self.rtc
+                    .answer(self.peers.receiving(), answer.id, answer.sdp);
             }
             Request_::AddTrack(request) => {
                 let response = self.add_track(request);
@@ -350,7 +351,8 @@ impl Session {
                     true => Channel::Reliable,
                     false => Channel::Lossy,
                 };
-                self.rtc.send(self.peers.receiving(), channel, data::packet(&data));
+                self.rtc
+                    .send(self.peers.receiving(), channel, data::packet(&data));
             }
         }
     }
@@ -428,7 +430,8 @@ impl Session {
         } = &mut self.tracks;
         for (cid, track) in pending.extract_if(|cid, _| offered.contains(cid)) {
             let (id, sid) = (track.id.clone(), self.handle.participant.clone());
-            self.rtc.publish(self.peers.publishing, sid, cid.clone(), id.clone());
+            self.rtc
+                .publish(self.peers.publishing, sid, cid.clone(), id.clone());
             match self.rooms.publish(&self.handle, track) {
                 Ok(()) => drop(published.insert(cid, id)),
                 // The permissions have changed since the announcement.

@@ -84,7 +84,9 @@ pub(super) fn offer(offer: Offer) -> Message {
 
 fn mid_to_track_id(track_by_mid: BTreeMap<String, TrackId>) -> BTreeMap<String, String> {
     let tracks = track_by_mid.into_iter();
-    tracks.map(|(mid, track)| (mid, track.to_string())).collect()
+    tracks
+        .map(|(mid, track)| (mid, track.to_string()))
+        .collect()
 }
 
 pub(super) fn update(participants: Vec<WireParticipant>) -> Message {

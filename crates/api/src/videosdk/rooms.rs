@@ -94,7 +94,9 @@ fn departure_timeout(fields: &Fields<'_>) -> Result<u32, ApiError> {
 
 fn warnings(body: &Map<String, Value>) -> Vec<String> {
     let ignored = IGNORED.iter().filter(|name| body.contains_key(**name));
-    ignored.map(|name| format!("{name} has no effect")).collect()
+    ignored
+        .map(|name| format!("{name} has no effect"))
+        .collect()
 }
 
 /// An id in VideoSDK's form, such as `k3fa-9xhd-q2mz`.
