@@ -37,6 +37,8 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "sip-trace",
             "sip-io",
             "rtp-io",
+            "rtc-io",
+            "turn",
             "rooms",
             "webhooks",
         ],

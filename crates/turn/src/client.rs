@@ -1,0 +1,76 @@
+use std::future::pending;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use rtc_stun::message::TransactionId;
+use tokio::time::Instant;
+
+use crate::frame::LONGEST_MESSAGE;
+use crate::relay::Relays;
+use crate::server::Shared;
+use crate::session::{Action, Session};
+
+/// Executes the actions of a [`Session`], for either transport. Dropping the client deletes its allocation.
+pub(crate) struct Client {
+    session: Session<Relays>,
+    shared: Arc<Shared>,
+}
+
+impl Client {
+    pub(crate) fn new(address: SocketAddr, shared: Arc<Shared>) -> Self {
+        Self {
+            session: Session::new(address),
+            shared,
+        }
+    }
+
+    /// `None` without an allocation.
+    pub(crate) fn expires_at(&self) -> Option<Instant> {
+        Some(self.shared.started_at + self.session.expires_at()?)
+    }
+
+    /// Handles a message from the client, and returns the response if there is one.
+    pub(crate) async fn receive(&mut self, message: &[u8]) -> Option<Vec<u8>> {
+        let Shared {
+            auth,
+            relays,
+            refusals,
+            started_at,
+            ..
+        } = &*self.shared;
+        match self
+            .session
+            .receive(message, auth, relays, started_at.elapsed())
+        {
+            Action::Respond(response, refusal) => {
+                if let Some(refusal) = refusal {
+                    refusals.add(refusal);
+                }
+                return Some(response);
+            }
+            Action::Relay(datagram) => {
+                // A datagram that the kernel rejects is lost, like one on the way.
+                let _ = self.session.relay()?.socket.send(&datagram).await;
+            }
+            Action::Discard(refusal) => refusals.add(refusal),
+            Action::Ignore => {}
+        }
+        None
+    }
+
+    /// Waits for a datagram of the WebRTC port, and returns it as a message for the client. Cancel safe.
+    pub(crate) async fn next_relayed(&self) -> Vec<u8> {
+        let Some(relay) = self.session.relay() else {
+            return pending().await;
+        };
+        let mut buffer = [0; LONGEST_MESSAGE];
+        loop {
+            // An error only reports that an earlier datagram was not delivered.
+            if let Ok(length) = relay.socket.recv(&mut buffer).await
+                && let Some(message) = self.session.wrap(&buffer[..length], TransactionId::new)
+            {
+                return message;
+            }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! A TURN server (RFC 8656) over UDP and TLS, for clients whose firewall blocks the WebRTC port.
+//!
+//! The server relays only between its clients and the WebRTC port of this node. Begin with [`start`].
+//!
+//! `session` decides what each message does, with `auth`, `frame` and `stun`. These modules have neither sockets nor a
+//! clock. `udp` and `tls` own the sockets of clients, and `relay` those towards the WebRTC port.
+
+mod auth;
+mod client;
+mod frame;
+mod limits;
+mod quota;
+mod refusal;
+mod relay;
+mod server;
+mod session;
+mod stun;
+mod tls;
+mod udp;
+
+pub use auth::Credentials;
+pub use refusal::Refusal;
+pub use server::{Turn, TurnConfig, TurnOwner, start};
+
+#[cfg(test)]
+mod tests;

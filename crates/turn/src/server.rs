@@ -1,0 +1,155 @@
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+use tokio::net::{TcpListener, UdpSocket};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::Instant;
+use tokio_rustls::TlsAcceptor;
+
+use crate::auth::Authenticator;
+use crate::limits::Limits;
+use crate::quota::Quota;
+use crate::refusal::RefusalCounters;
+use crate::relay::Relays;
+use crate::{Credentials, Refusal, tls, udp};
+
+/// Settings of the TURN server.
+#[derive(Clone, Debug)]
+pub struct TurnConfig {
+    /// The address for `turn:` over UDP, and for `stun:`. The standard port is 3478.
+    pub udp: Option<SocketAddr>,
+    /// The address for `turns:`. The standard port is 5349, but more firewalls allow 443. ALPN settings are ignored.
+    pub tls: Option<(SocketAddr, Arc<rustls::ServerConfig>)>,
+    /// The bound address of the WebRTC port. Its IP address may be unspecified.
+    pub media: SocketAddr,
+    /// The address in the ICE candidates of a node behind NAT. No datagram is sent to it.
+    pub advertised_ip: Option<IpAddr>,
+}
+
+/// A handle to the running server.
+#[derive(Clone)]
+pub struct Turn {
+    shared: Arc<Shared>,
+    udp_address: Option<SocketAddr>,
+    tls_address: Option<SocketAddr>,
+}
+
+/// Owns the tasks of the server. Dropping it aborts them.
+pub struct TurnOwner {
+    stop: watch::Sender<()>,
+    listeners: JoinSet<()>,
+}
+
+pub(crate) struct Shared {
+    pub(crate) started_at: Instant,
+    pub(crate) limits: Limits,
+    pub(crate) auth: Authenticator,
+    pub(crate) relays: Relays,
+    pub(crate) refusals: RefusalCounters,
+}
+
+/// Binds the configured ports, and serves them on the current runtime.
+///
+/// # Errors
+/// A port cannot be bound.
+pub async fn start(config: TurnConfig) -> io::Result<(Turn, TurnOwner)> {
+    start_with_limits(config, Limits::DEFAULT).await
+}
+
+pub(crate) async fn start_with_limits(
+    config: TurnConfig,
+    limits: Limits,
+) -> io::Result<(Turn, TurnOwner)> {
+    let shared = Shared::new(&config, limits);
+    let stop = watch::Sender::new(());
+    let mut listeners = JoinSet::new();
+    let (mut udp_address, mut tls_address) = (None, None);
+    if let Some(address) = config.udp {
+        let socket = UdpSocket::bind(address).await?;
+        udp_address = Some(socket.local_addr()?);
+        listeners.spawn(udp::listen(socket, Arc::clone(&shared), stop.subscribe()));
+    }
+    if let Some((address, mut settings)) = config.tls {
+        let listener = TcpListener::bind(address).await?;
+        tls_address = Some(listener.local_addr()?);
+        // Settings that are shared with HTTPS would reject clients that offer `stun.turn` (RFC 7443).
+        Arc::make_mut(&mut settings).alpn_protocols.clear();
+        let acceptor = TlsAcceptor::from(settings);
+        listeners.spawn(tls::listen(
+            listener,
+            acceptor,
+            Arc::clone(&shared),
+            stop.subscribe(),
+        ));
+    }
+    let turn = Turn {
+        shared,
+        udp_address,
+        tls_address,
+    };
+    Ok((turn, TurnOwner { stop, listeners }))
+}
+
+impl Shared {
+    pub(crate) fn new(config: &TurnConfig, limits: Limits) -> Arc<Self> {
+        Arc::new(Self {
+            started_at: Instant::now(),
+            limits,
+            auth: Authenticator::new(&rand::random()),
+            relays: Relays {
+                media: config.media,
+                advertised_ip: config.advertised_ip,
+                quota: Quota::new(limits.allocations, limits.allocations_per_participant),
+            },
+            refusals: RefusalCounters::default(),
+        })
+    }
+}
+
+impl Turn {
+    /// The bound address, if UDP is configured.
+    #[must_use]
+    pub fn udp_address(&self) -> Option<SocketAddr> {
+        self.udp_address
+    }
+
+    /// The bound address, if TLS is configured.
+    #[must_use]
+    pub fn tls_address(&self) -> Option<SocketAddr> {
+        self.tls_address
+    }
+
+    /// Issues credentials that only this server accepts. They create allocations for 24 hours, and refresh those
+    /// without a time limit.
+    #[must_use]
+    pub fn credentials(&self, participant_sid: &str) -> Credentials {
+        let now = self.shared.started_at.elapsed();
+        self.shared.auth.credentials(participant_sid, now)
+    }
+
+    /// The number of current allocations, over both transports.
+    #[must_use]
+    pub fn allocations(&self) -> usize {
+        self.shared.relays.quota.used()
+    }
+
+    /// The number of refusals for one reason since the start.
+    #[must_use]
+    pub fn refusals(&self, reason: Refusal) -> u64 {
+        self.shared.refusals.get(reason)
+    }
+}
+
+impl TurnOwner {
+    /// Closes all ports, connections and allocations, and waits until their tasks have ended.
+    pub async fn shutdown(mut self) {
+        drop(self.stop);
+        while let Some(ended) = self.listeners.join_next().await {
+            if let Err(error) = ended {
+                tracing::error!(%error, "the task of a TURN port failed");
+            }
+        }
+    }
+}

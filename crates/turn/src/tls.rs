@@ -1,0 +1,145 @@
+//! TURN over TLS: one task accepts, and each connection has a task of its own.
+
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::BytesMut;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_rustls::TlsAcceptor;
+
+use crate::Refusal;
+use crate::client::Client;
+use crate::frame::{LONGEST_MESSAGE, split_message};
+use crate::quota::Quota;
+use crate::server::Shared;
+
+/// The pause after `accept` has failed. Without file descriptors, it would fail again at once.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
+
+/// Serves the port until the sender of `stop` is dropped.
+pub(crate) async fn listen(
+    listener: TcpListener,
+    acceptor: TlsAcceptor,
+    shared: Arc<Shared>,
+    mut stop: watch::Receiver<()>,
+) {
+    let quota = Quota::new(
+        shared.limits.connections,
+        shared.limits.connections_per_network,
+    );
+    let mut tasks = JoinSet::new();
+    loop {
+        let (stream, address) = tokio::select! {
+            _ = stop.changed() => break,
+            Some(ended) = tasks.join_next() => {
+                if let Err(error) = ended {
+                    tracing::error!(%error, "the task of a TURN connection failed");
+                }
+                continue;
+            }
+            accepted = accept(&listener) => accepted,
+        };
+        let Ok(permit) = quota.acquire(network(address.ip())) else {
+            shared.refusals.add(Refusal::ConnectionLimit);
+            continue;
+        };
+        let (acceptor, shared) = (acceptor.clone(), Arc::clone(&shared));
+        tasks.spawn(async move {
+            if let Err(refusal) = handshake_and_serve(stream, &acceptor, address, &shared).await {
+                shared.refusals.add(refusal);
+            }
+            drop(permit);
+        });
+    }
+    tasks.shutdown().await;
+}
+
+async fn accept(listener: &TcpListener) -> (TcpStream, SocketAddr) {
+    loop {
+        match listener.accept().await {
+            Ok(accepted) => return accepted,
+            Err(error) => tracing::debug!(%error, "cannot accept a TURN connection"),
+        }
+        sleep(ACCEPT_BACKOFF).await;
+    }
+}
+
+/// The IPv4 address, or the IPv6 /64, within which a host can choose its address freely.
+fn network(ip: IpAddr) -> IpAddr {
+    match ip.to_canonical() {
+        IpAddr::V4(ip) => ip.into(),
+        IpAddr::V6(ip) => Ipv6Addr::from_bits(ip.to_bits() & (u128::MAX << 64)).into(),
+    }
+}
+
+async fn handshake_and_serve(
+    stream: TcpStream,
+    acceptor: &TlsAcceptor,
+    address: SocketAddr,
+    shared: &Arc<Shared>,
+) -> Result<(), Refusal> {
+    // Nagle's algorithm would delay audio. A broken socket also fails the handshake.
+    let _ = stream.set_nodelay(true);
+    let stream = timeout(shared.limits.handshake_timeout, acceptor.accept(stream))
+        .await
+        .map_err(|_| Refusal::Timeout)?
+        .map_err(|_| Refusal::Handshake)?;
+    serve(stream, address, shared).await
+}
+
+/// Serves a client until it disconnects, or its allocation is deleted or expires.
+pub(crate) async fn serve(
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
+    address: SocketAddr,
+    shared: &Arc<Shared>,
+) -> Result<(), Refusal> {
+    let mut client = Client::new(address, Arc::clone(shared));
+    let mut buffer = BytesMut::with_capacity(LONGEST_MESSAGE);
+    let allocate_by = Instant::now() + shared.limits.allocate_timeout;
+    loop {
+        let expires_at = client.expires_at();
+        let message = tokio::select! {
+            () = sleep_until(expires_at.unwrap_or(allocate_by)) => return match expires_at {
+                Some(_) => Ok(()),
+                None => Err(Refusal::Timeout),
+            },
+            message = read_message(&mut stream, &mut buffer) => match message? {
+                Some(message) => client.receive(&message).await,
+                None => return Ok(()),
+            },
+            message = client.next_relayed() => Some(message),
+        };
+        let Some(message) = message else { continue };
+        let write = async {
+            stream.write_all(&message).await?;
+            stream.flush().await
+        };
+        let written = timeout(shared.limits.write_timeout, write)
+            .await
+            .map_err(|_| Refusal::Timeout)?;
+        let is_deleted = expires_at.is_some() && client.expires_at().is_none();
+        if written.is_err() || is_deleted {
+            return Ok(());
+        }
+    }
+}
+
+/// `None` when the connection has ended. Cancel safe: an incomplete message stays in `buffer`.
+pub(crate) async fn read_message(
+    stream: &mut (impl AsyncRead + Unpin),
+    buffer: &mut BytesMut,
+) -> Result<Option<BytesMut>, Refusal> {
+    loop {
+        if let Some(message) = split_message(buffer)? {
+            return Ok(Some(message));
+        }
+        if let Ok(0) | Err(_) = stream.read_buf(buffer).await {
+            return Ok(None);
+        }
+    }
+}
