@@ -30,6 +30,9 @@ const TRUNK_REGISTRATIONS: &str = "tandem_trunk_registrations";
 const ROOMS: &str = "tandem_rooms";
 const PARTICIPANTS: &str = "tandem_participants";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
+const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
+const TURN_ALLOCATIONS: &str = "tandem_turn_allocations";
+const TURN_REFUSED: &str = "tandem_turn_refused_total";
 const WEBRTC_ENDED: &str = "tandem_webrtc_ended_total";
 const REVISION: &str = "tandem_revision";
 const OBJECTS: &str = "tandem_catalog_objects";
@@ -159,6 +162,17 @@ fn describe_calls() {
 }
 
 fn describe_clients() {
+    describe_counter!(
+        WEBRTC_LIMITED,
+        Unit::Count,
+        "Input of WebRTC clients that was refused, dropped or delayed, by limit"
+    );
+    describe_gauge!(TURN_ALLOCATIONS, Unit::Count, "Open TURN allocations");
+    describe_counter!(
+        TURN_REFUSED,
+        Unit::Count,
+        "Refused TURN requests, by reason"
+    );
     describe_gauge!(WEBRTC_CLIENTS, Unit::Count, "Connected WebRTC clients");
     describe_counter!(
         WEBRTC_ENDED,
@@ -374,9 +388,68 @@ pub fn webrtc_clients(clients: usize) {
     gauge!(WEBRTC_CLIENTS).set(as_f64(clients));
 }
 
-/// Counts a WebRTC client that is no longer connected. Causes: `left`, `lost`, `removed`, `slow` and `shutdown`.
+/// Counts a WebRTC client that is no longer connected. Causes: `left`, `lost`, `removed`, `replaced`, `moved`,
+/// `rejected`, `slow` and `shutdown`.
 pub fn webrtc_ended(cause: &'static str) {
     counter!(WEBRTC_ENDED, "cause" => cause).increment(1);
+}
+
+/// A limit that a WebRTC client has reached.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WebrtcLimit {
+    /// Its token is invalid, or does not grant the request.
+    Token,
+    /// Its request to join is malformed, or the room is full.
+    Join,
+    /// ICE or DTLS did not finish in time.
+    ConnectTimeout,
+    /// The node has its maximum of connections or TCP streams.
+    Connections,
+    /// An offer or answer is malformed or too large.
+    Description,
+    /// More candidates than any host has addresses.
+    Candidates,
+    /// A frame of its WebSocket is malformed, too long or of an unknown kind.
+    Frame,
+    /// Its requests are read more slowly.
+    RequestRate,
+    /// Its data packets are read more slowly.
+    DataRate,
+    /// A data packet for it was dropped, because it reads too slowly.
+    DataBuffer,
+    /// One of its datagrams was dropped.
+    DatagramRate,
+    /// Its connection has panicked.
+    Panic,
+}
+
+/// Counts input of a WebRTC client that was refused, dropped or delayed.
+pub fn webrtc_limited(limit: WebrtcLimit) {
+    let label = match limit {
+        WebrtcLimit::Token => "token",
+        WebrtcLimit::Join => "join",
+        WebrtcLimit::ConnectTimeout => "connect-timeout",
+        WebrtcLimit::Connections => "connections",
+        WebrtcLimit::Description => "description",
+        WebrtcLimit::Candidates => "candidates",
+        WebrtcLimit::Frame => "frame",
+        WebrtcLimit::RequestRate => "request-rate",
+        WebrtcLimit::DataRate => "data-rate",
+        WebrtcLimit::DataBuffer => "data-buffer",
+        WebrtcLimit::DatagramRate => "datagram-rate",
+        WebrtcLimit::Panic => "panic",
+    };
+    counter!(WEBRTC_LIMITED, "limit" => label).increment(1);
+}
+
+/// Sets the number of TURN allocations.
+pub fn turn_allocations(allocations: usize) {
+    gauge!(TURN_ALLOCATIONS).set(as_f64(allocations));
+}
+
+/// Sets the total of TURN requests that were refused for a reason.
+pub fn turn_refused(reason: &'static str, total: u64) {
+    counter!(TURN_REFUSED, "reason" => reason).absolute(total);
 }
 
 /// Records an applied revision, and the number of trunks and rules in it.
