@@ -12,6 +12,8 @@ pub enum Prompt {
     WrongPin,
     /// "Joining the room."
     Joining,
+    /// "This is a test call. Speak, and you will hear yourself."
+    TestCall,
 }
 
 impl Prompt {
@@ -27,10 +29,13 @@ impl Prompt {
             LazyLock::new(|| decoded(include_bytes!("../prompts/wrong-pin.alaw")));
         static JOINING: LazyLock<Vec<i16>> =
             LazyLock::new(|| decoded(include_bytes!("../prompts/joining.alaw")));
+        static TEST_CALL: LazyLock<Vec<i16>> =
+            LazyLock::new(|| decoded(include_bytes!("../prompts/test-call.alaw")));
         match self {
             Self::EnterPin => &ENTER_PIN,
             Self::WrongPin => &WRONG_PIN,
             Self::Joining => &JOINING,
+            Self::TestCall => &TEST_CALL,
         }
     }
 }

@@ -458,6 +458,8 @@ fn media_input(event: MediaEvent) -> Option<Input> {
         MediaEvent::PromptDone(Prompt::Joining) => Some(Input::PromptPlayed(PinPrompt::Joining)),
         MediaEvent::RelayLost => Some(Input::NotEntered(ReasonCode::RoomLost)),
         MediaEvent::Dialled => Some(Input::DtmfSent),
+        // Only the test phone plays it.
+        MediaEvent::PromptDone(Prompt::TestCall) => None,
         // A key may arrive in two ways: see `Gateway::handle_key`.
         MediaEvent::Digit(_)
         | MediaEvent::DtmfDetected(_)

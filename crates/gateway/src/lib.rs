@@ -36,6 +36,7 @@ mod room_suffix;
 mod sender;
 mod session;
 mod take_over;
+mod test_phone;
 mod transfer;
 mod trunk_monitor;
 mod trunk_planner;
@@ -45,6 +46,7 @@ pub use gateway::{Gateway, GatewayCommand, MediaEventForwarder, Services};
 pub use originate::{CallOrder, Originator, TransferOrder};
 pub use refer::Referred;
 pub use tandem_call::AnswerPolicy;
+pub use test_phone::TestPhone;
 pub use trunk_monitor::TrunkPlan;
 pub use trunk_planner::TrunkPlanner;
 
