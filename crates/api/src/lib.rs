@@ -38,4 +38,5 @@ pub use auth::{Caller, Keys};
 pub use error::{ApiError, Code};
 pub use forward::service::ForwardService;
 pub use serve::{ApiConfig, Options, Running, ServeError, serve, serve_with};
+pub use signal::IceServers;
 pub use videosdk::VideoSdkKeys;

@@ -39,7 +39,7 @@ use crate::http::router::router;
 use crate::http::state::Http;
 use crate::methods::Services;
 use crate::request::RequestLimits;
-use crate::signal::Signal;
+use crate::signal::{IceServers, Signal};
 use crate::tls::accept_all;
 use crate::videosdk::{VideoSdk, VideoSdkKeys, WebhookNotifier};
 
@@ -77,8 +77,10 @@ pub struct ApiConfig {
     pub hooks: Webhooks,
     /// The media of WebRTC clients; `None` if this node has no rooms.
     pub rtc: Option<Rtc>,
-    /// Whether to serve a page for calls. It contains the key of `tandem dev`.
-    pub has_page: bool,
+    /// The TURN server of this node, if it has one.
+    pub ice_servers: Option<IceServers>,
+    /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.
+    pub test_phone: Option<SocketAddr>,
     /// Addresses that outbound trunks must not have, besides those of the servers themselves.
     pub refused: RefusedNetworks,
 }
@@ -198,7 +200,7 @@ pub async fn serve_with(
         metrics,
         limits,
         readiness,
-        has_page: config.has_page,
+        test_phone: config.test_phone,
         signal,
     });
     let mut tasks = JoinSet::new();
@@ -313,7 +315,7 @@ async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), ServeErr
     Ok((listener, address))
 }
 
-async fn until(mut stopped: watch::Receiver<bool>) {
+pub(crate) async fn until(mut stopped: watch::Receiver<bool>) {
     // A dropped sender stops the server as well.
     let _ = stopped.wait_for(|stopped| *stopped).await;
 }

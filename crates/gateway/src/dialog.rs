@@ -148,8 +148,12 @@ impl Gateway {
             && call.dtmf.is_new(source, key, now)
         {
             // Before the call is in a room, keys belong to its PIN.
-            if let Some(RoomParticipant::Local(handle)) = &call.participant {
-                self.services.rooms.send(handle, Data::key(key));
+            match &call.participant {
+                Some(RoomParticipant::Local(handle)) => {
+                    self.services.rooms.send(handle, Data::key(key))
+                }
+                Some(RoomParticipant::Remote(participant)) => participant.send_key(key),
+                Some(RoomParticipant::Removed(_)) | None => {}
             }
             self.feed(slot, Input::Digit(key), endpoint, now);
         }

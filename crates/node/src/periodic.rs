@@ -10,6 +10,7 @@ use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments::{self, MetricsPage};
+use tandem_turn::{Refusal, Turn};
 use tokio::runtime::Handle;
 
 use crate::cpu::CpuMeter;
@@ -25,6 +26,7 @@ pub(crate) struct NodeParts {
     pub(crate) plane: ControlPlane,
     pub(crate) capture: Capture,
     pub(crate) reloader: Option<Reloader>,
+    pub(crate) turn: Option<Turn>,
 }
 
 /// Updates metrics, removes expired rooms and reloads changed certificates, until aborted.
@@ -39,6 +41,7 @@ pub(crate) async fn run_periodic_tasks(
         plane,
         capture,
         mut reloader,
+        turn,
     } = parts;
     let mut ticks = tokio::time::interval(PERIOD);
     let mut cpu = CpuMeter::new();
@@ -70,6 +73,7 @@ pub(crate) async fn run_periodic_tasks(
         let kept = capture.counters();
         instruments::capture(kept.messages, kept.hep_dropped, kept.octets);
         update_trunk_metrics(plane.trunk_states());
+        turn.iter().for_each(update_turn_metrics);
         let sip = sip();
         instruments::sip_transactions(sip.servers, sip.clients);
         instruments::sip_messages("request", sip.counters.server_transactions);
@@ -88,5 +92,12 @@ fn update_trunk_metrics(states: &TrunkStates) {
     }
     for stage in RegistrationStage::ALL {
         instruments::trunk_registrations(stage.as_str(), states.registrations(stage));
+    }
+}
+
+fn update_turn_metrics(turn: &Turn) {
+    instruments::turn_allocations(turn.allocations());
+    for refusal in Refusal::ALL {
+        instruments::turn_refused(refusal.label(), turn.refusals(refusal));
     }
 }

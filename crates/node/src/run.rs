@@ -5,6 +5,7 @@ mod own_ports;
 mod rooms;
 mod shut_down;
 
+use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +15,7 @@ use tandem_api::{ApiConfig, Keys, Running, VideoSdkKeys};
 use tandem_control_plane::{CallPlaced, ControlPlane, ControlPlaneOwner, Metrics, Vault};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Originator, RedirectPolicy,
-    Services, TrunkPlanner,
+    Services, TestPhone, TrunkPlanner,
 };
 use tandem_model::Revision;
 use tandem_node::certificates::{Reloader, reload, sip_tls};
@@ -22,7 +23,7 @@ use tandem_node::config::DEV_KEY;
 use tandem_node::config::sections::Config;
 use tandem_node::config::values::{Answer, LogFormat as ConfigLogFormat, Role, Secret};
 use tandem_node::{member, private_data};
-use tandem_rooms::{Cluster, Rooms, RtcOwner};
+use tandem_rooms::{Cluster, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, Relay, RelayOwner};
 use tandem_sip_io::{
     Advertised, CommandSender, Resolver, ResolverConfig, ResolverOwner, SipIo, Tls,
@@ -38,7 +39,7 @@ use tonic::service::Routes;
 use tonic::service::interceptor::InterceptedService;
 
 use self::own_ports::{refused_networks, sip_listeners};
-use self::rooms::open_rooms;
+use self::rooms::{WebRtc, open_rooms};
 use self::shut_down::shut_down;
 use crate::capture::start_capture;
 use crate::node_polling::poll_nodes;
@@ -63,8 +64,10 @@ struct Node {
     hooks_owner: WebhooksOwner,
     media: Media,
     media_owner: MediaOwner,
-    /// The port for WebRTC; `None` without the role `rooms`.
-    rtc_owner: Option<RtcOwner>,
+    /// `None` without the role `rooms`.
+    webrtc: Option<WebRtc>,
+    /// Only with the key of `tandem dev`.
+    test_phone: Option<SipIo<Infallible>>,
     plane: ControlPlane,
     plane_owner: ControlPlaneOwner,
     rooms: Cluster,
@@ -146,24 +149,19 @@ async fn build(config: &Config) -> Result<Node> {
     let media_events = Arc::new(MediaEventForwarder::default());
     let (media, media_owner) = tandem_rtp_io::start(media_config(config), media_events.clone())
         .context("the media engine")?;
-    let (rooms_here, rtc) = open_rooms(config, &media)?;
-    let (rtc, rtc_owner) = rtc.unzip();
+    let tls = sip_tls(config).context("sip.tls")?;
+    let webrtc = WebRtc::start(config, tls.as_ref()).await?;
+    let rooms_here = open_rooms(config, &media, webrtc.as_ref());
     let (rooms, relay_owner) = all_rooms(config, &credentials, &rooms_here, &media)?;
     let (capture, hep_owner) = start_capture(config).context("the capture")?;
-    let hooks = hooks_config(config).context("webhooks.ca")?;
-    let (hooks, hooks_owner) = Webhooks::start(hooks);
-    let refused = refused_networks(config);
-    let tls = sip_tls(config).context("sip.tls")?;
-    let (traces, targets) = (capture.clone(), refused.clone());
-    let api = api_config(config, tls.as_ref(), traces, hooks, targets)?;
-    let api = ApiConfig { rtc, ..api };
+    let (hooks, hooks_owner) = Webhooks::start(hooks_config(config).context("webhooks.ca")?);
+    let mut api = api_config(config, tls.as_ref(), &capture, hooks, webrtc.as_ref())?;
+    let test_phone = start_test_phone(config, &media, &mut api)?;
     let api = tandem_api::serve(api, plane.clone(), rooms.clone(), metrics.clone()).await?;
-    let refused = refused.with_own_ports([api.http, api.grpc].map(OwnPort::not_sip));
+    let refused =
+        refused_networks(config).with_own_ports([api.http, api.grpc].map(OwnPort::not_sip));
     let peers = start_peers(config, &credentials, &plane, &rooms, &api).await?;
-    // An earlier call would match the trunks and rules of an older revision, or none.
-    if !plane.recovered(RECOVERY_TIMEOUT).await {
-        tracing::warn!("no leader responds: calls may be matched to outdated trunks and rules");
-    }
+    wait_for_recovery(&plane).await;
     let services = Services {
         plane: plane.clone(),
         rooms: rooms_here.clone(),
@@ -188,6 +186,7 @@ async fn build(config: &Config) -> Result<Node> {
         plane: plane.clone(),
         capture,
         reloader: tls.clone().map(Reloader::new),
+        turn: webrtc.as_ref().and_then(WebRtc::turn),
     };
     let periodic_tasks = tokio::spawn(run_periodic_tasks(parts, sip.watcher()));
     Ok(Node {
@@ -200,7 +199,8 @@ async fn build(config: &Config) -> Result<Node> {
         hooks_owner,
         media,
         media_owner,
-        rtc_owner,
+        webrtc,
+        test_phone,
         plane,
         plane_owner,
         rooms,
@@ -208,6 +208,27 @@ async fn build(config: &Config) -> Result<Node> {
         peers,
         periodic_tasks,
     })
+}
+
+/// An earlier call would match the trunks and rules of an older revision, or none.
+async fn wait_for_recovery(plane: &ControlPlane) {
+    if !plane.recovered(RECOVERY_TIMEOUT).await {
+        tracing::warn!("no leader responds: calls may be matched to outdated trunks and rules");
+    }
+}
+
+/// Starts the phone of the page for calls, if the node accepts the key that the page contains.
+fn start_test_phone(
+    config: &Config,
+    media: &Media,
+    api: &mut ApiConfig,
+) -> Result<Option<SipIo<Infallible>>> {
+    if !config.api.keys.contains_key(DEV_KEY) {
+        return Ok(None);
+    }
+    let phone = TestPhone::start(media.clone()).context("the test phone")?;
+    api.test_phone = phone.listeners().first().map(|listener| listener.address);
+    Ok(Some(phone))
 }
 
 /// Enables outbound calls and monitors outbound trunks, if this node is a gateway.
@@ -406,9 +427,9 @@ fn hooks_config(config: &Config) -> Result<WebhooksConfig, CaError> {
 fn api_config(
     config: &Config,
     tls: Option<&Tls>,
-    capture: Capture,
+    capture: &Capture,
     hooks: Webhooks,
-    refused: RefusedNetworks,
+    webrtc: Option<&WebRtc>,
 ) -> Result<ApiConfig> {
     let server = |has_tls: bool, protocols: &[&[u8]]| {
         let tls = tls.filter(|_| has_tls);
@@ -426,11 +447,12 @@ fn api_config(
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
-        capture,
+        capture: capture.clone(),
         hooks,
-        rtc: None,
-        has_page: config.api.keys.contains_key(DEV_KEY),
-        refused,
+        rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
+        ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
+        test_phone: None,
+        refused: refused_networks(config),
     })
 }
 
@@ -496,7 +518,11 @@ async fn lost_thread(node: &Node) -> &'static str {
         if !node.sip.is_running() {
             return "sip";
         }
-        if node.rtc_owner.as_ref().is_some_and(|rtc| !rtc.is_running()) {
+        if node
+            .webrtc
+            .as_ref()
+            .is_some_and(|webrtc| !webrtc.owner.is_running())
+        {
             return "WebRTC";
         }
     }

@@ -4,6 +4,7 @@
 //! [`Output`] lists the actions that follow from them. It has no lock, socket or clock: `tandem-rooms` finds rooms by
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
 
+mod audience;
 mod info;
 mod media;
 mod output;
@@ -12,10 +13,11 @@ mod room;
 mod timeouts;
 mod track;
 
+pub use audience::{Audience, TrackPermission};
 pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use output::{MediaPath, Notification, Output, RemovalReason};
 pub use participant::{ClientFeatures, Permissions, Profile, Publishing, Reception};
 pub use room::{JoinError, Room, UnknownParticipant};
 pub use timeouts::Timeouts;
-pub use track::{TrackInfo, TrackKind, TrackSource};
+pub use track::{TrackFeatures, TrackInfo, TrackKind, TrackSource};

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use tandem_model::{ParticipantSid, TrackId};
 
-use crate::participant::Participant;
 use crate::track::Track;
 use crate::{
-    MediaPath, Notification, Output, Permissions, Reception, Room, TrackInfo, TrackKind,
+    Audience, MediaPath, Notification, Output, Permissions, Reception, Room, TrackInfo, TrackKind,
     UnknownParticipant,
 };
 
@@ -126,8 +125,10 @@ impl Room {
         track: &TrackId,
         is_subscribed: bool,
     ) -> Result<(), SubscribeError> {
-        let index = self.position(subscriber);
-        let profile = &self.participants[index.ok_or(SubscribeError::UnknownParticipant)?].profile;
+        let index = self
+            .position(subscriber)
+            .ok_or(SubscribeError::UnknownParticipant)?;
+        let profile = &self.participants[index].profile;
         match profile.reception {
             Reception::Mix => return Err(SubscribeError::HearsMix),
             Reception::Tracks { .. } if !profile.permissions.can_subscribe => {
@@ -135,21 +136,90 @@ impl Room {
             }
             Reception::Tracks { .. } => {}
         }
-        let is_echo = self.is_echo();
-        let track = self
-            .participants
-            .iter_mut()
-            .filter(|publisher| (publisher.profile.sid == *subscriber) == is_echo)
-            .flat_map(|publisher| &mut publisher.tracks)
-            .find(|other| other.info.id == *track)
-            .ok_or(SubscribeError::UnknownTrack)?;
-        let path = MediaPath::TrackToParticipant(track.info.id.clone(), subscriber.clone());
-        if is_subscribed && track.subscribers.insert(subscriber.clone()) {
-            self.outputs.connect(path);
-        } else if !is_subscribed && track.subscribers.remove(subscriber) {
-            self.outputs.disconnect(path);
+        let mut publishers = self.participants.iter().enumerate();
+        let found = publishers.find_map(|(publisher, participant)| {
+            let position = participant
+                .tracks
+                .iter()
+                .position(|other| other.info.id == *track)?;
+            ((publisher == index) == self.is_echo()).then_some((publisher, position))
+        });
+        let (publisher, position) = found.ok_or(SubscribeError::UnknownTrack)?;
+        if is_subscribed {
+            self.subscribe(index, publisher, position);
+            return Ok(());
+        }
+        let published = &mut self.participants[publisher].tracks[position];
+        published.denied.remove(subscriber);
+        if published.subscribers.remove(subscriber) {
+            self.outputs.disconnect(MediaPath::TrackToParticipant(
+                track.clone(),
+                subscriber.clone(),
+            ));
         }
         Ok(())
+    }
+
+    /// Restricts the participants that receive a publisher's tracks. Callers share one mix, so they hear a track only if all
+    /// of them may.
+    ///
+    /// # Errors
+    /// [`UnknownParticipant`].
+    pub fn set_audience(
+        &mut self,
+        publisher: &ParticipantSid,
+        audience: Audience,
+    ) -> Result<(), UnknownParticipant> {
+        let index = self.position(publisher).ok_or(UnknownParticipant)?;
+        self.participants[index].audience = audience;
+        for position in 0..self.participants[index].tracks.len() {
+            for subscriber in 0..self.participants.len() {
+                let track = &self.participants[index].tracks[position];
+                let sid = &self.participants[subscriber].profile.sid;
+                if track.subscribers.contains(sid) || track.denied.contains(sid) {
+                    self.subscribe(subscriber, index, position);
+                }
+            }
+        }
+        self.update_mix();
+        Ok(())
+    }
+
+    /// Connects a track to a participant that wants it, or denies it, as the publisher's audience says.
+    fn subscribe(&mut self, subscriber: usize, publisher: usize, position: usize) {
+        let (profile, owner) = (
+            &self.participants[subscriber].profile,
+            &self.participants[publisher],
+        );
+        let (sid, track) = (profile.sid.clone(), owner.tracks[position].info.id.clone());
+        let is_allowed = owner.audience.allows(profile, &track);
+        let path = MediaPath::TrackToParticipant(track.clone(), sid.clone());
+        let owner = &mut self.participants[publisher];
+        let Track {
+            subscribers,
+            denied,
+            ..
+        } = &mut owner.tracks[position];
+        let has_changed = match is_allowed {
+            true => denied.remove(&sid),
+            false => denied.insert(sid.clone()),
+        };
+        if has_changed {
+            let publisher = owner.profile.sid.clone();
+            self.outputs.notify(
+                sid.clone(),
+                Notification::SubscriptionAllowed {
+                    publisher,
+                    track,
+                    is_allowed,
+                },
+            );
+        }
+        if !is_allowed && subscribers.remove(&sid) {
+            self.outputs.disconnect(path);
+        } else if is_allowed && subscribers.insert(sid) {
+            self.outputs.connect(path);
+        }
     }
 
     /// Replaces the permissions of a participant. Tracks that they no longer allow are unpublished.
@@ -218,10 +288,7 @@ impl Room {
             }
         }
         for (publisher, position) in wanted {
-            let track = &mut self.participants[publisher].tracks[position];
-            track.subscribers.insert(sid.clone());
-            let path = MediaPath::TrackToParticipant(track.info.id.clone(), sid.clone());
-            self.outputs.connect(path);
+            self.subscribe(index, publisher, position);
         }
     }
 
@@ -235,6 +302,7 @@ impl Room {
         }
         let participants = self.participants.iter_mut();
         for track in participants.flat_map(|participant| &mut participant.tracks) {
+            track.denied.remove(&sid);
             if track.subscribers.remove(&sid) {
                 let path = MediaPath::TrackToParticipant(track.info.id.clone(), sid.clone());
                 self.outputs.disconnect(path);
@@ -266,11 +334,12 @@ impl Room {
         let listeners = self.participants.iter();
         let listeners = listeners.filter(|participant| participant.hears_mix);
         let listeners = listeners.count();
-        for participant in &mut self.participants {
-            let is_mixed = listeners > usize::from(participant.hears_mix);
-            for track in &mut participant.tracks {
-                let is_audio = track.info.kind == TrackKind::Audio;
-                if !is_audio || std::mem::replace(&mut track.is_mixed, is_mixed) == is_mixed {
+        for index in 0..self.participants.len() {
+            let has_listener = listeners > usize::from(self.participants[index].hears_mix);
+            for position in 0..self.participants[index].tracks.len() {
+                let is_mixed = has_listener && self.can_mix(index, position);
+                let track = &mut self.participants[index].tracks[position];
+                if std::mem::replace(&mut track.is_mixed, is_mixed) == is_mixed {
                     continue;
                 }
                 let path = MediaPath::TrackToMix(track.info.id.clone());
@@ -282,29 +351,40 @@ impl Room {
         }
     }
 
+    /// Whether a track is plain audio that all participants with the mix may hear.
+    fn can_mix(&self, publisher: usize, position: usize) -> bool {
+        let publisher = &self.participants[publisher];
+        let (audience, info) = (&publisher.audience, &publisher.tracks[position].info);
+        let mut listeners = self.participants.iter().filter(|one| one.hears_mix);
+        info.kind == TrackKind::Audio
+            && info.features.encryption == 0
+            && (*audience == Audience::All
+                || listeners.all(|one| audience.allows(&one.profile, &info.id)))
+    }
+
     /// Adds a track and connects it to the participants that subscribe automatically.
     fn add_track(&mut self, index: usize, info: TrackInfo) {
-        let is_echo = self.is_echo();
-        let publisher = &self.participants[index].profile.sid;
-        let is_subscriber =
-            |participant: &&Participant| participant.auto_subscribes(publisher, info.kind, is_echo);
-        let subscribers = self.participants.iter().filter(is_subscriber);
-        let subscribers: BTreeSet<_> = subscribers
-            .map(|participant| participant.profile.sid.clone())
-            .collect();
-        for subscriber in &subscribers {
-            let path = MediaPath::TrackToParticipant(info.id.clone(), subscriber.clone());
-            self.outputs.connect(path);
-        }
-        if info.is_muted {
-            let (track, is_muted) = (info.id.clone(), true);
-            self.outputs.push(Output::SetMuted { track, is_muted });
-        }
-        self.participants[index].tracks.push(Track {
+        let (kind, muted) = (info.kind, info.is_muted.then(|| info.id.clone()));
+        let tracks = &mut self.participants[index].tracks;
+        let position = tracks.len();
+        tracks.push(Track {
             info,
-            subscribers,
+            subscribers: BTreeSet::new(),
+            denied: BTreeSet::new(),
             is_mixed: false,
         });
+        for subscriber in 0..self.participants.len() {
+            let publisher = &self.participants[index].profile.sid;
+            if self.participants[subscriber].auto_subscribes(publisher, kind, self.is_echo()) {
+                self.subscribe(subscriber, index, position);
+            }
+        }
+        if let Some(track) = muted {
+            self.outputs.push(Output::SetMuted {
+                track,
+                is_muted: true,
+            });
+        }
     }
 
     /// Closes the paths of a track that has been removed from its publisher.

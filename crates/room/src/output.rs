@@ -45,6 +45,14 @@ pub enum Notification {
     Heard,
     /// The participant's permissions no longer allow this track, which has been unpublished.
     Unpublished(TrackId),
+    /// The publisher of a track denies it to the participant, or allows it again.
+    SubscriptionAllowed {
+        publisher: ParticipantSid,
+        track: TrackId,
+        is_allowed: bool,
+    },
+    /// The new state of a hidden participant, which no other one sees.
+    Changed(Box<ParticipantInfo>),
     /// The participant was removed. No output mentions it any more.
     Removed {
         reason: RemovalReason,

@@ -1,7 +1,7 @@
 use tandem_model::{Attributes, ParticipantSid, Timestamp};
 
 use crate::track::Track;
-use crate::{ParticipantInfo, ParticipantKind, TrackKind, TrackSource};
+use crate::{Audience, ParticipantInfo, ParticipantKind, TrackKind, TrackSource};
 
 /// A participant as it joins a room.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,7 +23,7 @@ pub struct Profile {
     pub client: ClientFeatures,
 }
 
-/// What other clients must know of a participant's program to choose formats that it understands. Not interpreted.
+/// The abilities of a participant's program, by which other clients choose formats. Not interpreted.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct ClientFeatures {
     /// LiveKit's `client_protocol`; 0 for the simplest formats.
@@ -68,6 +68,27 @@ pub enum Reception {
     },
 }
 
+impl Publishing {
+    /// From LiveKit's `canPublish` and `canPublishSources`, where an empty list allows all sources.
+    #[must_use]
+    pub fn new(can_publish: bool, sources: Vec<TrackSource>) -> Self {
+        match can_publish {
+            false => Self::Forbidden,
+            true if sources.is_empty() => Self::All,
+            true => Self::Only(sources),
+        }
+    }
+
+    /// LiveKit's `canPublishSources`.
+    #[must_use]
+    pub fn sources(&self) -> &[TrackSource] {
+        match self {
+            Self::All | Self::Forbidden => &[],
+            Self::Only(sources) => sources,
+        }
+    }
+}
+
 impl Default for Permissions {
     fn default() -> Self {
         Self {
@@ -96,6 +117,7 @@ impl Permissions {
 pub(crate) struct Participant {
     pub(crate) profile: Profile,
     pub(crate) tracks: Vec<Track>,
+    pub(crate) audience: Audience,
     pub(crate) version: u32,
     /// Whether another participant that may subscribe has been in the room at the same time.
     pub(crate) is_heard: bool,
@@ -108,6 +130,7 @@ impl Participant {
         Self {
             profile,
             tracks: Vec::new(),
+            audience: Audience::All,
             version: 1,
             is_heard,
             hears_mix: false,

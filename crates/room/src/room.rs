@@ -272,6 +272,12 @@ impl Room {
         Some(self.participants[index].info())
     }
 
+    /// The participant with this id.
+    #[must_use]
+    pub fn participant_by_sid(&self, participant: &ParticipantSid) -> Option<ParticipantInfo> {
+        Some(self.participants[self.position(participant)?].info())
+    }
+
     /// The identity of a participant.
     #[must_use]
     pub fn identity(&self, participant: &ParticipantSid) -> Option<&str> {
@@ -324,7 +330,11 @@ impl Room {
     pub(crate) fn show(&mut self, index: usize) {
         let participant = &self.participants[index];
         let is_hidden = participant.profile.permissions.is_hidden;
-        if !is_hidden && self.participants.iter().any(Participant::sees_room) {
+        if is_hidden {
+            let changed = Notification::Changed(Box::new(participant.info()));
+            self.outputs
+                .notify(participant.profile.sid.clone(), changed);
+        } else if self.participants.iter().any(Participant::sees_room) {
             let info = participant.info();
             self.outputs.push(Output::Changed(Box::new(info)));
         }

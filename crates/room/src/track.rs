@@ -16,6 +16,16 @@ pub struct TrackInfo {
     /// The size of a video in pixels, as its publisher states it; 0 for audio.
     pub width: u32,
     pub height: u32,
+    pub features: TrackFeatures,
+}
+
+/// Properties of a track that its subscribers must know.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct TrackFeatures {
+    /// LiveKit's `Encryption.Type`; 0 without end-to-end encryption. Encrypted audio cannot be mixed.
+    pub encryption: i32,
+    /// Values of LiveKit's `AudioTrackFeature`; not interpreted.
+    pub audio: Vec<i32>,
 }
 
 /// The medium of a track.
@@ -40,6 +50,8 @@ pub(crate) struct Track {
     pub(crate) info: TrackInfo,
     /// Participants that receive the track on its own.
     pub(crate) subscribers: BTreeSet<ParticipantSid>,
+    /// Participants that would receive the track if they were in the publisher's audience.
+    pub(crate) denied: BTreeSet<ParticipantSid>,
     /// Whether the room's mix contains the track.
     pub(crate) is_mixed: bool,
 }

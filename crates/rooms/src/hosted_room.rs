@@ -6,7 +6,7 @@ use ahash::RandomState;
 use tandem_model::{InvalidId, ParticipantSid, TrackId};
 use tandem_room::{
     ClientFeatures, JoinError, MediaPath, Notification, Output, Permissions, Profile, PublishError,
-    Reception, Room, TrackInfo, TrackKind, TrackSource,
+    Reception, Room, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 
 use crate::router::MediaRouter;
@@ -146,10 +146,29 @@ impl HostedRoom {
                 sink.room_event(RoomEvent::Removed(reason));
                 self.forget(participant);
             }
+            Notification::Changed(info) => sink.room_update(&RoomUpdate::Changed(info.into())),
+            Notification::SubscriptionAllowed {
+                publisher,
+                track,
+                is_allowed,
+            } => {
+                sink.room_update(&RoomUpdate::SubscriptionAllowed {
+                    publisher,
+                    track,
+                    is_allowed,
+                });
+            }
             Notification::Unpublished(track) => {
                 sink.room_update(&RoomUpdate::Unpublished(track.clone()));
                 self.router.end_track(&track);
             }
+        }
+    }
+
+    /// Sends an update to one participant.
+    pub(crate) fn show_to(&self, participant: &ParticipantSid, update: &RoomUpdate) {
+        if let Some(sink) = self.sink_by_participant.get(participant) {
+            sink.room_update(update);
         }
     }
 
@@ -164,9 +183,8 @@ impl HostedRoom {
         let (MediaPath::TrackToMix(track) | MediaPath::TrackToParticipant(track, _)) = path else {
             return;
         };
-        let publisher = self.router.publisher(track);
-        if let Some(sink) = publisher.and_then(|sid| self.sink_by_participant.get(sid)) {
-            sink.room_update(&RoomUpdate::Subscribed(track.clone()));
+        if let Some(publisher) = self.router.publisher(track) {
+            self.show_to(publisher, &RoomUpdate::Subscribed(track.clone()));
         }
     }
 
@@ -208,7 +226,9 @@ impl HostedRoom {
             return;
         };
         for (sid, sink) in &self.sink_by_participant {
-            let is_meant = data.to.is_empty() || self.state.is_one_of(sid, &data.to);
+            let is_meant = data.to.is_empty()
+                || data.to.iter().any(|to| **to == *sid.as_str())
+                || self.state.is_one_of(sid, &data.to);
             if Some(sid) != from && is_meant {
                 sink.room_update(&update);
             }
@@ -242,10 +262,8 @@ impl HostedRoom {
     /// Mutes or unmutes a track on behalf of an API client, and tells the publisher.
     pub(crate) fn mute(&mut self, participant: &ParticipantSid, track: &TrackId, is_muted: bool) {
         let muted = self.update(|room| room.set_muted(participant, track, is_muted));
-        if let Some(sink) = self.sink_by_participant.get(participant)
-            && muted.is_ok()
-        {
-            sink.room_update(&RoomUpdate::Muted(track.clone(), is_muted));
+        if muted.is_ok() {
+            self.show_to(participant, &RoomUpdate::Muted(track.clone(), is_muted));
         }
     }
 
@@ -270,5 +288,6 @@ pub(crate) fn caller_track(
         is_muted: false,
         width: 0,
         height: 0,
+        features: TrackFeatures::default(),
     })
 }

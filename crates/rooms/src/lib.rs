@@ -21,11 +21,11 @@ pub use router::{Bridge, Engines};
 pub use rpc::RpcError;
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions, PublishError,
-    Publishing, RemovalReason, RoomInfo, SubscribeError, TrackInfo, TrackKind, TrackSource,
-    UnknownParticipant, UnknownTrack,
+    Audience, ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions,
+    PublishError, Publishing, RemovalReason, RoomInfo, SubscribeError, TrackFeatures, TrackInfo,
+    TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
-    Answer, Channel, Offer, PeerEvent, PeerEvents, PeerId, Rtc, RtcConfig, RtcOwner, Speaker,
-    start as start_rtc,
+    Answer, Budget, Channel, Description, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,
+    Quality, Rtc, RtcConfig, RtcOwner, Speaker, start as start_rtc,
 };

@@ -6,15 +6,16 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
-    ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions, PublishError, Room,
-    RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
+    Audience, ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions,
+    PublishError, Room, RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant,
+    UnknownTrack,
 };
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::{LegId, MixId};
 
 use crate::hosted_room::HostedRoom;
 use crate::router::MediaRouter;
-use crate::{Bridge, Data, ParticipantSink};
+use crate::{Bridge, Data, ParticipantSink, RoomUpdate};
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -255,6 +256,35 @@ impl Rooms {
         self.change(&handle.room, |room| {
             room.update(|room| room.set_permissions(&handle.participant, permissions))
         });
+    }
+
+    /// Restricts the participants that receive a client's tracks.
+    pub fn set_audience(&self, handle: &ParticipantHandle, audience: Audience) {
+        self.change(&handle.room, |room| {
+            room.update(|room| room.set_audience(&handle.participant, audience))
+        });
+    }
+
+    /// Asks a client to continue in another room.
+    pub fn move_client(&self, handle: &ParticipantHandle, destination: RoomInfo) {
+        let moved = RoomUpdate::Moved(Arc::new(destination));
+        self.change(&handle.room, |room| {
+            room.show_to(&handle.participant, &moved)
+        });
+    }
+
+    /// A snapshot of a room on this node.
+    #[must_use]
+    pub fn room(&self, name: &RoomName) -> Option<RoomInfo> {
+        self.change(name, |room| room.state().info())
+    }
+
+    /// A snapshot of a participant; `None` if it has left.
+    #[must_use]
+    pub fn participant_of(&self, handle: &ParticipantHandle) -> Option<ParticipantInfo> {
+        self.change(&handle.room, |room| {
+            room.state().participant_by_sid(&handle.participant)
+        })?
     }
 
     /// Replaces the metadata of a room.

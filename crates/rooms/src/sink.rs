@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_model::{Attributes, TrackId};
+use tandem_model::{Attributes, ParticipantSid, TrackId};
 use tandem_room::{ParticipantInfo, RemovalReason, RoomInfo};
 
 /// Receives the events of a participant. Called from any thread, while the room is locked: it must not block or call
@@ -13,7 +13,7 @@ pub trait ParticipantSink: Send + Sync {
     /// Called before [`RoomEvent::Removed`] with the final attributes, if the room is on this node. Ignored by default.
     fn last_attributes(&self, _attributes: &Attributes) {}
 
-    /// Called for what only participants with signalling see, and for messages. Ignored by default.
+    /// Called for changes that only participants with signalling see, and for messages. Ignored by default.
     fn room_update(&self, _update: &RoomUpdate) {}
 }
 
@@ -31,6 +31,14 @@ pub enum RoomUpdate {
     Unpublished(TrackId),
     /// The receiver's track has its first subscriber.
     Subscribed(TrackId),
+    /// The publisher of a track denies it to the receiver, or allows it again.
+    SubscriptionAllowed {
+        publisher: ParticipantSid,
+        track: TrackId,
+        is_allowed: bool,
+    },
+    /// An API client moves the receiver to this room.
+    Moved(Arc<RoomInfo>),
     Data(Arc<Data>),
 }
 
@@ -45,7 +53,7 @@ pub struct Data {
     pub is_reliable: bool,
     /// The DTMF key of the message. Callers hear it, and get nothing else of a message.
     pub key: Option<char>,
-    /// The identities of the receivers; empty for all others.
+    /// The identities or ids of the receivers; empty for all others.
     pub to: Vec<Box<str>>,
 }
 

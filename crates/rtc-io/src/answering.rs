@@ -10,28 +10,37 @@ use rtc::rtp_transceiver::{RTCRtpSenderId, RTCRtpTransceiverDirection};
 use rtc::shared::error::Error;
 
 use crate::connection::codec;
-use crate::offer::{MAX_SECTIONS, Section, sections, with_one_layer};
-use crate::peer::{CONNECT_TIMEOUT, Peer};
+use crate::ice::Credentials;
+use crate::offer::{Section, sections};
+use crate::peer::Peer;
 use crate::subscription::{SentTrack, Subscription};
-use crate::{Answer, PeerEvent};
+use crate::{Answer, Description, OfferedTrack, PeerEvent};
 
 impl Peer {
     /// Answers an offer, and places as many tracks as it has sections for.
-    pub(crate) fn answer(&mut self, id: u32, sdp: &str, now: Instant) -> Result<Answer, String> {
-        let sections = sections(sdp);
-        if sections.len() > MAX_SECTIONS {
-            return Err(format!("an offer may have {MAX_SECTIONS} media sections"));
-        }
-        let answered = self.answer_sections(sections, sdp, now);
-        let sdp = answered.map_err(|error| format!("the offer cannot be answered: {error}"))?;
+    pub(crate) fn answer(
+        &mut self,
+        id: u32,
+        offer: &Description,
+        now: Instant,
+    ) -> Result<Answer, Error> {
+        let offer = offer.as_str();
+        let sdp = self.answer_sections(sections(offer), offer, now)?;
+        self.ice.local = Credentials::of(&sdp);
+        self.ice.remote = Credentials::of(offer);
         self.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
-        self.connects_by.get_or_insert(now + CONNECT_TIMEOUT);
-        let published = self.sections.iter().filter_map(Section::published);
+        self.requested = (0, 0);
+        let published = self.sections.iter().flatten().filter_map(|section| {
+            Some(OfferedTrack {
+                client_id: section.published()?.to_owned(),
+                is_video: section.kind == RtpCodecKind::Video,
+            })
+        });
         Ok(Answer {
             id,
             sdp,
             track_by_mid: self.track_by_mid(),
-            published: published.map(str::to_owned).collect(),
+            published: published.collect(),
         })
     }
 
@@ -41,7 +50,7 @@ impl Peer {
         sdp: &str,
         now: Instant,
     ) -> Result<String, Error> {
-        let offer = RTCSessionDescription::offer(with_one_layer(sdp))?;
+        let offer = RTCSessionDescription::offer(sdp.to_owned())?;
         self.connection.set_remote_description(now, offer)?;
         // Sections whose track has ended rest until the next offer, so that clients notice the end.
         let mut resting = HashSet::new();
@@ -74,7 +83,7 @@ impl Peer {
         self.rest_unused_sections();
         let answer = self.connection.create_answer(None)?;
         self.connection.set_local_description(now, answer)?;
-        self.sections = sections;
+        self.sections = Some(sections);
         self.learn_payload_types();
         let answer = self.connection.local_description();
         Ok(answer.map(|answer| answer.sdp).unwrap_or_default())
@@ -113,13 +122,18 @@ impl Peer {
 
     /// Asks for an offer if a subscription has changed. Returns `None` before the first offer, which comes anyway.
     pub(crate) fn missing_sections(&mut self) -> Option<PeerEvent> {
-        if self.sections.is_empty() || !std::mem::take(&mut self.needs_offer) {
+        if self.sections.is_none() || !std::mem::take(&mut self.needs_offer) {
             return None;
         }
-        Some(PeerEvent::SectionsNeeded {
-            audio: self.missing(RtpCodecKind::Audio),
-            video: self.missing(RtpCodecKind::Video),
-        })
+        // Clients add sections for each request, so earlier requests are subtracted.
+        let audio = self
+            .missing(RtpCodecKind::Audio)
+            .saturating_sub(self.requested.0);
+        let video = self
+            .missing(RtpCodecKind::Video)
+            .saturating_sub(self.requested.1);
+        self.requested = (self.requested.0 + audio, self.requested.1 + video);
+        Some(PeerEvent::SectionsNeeded { audio, video })
     }
 
     /// How many more sections of a kind the client must offer.
@@ -131,7 +145,7 @@ impl Peer {
             .iter()
             .filter_map(|one| one.sent.as_ref());
         let used: HashSet<&str> = used.map(|sent| sent.mid.as_str()).collect();
-        let free = self.sections.iter();
+        let free = self.sections.iter().flatten();
         let free = free.filter(|one| one.receives(kind) && !used.contains(&*one.mid));
         let missing = wanted.count().saturating_sub(free.count());
         u32::try_from(missing).unwrap_or(u32::MAX)

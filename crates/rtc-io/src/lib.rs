@@ -1,23 +1,34 @@
-//! WebRTC connections of participants, on one UDP port.
+//! WebRTC connections of participants, on one UDP port and one TCP port.
 //!
 //! A thread owns the port and all connections. It answers offers, forwards each published track to its subscribers, and
-//! gives audio tracks to the room's mix. The `rtc` crate implements ICE, DTLS, SRTP and SCTP without I/O. Signalling
+//! gives audio tracks to the room's mix. The `rtc` crate implements DTLS, SRTP and SCTP without I/O. Signalling
 //! happens elsewhere: this crate gets session descriptions and returns them. Read [`Rtc`] and [`PeerEvent`] first.
 
 mod answering;
+mod budget;
+mod channels;
 mod connection;
+mod description;
 mod engine;
+mod feedback;
+mod ice;
 mod offer;
 mod offering;
 mod peer;
-mod picture_requests;
+mod peers;
+mod port;
+mod quality;
 mod rtc_handle;
 mod speaker;
 mod stun;
 mod subscription;
+mod tcp;
 mod track;
 
+pub use budget::Budget;
+pub use description::{Description, DescriptionError, LONGEST_DESCRIPTION};
+pub use quality::Quality;
 pub use rtc_handle::{
-    Answer, COMMAND_BOUND, Channel, LONGEST_OFFER, MAX_PEERS, Offer, PeerEvent, PeerEvents, PeerId,
+    Answer, COMMAND_BOUND, Channel, MAX_PEERS, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,
     Rtc, RtcConfig, RtcOwner, Speaker, start,
 };

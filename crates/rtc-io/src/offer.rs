@@ -2,14 +2,7 @@
 
 use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 
-/// The most media sections of an offer. Clients add one for each track that they publish or receive.
-pub(crate) const MAX_SECTIONS: usize = 512;
-
-/// The layers of LiveKit's clients from the largest to the smallest: full, half, quarter. Their order in an offer varies.
-/// Other clients list the preferred layer first.
-const LAYERS: [&str; 3] = ["f", "h", "q"];
-
-const AUDIO_LEVEL: &str = "urn:ietf:params:rtp-hdrext:ssrc-audio-level";
+use crate::connection::AUDIO_LEVEL;
 
 /// A media section of an offer (RFC 8866 §5.14).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -77,32 +70,6 @@ pub(crate) fn sections(sdp: &str) -> Vec<Section> {
     sections
 }
 
-/// Pauses all layers of each simulcast video but the largest (RFC 8853 §5.1), because only one is forwarded.
-pub(crate) fn with_one_layer(sdp: &str) -> String {
-    let mut changed = String::with_capacity(sdp.len() + 16);
-    for line in sdp.split_inclusive('\n') {
-        let Some(layers) = line.trim_end().strip_prefix("a=simulcast:send ") else {
-            changed.push_str(line);
-            continue;
-        };
-        let layers: Vec<&str> = layers
-            .split(';')
-            .map(|layer| layer.trim_start_matches('~'))
-            .collect();
-        let largest = LAYERS.iter().find(|layer| layers.contains(layer));
-        let largest = largest.or(layers.first());
-        let layers = layers.iter().map(|layer| match Some(layer) == largest {
-            true => (*layer).to_owned(),
-            false => format!("~{layer}"),
-        });
-        let layers: Vec<String> = layers.collect();
-        changed.push_str("a=simulcast:send ");
-        changed.push_str(&layers.join(";"));
-        changed.push_str("\r\n");
-    }
-    changed
-}
-
 fn read_attribute(section: &mut Section, attribute: &str) {
     let (name, value) = attribute.split_once(':').unwrap_or((attribute, ""));
     match name {
@@ -150,24 +117,6 @@ mod tests {
         assert!(facts.eq(expected), "{sections:?}");
         assert_eq!(sections[2].level_extension, Some(1));
         assert_eq!(sections[1].kind, RtpCodecKind::Video);
-    }
-
-    #[test]
-    fn smaller_layers_are_paused() {
-        let cases = [
-            ("a=simulcast:send q;h;f\r\n", "a=simulcast:send ~q;~h;f\r\n"),
-            (
-                "a=simulcast:send ~q;f\r\na=x\r\n",
-                "a=simulcast:send ~q;f\r\na=x\r\n",
-            ),
-            ("a=simulcast:send h;q\r\n", "a=simulcast:send h;~q\r\n"),
-            ("a=simulcast:send 1;2\r\n", "a=simulcast:send 1;~2\r\n"),
-            ("a=simulcast:send f\r\n", "a=simulcast:send f\r\n"),
-            (OFFER, OFFER),
-        ];
-        for (offer, expected) in cases {
-            assert_eq!(with_one_layer(offer), expected);
-        }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Offers to clients that expect them: those with a second connection for what they receive.
+//! Offers to clients that expect them: those with a second connection for the tracks that they receive.
 
 use std::time::Instant;
 
@@ -9,10 +9,12 @@ use rtc::rtp_transceiver::RTCRtpTransceiverDirection;
 use rtc::shared::error::Error;
 
 use crate::answering::mid_of;
+use crate::channels::LABELS;
 use crate::connection::codec;
-use crate::peer::{CONNECT_TIMEOUT, LABELS, Peer};
+use crate::ice::Credentials;
+use crate::peer::Peer;
 use crate::subscription::SentTrack;
-use crate::{Channel, Offer};
+use crate::{Channel, Description, Offer};
 
 /// The offers of a connection. The next one follows when the client has answered.
 #[derive(Default)]
@@ -86,7 +88,7 @@ impl Peer {
         {
             sent.mid = mid_of(&mut self.connection, sent.sender).unwrap_or_default();
         }
-        self.connects_by.get_or_insert(now + CONNECT_TIMEOUT);
+        self.ice.local = Credentials::of(&sdp);
         let track_by_mid = self.track_by_mid();
         Ok(Offer {
             id,
@@ -108,14 +110,20 @@ impl Peer {
     }
 
     /// Takes the answer to the last offer. Others are ignored.
-    pub(crate) fn take_answer(&mut self, id: u32, sdp: &str, now: Instant) -> Result<(), Error> {
+    pub(crate) fn take_answer(
+        &mut self,
+        id: u32,
+        sdp: &Description,
+        now: Instant,
+    ) -> Result<(), Error> {
         let Some(offers) = &mut self.offers else {
             return Ok(());
         };
         // Older clients do not number their answers.
         if offers.is_pending && (id == 0 || id == offers.last_id) {
             offers.is_pending = false;
-            let answer = RTCSessionDescription::answer(sdp.to_owned())?;
+            let answer = RTCSessionDescription::answer(sdp.as_str().to_owned())?;
+            self.ice.remote = Credentials::of(sdp.as_str());
             self.connection.set_remote_description(now, answer)?;
         }
         Ok(())

@@ -1,92 +1,96 @@
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use rtc::data_channel::RTCDataChannelId;
 use rtc::peer_connection::RTCPeerConnection;
 use rtc::peer_connection::event::{RTCDataChannelEvent, RTCPeerConnectionEvent};
 use rtc::peer_connection::message::RTCMessage;
 use rtc::peer_connection::state::RTCPeerConnectionState;
-use rtc::peer_connection::transport::RTCIceCandidateInit;
 use rtc::rtcp::Packet as RtcpPacket;
-use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication;
 use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use rtc::sansio::Protocol as _;
 use rtc::shared::error::Error;
 use rtc::shared::{TaggedBytesMut, TransportContext, TransportProtocol};
 use tandem_model::{ParticipantSid, TrackId};
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use crate::connection::{candidate, connection};
+use crate::channels::Channels;
+use crate::connection::{Candidates, connection};
+use crate::feedback::{Bandwidth, Feedback, estimated_bitrate, requested_pictures};
+use crate::ice::IceLite;
 use crate::offer::Section;
 use crate::offering::Offers;
-use crate::picture_requests::requested;
+use crate::port::Route;
+use crate::stun::is_stun;
 use crate::subscription::Subscription;
 use crate::track::MediaPacket;
-use crate::{Channel, PeerEvent, PeerEvents};
+use crate::{Budget, Channel, PeerEvent};
 
-/// How long a client may take from its first offer until media can flow.
-pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
-/// The most octets of messages that wait for a slow client.
-const MAX_BUFFERED: usize = 4 << 20;
-/// The most octets of messages that wait for a client to open its channel.
-const MAX_EARLY: usize = 256 << 10;
-/// The labels of LiveKit's data channels.
-pub(crate) const LABELS: [(&str, Channel); 2] =
-    [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
+/// The octets of datagrams that a client may send in a second, 67 Mbit/s, and the time for which it may send them at once.
+const OCTETS_PER_SECOND: u32 = 8 << 20;
+const BURST: Duration = Duration::from_millis(250);
+/// A shorter datagram counts as this many octets, which allows 8,000 datagrams a second.
+const LEAST_COST: usize = 1 << 10;
 
-/// The connection of one client.
+/// The connection of one client. Performs no I/O.
 pub(crate) struct Peer {
     pub(crate) connection: RTCPeerConnection,
-    pub(crate) events: Arc<dyn PeerEvents>,
+    pub(crate) ice: IceLite,
     /// The address that the client sends to.
     address: SocketAddr,
-    /// The client's ids of the tracks that it publishes.
-    pub(crate) track_by_client_id: HashMap<String, TrackId>,
+    /// Datagrams that precede those of the library.
+    outgoing: VecDeque<(BytesMut, Route)>,
+    budget: Budget,
+    publications: Vec<Publication>,
     pub(crate) subscriptions: Vec<Subscription>,
-    /// The sections of the last offer.
-    pub(crate) sections: Vec<Section>,
-    channels: Vec<(RTCDataChannelId, Channel)>,
-    /// Reliable messages from before the client opened its channel.
-    early: Vec<Bytes>,
+    /// The sections of the last offer; `None` before the first.
+    pub(crate) sections: Option<Vec<Section>>,
+    channels: Channels,
+    bandwidth: Bandwidth,
     /// A subscription has changed since the client was last asked for an offer.
     pub(crate) needs_offer: bool,
-    pub(crate) connects_by: Option<Instant>,
+    /// The audio and video sections that the client has been asked for since its last offer.
+    pub(crate) requested: (u32, u32),
     /// Set if this side offers.
     pub(crate) offers: Option<Offers>,
 }
 
-/// Media and data that a client has sent.
+/// A track that the client sends.
+struct Publication {
+    /// The id of the track in the client's offers.
+    client_id: String,
+    track: TrackId,
+    /// The number of the header extension with the audio level (RFC 6464).
+    level_extension: Option<u8>,
+}
+
+/// Input of a client that concerns other clients.
 pub(crate) enum Received {
     Media(TrackId, MediaPacket),
-    Data(Channel, Bytes),
     /// The client needs a whole picture of a video track before it can go on.
     PictureLost(TrackId),
 }
 
 impl Peer {
     pub(crate) fn new(
-        address: SocketAddr,
-        events: Arc<dyn PeerEvents>,
+        candidates: Candidates,
         is_offering: bool,
         now: Instant,
     ) -> Result<Self, Error> {
-        let mut connection = connection(now)?;
-        connection.add_local_candidate(candidate(address)?)?;
-        // An empty candidate ends the list.
-        connection.add_local_candidate(RTCIceCandidateInit::default())?;
         let mut peer = Self {
-            connection,
-            events,
-            address,
-            track_by_client_id: HashMap::new(),
+            connection: connection(candidates, now)?,
+            ice: IceLite::new(),
+            address: SocketAddr::new(candidates.ip, candidates.udp_port),
+            outgoing: VecDeque::new(),
+            budget: Budget::new(OCTETS_PER_SECOND, BURST, now),
+            publications: Vec::new(),
             subscriptions: Vec::new(),
-            sections: Vec::new(),
-            channels: Vec::new(),
-            early: Vec::new(),
+            sections: None,
+            channels: Channels::new(now),
+            bandwidth: Bandwidth::default(),
             needs_offer: false,
-            connects_by: None,
+            requested: (0, 0),
             offers: None,
         };
         if is_offering {
@@ -104,21 +108,27 @@ impl Peer {
         sent.collect()
     }
 
-    /// The username fragment of the current connectivity checks. An offer that restarts ICE changes it.
-    pub(crate) fn ufrag(&self) -> Option<String> {
-        let description = self.connection.local_description()?;
-        let line = description
-            .sdp
-            .lines()
-            .find_map(|line| line.strip_prefix("a=ice-ufrag:"));
-        line.map(|ufrag| ufrag.trim_end().to_owned())
+    /// The tracks that the client sends or receives.
+    pub(crate) fn tracks(&self) -> impl Iterator<Item = &TrackId> {
+        let published = self.publications.iter().map(|one| &one.track);
+        published.chain(self.subscriptions.iter().map(|one| &one.track))
     }
 
-    /// The kind of a track that the client has offered under its own id.
-    pub(crate) fn published_kind(&self, client_id: &str) -> RtpCodecKind {
-        let mut sections = self.sections.iter();
-        let section = sections.find(|section| section.track.as_deref() == Some(client_id));
+    /// Names a track that the client has offered under its own id, and returns its kind.
+    pub(crate) fn publish(&mut self, client_id: String, track: TrackId) -> RtpCodecKind {
+        let mut sections = self.sections.iter().flatten();
+        let section = sections.find(|section| section.published() == Some(&client_id));
+        let level_extension = section.and_then(|section| section.level_extension);
+        self.publications.push(Publication {
+            client_id,
+            track,
+            level_extension,
+        });
         section.map_or(RtpCodecKind::Audio, |section| section.kind)
+    }
+
+    pub(crate) fn unpublish(&mut self, track: &TrackId) {
+        self.publications.retain(|one| one.track != *track);
     }
 
     pub(crate) fn subscribe(
@@ -127,34 +137,73 @@ impl Peer {
         track: TrackId,
         kind: RtpCodecKind,
     ) {
-        self.subscriptions.push(Subscription {
-            publisher,
-            track,
-            kind,
-            sent: None,
-            is_ended: false,
-        });
+        self.subscriptions
+            .push(Subscription::new(publisher, track, kind));
         self.needs_offer = true;
     }
 
     pub(crate) fn unsubscribe(&mut self, track: &TrackId) {
         self.subscriptions
             .retain(|one| one.track != *track || one.sent.is_some());
-        for subscription in &mut self.subscriptions {
-            if subscription.track == *track {
-                subscription.is_ended = true;
-                self.needs_offer = true;
-            }
+        if let Some(subscription) = self.subscription(track) {
+            subscription.is_ended = true;
+            self.needs_offer = true;
         }
     }
 
-    /// Handles a datagram from the client.
-    pub(crate) fn receive(&mut self, datagram: &[u8], source: SocketAddr, now: Instant) {
+    pub(crate) fn set_paused(&mut self, track: &TrackId, is_paused: bool) {
+        if let Some(subscription) = self.subscription(track) {
+            subscription.is_paused = is_paused;
+        }
+    }
+
+    fn subscription(&mut self, track: &TrackId) -> Option<&mut Subscription> {
+        let mut subscriptions = self.subscriptions.iter_mut();
+        subscriptions.find(|one| one.track == *track && !one.is_ended)
+    }
+
+    /// Answers a connectivity check. `None` if it is not authentic.
+    pub(crate) fn receive_check(
+        &mut self,
+        datagram: &[u8],
+        route: Route,
+        now: Instant,
+    ) -> Option<()> {
+        let response = self.ice.answer_check(datagram, route)?;
+        self.outgoing.push_back((BytesMut::from(&*response), route));
+        let nomination = self.ice.nomination()?;
+        self.feed(&nomination, now);
+        // The library accepts a nomination only after its own check of the pair has succeeded.
+        let written = std::iter::from_fn(|| self.connection.poll_write());
+        for datagram in written.map(|written| written.message).collect::<Vec<_>>() {
+            if !is_stun(&datagram) {
+                self.outgoing.push_back((datagram, self.ice.selected?));
+            } else if let Some(response) = self.ice.answer_library(&datagram) {
+                self.feed(&response, now);
+                self.feed(&nomination, now);
+            }
+        }
+        Some(())
+    }
+
+    /// Handles DTLS, RTP or RTCP from a route that the client has checked.
+    pub(crate) fn receive(&mut self, datagram: &[u8], route: Route, now: Instant) {
+        if self.budget.overdrawn_until(now).is_some() {
+            return webrtc_limited(WebrtcLimit::DatagramRate);
+        }
+        self.budget.spend(datagram.len().max(LEAST_COST), now);
+        // Some clients nominate every pair. The one that they send on is their choice.
+        self.ice.selected = Some(route);
+        self.feed(datagram, now);
+    }
+
+    /// Gives the library a datagram, as if all came over one candidate pair.
+    fn feed(&mut self, datagram: &[u8], now: Instant) {
         let received = self.connection.handle_read(TaggedBytesMut {
             now,
             transport: TransportContext {
                 local_addr: self.address,
-                peer_addr: source,
+                peer_addr: self.address,
                 ecn: None,
                 transport_protocol: TransportProtocol::UDP,
             },
@@ -165,195 +214,161 @@ impl Peer {
         }
     }
 
-    /// Sends a packet of a track that the client has subscribed to.
-    pub(crate) fn send_media(&mut self, track: &TrackId, packet: &MediaPacket, now: Instant) {
-        let sent = self
-            .subscriptions
-            .iter()
-            .find(|one| one.track == *track && !one.is_ended);
-        let Some(sent) = sent.and_then(|one| one.sent.as_ref()) else {
-            return;
-        };
-        let packet = rtc::rtp::Packet {
-            header: rtc::rtp::Header {
-                version: 2,
-                marker: packet.is_marked,
-                payload_type: sent.payload_type,
-                sequence_number: packet.sequence,
-                timestamp: packet.timestamp,
-                ssrc: sent.ssrc,
-                ..Default::default()
-            },
-            payload: packet.payload.clone(),
-        };
-        if let Some(mut sender) = self.connection.rtp_sender(sent.sender)
+    /// Sends a packet of a track that the client has subscribed to, unless the track is muted or paused.
+    pub(crate) fn send_media(
+        &mut self,
+        track: &TrackId,
+        packet: &MediaPacket,
+        is_muted: bool,
+        now: Instant,
+    ) {
+        if let Some(subscription) = self.subscription(track)
+            && let Some((sender, packet)) = subscription.rewrite(packet, is_muted)
+            && let Some(mut sender) = self.connection.rtp_sender(sender)
             && let Err(error) = sender.write_rtp(now, packet)
         {
             tracing::debug!(%error, "a packet for a WebRTC client was dropped");
         }
     }
 
-    /// Sends a message, unless the client is too slow. Reliable ones wait until it has opened the channel, because
-    /// others may talk to it as soon as it has joined.
     pub(crate) fn send_data(&mut self, channel: Channel, octets: Bytes, now: Instant) {
-        let Some((id, _)) = self.channels.iter().find(|(_, other)| *other == channel) else {
-            let waiting: usize = self.early.iter().map(Bytes::len).sum();
-            if channel == Channel::Reliable && waiting + octets.len() <= MAX_EARLY {
-                self.early.push(octets);
-            }
-            return;
-        };
-        if let Some(mut channel) = self.connection.data_channel(*id)
-            && channel.outstanding_bytes() + octets.len() <= MAX_BUFFERED
-            && let Err(error) = channel.send(now, BytesMut::from(octets))
-        {
-            tracing::debug!(%error, "a message for a WebRTC client was dropped");
-        }
+        self.channels
+            .send(&mut self.connection, channel, octets, now);
     }
 
-    /// The next media or message from the client.
-    pub(crate) fn poll_received(&mut self) -> Option<Received> {
-        loop {
-            match self.connection.poll_read()?.message {
-                RTCMessage::RtpPacket(client_id, packet) => {
-                    if let Some(track) = self.track_by_client_id.get(&client_id) {
-                        let level_below = self.level_below(&client_id, &packet);
-                        let packet = MediaPacket {
-                            sequence: packet.header.sequence_number,
-                            timestamp: packet.header.timestamp,
-                            is_marked: packet.header.marker,
-                            level_below,
-                            payload: packet.payload,
-                        };
-                        return Some(Received::Media(track.clone(), packet));
-                    }
-                }
-                RTCMessage::RtcpPacket(_, packets) => {
-                    if let Some(track) = self.lost_picture(&packets) {
-                        return Some(Received::PictureLost(track));
-                    }
-                }
-                RTCMessage::DataChannelMessage(id, message) => {
-                    let known = self.channels.iter().find(|(other, _)| *other == id);
-                    if let Some((_, channel)) = known {
-                        return Some(Received::Data(*channel, message.data.freeze()));
-                    }
-                }
-                _ => {}
+    /// Appends the media and feedback that the client has sent.
+    pub(crate) fn take_received(&mut self, received: &mut Vec<Received>) {
+        while let Some(read) = self.connection.poll_media_read() {
+            if let RTCMessage::RtcpPacket(_, packets) = &read.message {
+                self.take_feedback(packets, received, read.now);
+            } else if let RTCMessage::RtpPacket(client_id, packet) = read.message
+                && let Some(one) = self
+                    .publications
+                    .iter()
+                    .find(|one| one.client_id == client_id)
+            {
+                let packet = MediaPacket::from_rtp(packet, one.level_extension);
+                received.push(Received::Media(one.track.clone(), packet));
             }
         }
     }
 
-    /// The video track of which the client asks for a whole picture.
-    fn lost_picture(&self, packets: &[Box<dyn RtcpPacket>]) -> Option<TrackId> {
-        let requested = requested(packets);
-        let mut subscriptions = self.subscriptions.iter();
-        let subscription = subscriptions.find(|one| {
+    fn take_feedback(
+        &mut self,
+        packets: &[Box<dyn RtcpPacket>],
+        received: &mut Vec<Received>,
+        now: Instant,
+    ) {
+        let requested = requested_pictures(packets);
+        let lost = self.subscriptions.iter().filter(|one| {
             let sent = one.sent.as_ref();
             sent.is_some_and(|sent| requested.contains(&sent.ssrc))
         });
-        Some(subscription?.track.clone())
+        received.extend(lost.map(|one| Received::PictureLost(one.track.clone())));
+        if let Some(bitrate) = estimated_bitrate(packets) {
+            self.bandwidth.update(bitrate, now);
+        }
     }
 
-    /// Asks the client for a whole picture of a track that it publishes.
-    pub(crate) fn request_picture(&mut self, track: &TrackId, now: Instant) {
-        let published = &self.track_by_client_id;
-        let Some((client_id, _)) = published.iter().find(|(_, other)| *other == track) else {
+    /// The bit/s that the client can receive of each of its videos; `None` if no limit is known.
+    pub(crate) fn video_bitrate(&self, now: Instant) -> Option<u32> {
+        let videos = self
+            .subscriptions
+            .iter()
+            .filter(|one| one.kind == RtpCodecKind::Video && !one.is_paused);
+        self.bandwidth.share(videos.count(), now)
+    }
+
+    /// Limits the bit/s of a track that the client publishes; `None` lifts the limit.
+    pub(crate) fn limit_bitrate(&mut self, track: &TrackId, limit: Option<u32>, now: Instant) {
+        // Clients apply the limit to the sum of their videos.
+        let sent = self
+            .sections
+            .iter()
+            .flatten()
+            .filter(|one| one.published().is_some());
+        let videos = sent.filter(|one| one.kind == RtpCodecKind::Video).count() as u32;
+        self.send_feedback(
+            track,
+            Feedback::Bitrate(limit.map(|limit| limit.saturating_mul(videos))),
+            now,
+        );
+    }
+
+    /// Sends feedback on a track that the client publishes.
+    pub(crate) fn send_feedback(&mut self, track: &TrackId, feedback: Feedback, now: Instant) {
+        let Some(publication) = self.publications.iter().find(|one| one.track == *track) else {
             return;
         };
         let all: Vec<_> = self.connection.get_transceivers().collect();
         for id in all {
             let section = self.connection.rtp_transceiver(id);
             let receiver = section.and_then(|section| section.receiver());
-            let Some(mut receiver) = receiver.and_then(|id| self.connection.rtp_receiver(id))
-            else {
-                continue;
-            };
-            if receiver.track().track_id() != client_id {
-                continue;
-            }
-            let requests = receiver.track().ssrcs().map(|media_ssrc| {
-                let request = PictureLossIndication {
-                    sender_ssrc: 0,
-                    media_ssrc,
-                };
-                Box::new(request) as Box<dyn RtcpPacket>
-            });
-            let requests = requests.collect();
-            if let Err(error) = receiver.write_rtcp(now, requests) {
-                tracing::debug!(%error, "a request for a picture was dropped");
+            if let Some(mut receiver) = receiver.and_then(|id| self.connection.rtp_receiver(id))
+                && *receiver.track().track_id() == publication.client_id
+            {
+                let packets = receiver
+                    .track()
+                    .ssrcs()
+                    .map(|ssrc| feedback.packet(ssrc))
+                    .collect();
+                if let Err(error) = receiver.write_rtcp(now, packets) {
+                    tracing::debug!(%error, "feedback for a publisher was dropped");
+                }
             }
         }
     }
 
-    /// The level that the client states. Without one, a packet counts as silent.
-    fn level_below(&self, client_id: &str, packet: &rtc::rtp::Packet) -> u8 {
-        let mut sections = self.sections.iter();
-        let section = sections.find(|section| section.track.as_deref() == Some(client_id));
-        let number = section.and_then(|section| section.level_extension);
-        let level = number.and_then(|number| packet.header.get_extension(number));
-        level
-            .and_then(|level| level.first().copied())
-            .map_or(127, |level| level & 0x7f)
+    /// The next event for signalling.
+    pub(crate) fn poll_event(&mut self, now: Instant) -> Option<PeerEvent> {
+        if let Some(event) = self.poll_state(now) {
+            return Some(event);
+        }
+        // After the state, because a channel must be known before its first message.
+        if let Some((channel, octets)) = self.channels.poll(&mut self.connection, now) {
+            return Some(PeerEvent::Data(channel, octets));
+        }
+        if self.can_offer() {
+            let rejected = |error: Error| PeerEvent::Rejected(error.to_string());
+            return Some(self.offer(now).map_or_else(rejected, PeerEvent::Offered));
+        }
+        self.missing_sections()
     }
 
-    /// The next event for signalling.
     #[expect(
         clippy::wildcard_enum_match_arm,
         reason = "the library has more kinds, and adds others"
     )]
-    pub(crate) fn poll_event(&mut self, now: Instant) -> Option<PeerEvent> {
-        while let Some(event) = self.connection.poll_event() {
-            match event {
+    fn poll_state(&mut self, now: Instant) -> Option<PeerEvent> {
+        loop {
+            match self.connection.poll_event()? {
                 RTCPeerConnectionEvent::OnConnectionStateChangeEvent(state) => match state {
-                    RTCPeerConnectionState::Connected => {
-                        self.connects_by = None;
-                        return Some(PeerEvent::Connected);
-                    }
-                    RTCPeerConnectionState::Disconnected => return Some(PeerEvent::Disconnected),
+                    RTCPeerConnectionState::Connected => return Some(PeerEvent::Connected),
                     RTCPeerConnectionState::Failed | RTCPeerConnectionState::Closed => {
                         return Some(PeerEvent::Failed);
                     }
                     _ => {}
                 },
                 RTCPeerConnectionEvent::OnDataChannel(RTCDataChannelEvent::OnOpen(id)) => {
-                    self.open_channel(id, now);
+                    self.channels.open(&mut self.connection, id, now);
                 }
                 _ => {}
             }
         }
-        let is_late = self.connects_by.is_some_and(|deadline| now >= deadline);
-        is_late.then(|| {
-            self.connects_by = None;
-            PeerEvent::Failed
+    }
+
+    /// The next datagram for the client. The library's STUN messages never leave.
+    pub(crate) fn poll_datagram(&mut self) -> Option<(BytesMut, Route)> {
+        self.outgoing.pop_front().or_else(|| {
+            let mut written = std::iter::from_fn(|| self.connection.poll_write());
+            let written = written.find(|written| !is_stun(&written.message))?;
+            Some((written.message, self.ice.selected?))
         })
     }
 
-    fn open_channel(&mut self, id: RTCDataChannelId, now: Instant) {
-        let Some(channel) = self.connection.data_channel(id) else {
-            return;
-        };
-        let known = LABELS.iter().find(|(label, _)| *label == channel.label());
-        if let Some((_, kind)) = known {
-            self.channels.retain(|(_, other)| other != kind);
-            self.channels.push((id, *kind));
-            if *kind == Channel::Reliable {
-                for message in std::mem::take(&mut self.early) {
-                    self.send_data(Channel::Reliable, message, now);
-                }
-            }
-        }
-    }
-
-    /// The next datagram for the client, and its destination.
-    pub(crate) fn poll_datagram(&mut self) -> Option<(BytesMut, SocketAddr)> {
-        let datagram = self.connection.poll_write()?;
-        Some((datagram.message, datagram.transport.peer_addr))
-    }
-
-    pub(crate) fn poll_timeout(&mut self) -> Option<Instant> {
+    pub(crate) fn poll_timeout(&mut self, now: Instant) -> Option<Instant> {
         let own = self.connection.poll_timeout();
-        own.into_iter().chain(self.connects_by).min()
+        own.into_iter().chain(self.channels.paused_until(now)).min()
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
@@ -366,9 +381,7 @@ impl Peer {
         // Fails only if it is closed already.
         let _ = self.connection.close();
     }
-
-    /// The tracks that the client receives.
-    pub(crate) fn subscribed(&self) -> impl Iterator<Item = &TrackId> {
-        self.subscriptions.iter().map(|one| &one.track)
-    }
 }
+
+#[cfg(test)]
+mod tests;

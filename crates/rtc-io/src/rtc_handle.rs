@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 use std::io;
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread::JoinHandle;
@@ -10,20 +10,24 @@ use crossbeam_channel::{Sender, bounded};
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rtp_io::{TrackInput, TrackPacket, TrackSink};
 
+use crate::connection::Candidates;
 use crate::engine::Engine;
+use crate::port::Port;
+use crate::tcp::TcpPort;
+use crate::{Description, Quality};
 
 /// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
 pub const COMMAND_BOUND: usize = 65_536;
 /// The most connections of a node.
 pub const MAX_PEERS: usize = 10_000;
-/// The longest offer in octets. A client with 100 tracks sends 150 kB.
-pub const LONGEST_OFFER: usize = 512 << 10;
 
-/// Settings of the WebRTC port.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// The sockets for WebRTC, which are bound to the same IP address.
+#[derive(Debug)]
 pub struct RtcConfig {
-    /// The UDP address of all connections. Default port: 7885.
-    pub listen: SocketAddr,
+    /// Carries all connections that can use UDP.
+    pub udp: UdpSocket,
+    /// Carries the others.
+    pub tcp: TcpListener,
     /// The address that clients get. Default: the one that is bound, or the one that reaches the client.
     pub advertised_ip: Option<IpAddr>,
 }
@@ -49,8 +53,16 @@ pub struct Answer {
     pub sdp: String,
     /// The media sections in which the client receives tracks.
     pub track_by_mid: BTreeMap<String, TrackId>,
-    /// The client's ids of the tracks that it publishes.
-    pub published: Vec<String>,
+    /// The tracks that the client sends.
+    pub published: Vec<OfferedTrack>,
+}
+
+/// A track that a client sends according to its offer.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OfferedTrack {
+    /// The client's own id of the track.
+    pub client_id: String,
+    pub is_video: bool,
 }
 
 /// An offer to a client that has two connections.
@@ -93,20 +105,19 @@ pub enum PeerEvent {
     },
     /// Media can flow.
     Connected,
-    /// Nothing arrives from the client. It may return with another offer.
-    Disconnected,
     /// The connection is lost.
     Failed,
     Data(Channel, Bytes),
     /// Speakers whose level has changed.
     Speakers(Vec<Speaker>),
+    /// The quality of the client and of the publishers that it receives, every 5 s.
+    Quality(BTreeMap<ParticipantSid, Quality>),
 }
 
 pub(crate) enum Command {
     Open {
         peer: PeerId,
-        /// The address that the client gets.
-        address: SocketAddr,
+        candidates: Candidates,
         events: Arc<dyn PeerEvents>,
         /// Whether this side offers.
         is_offering: bool,
@@ -114,13 +125,13 @@ pub(crate) enum Command {
     Offer {
         peer: PeerId,
         id: u32,
-        sdp: String,
+        sdp: Description,
     },
     /// The answer to an offer of this side.
     Answer {
         peer: PeerId,
         id: u32,
-        sdp: String,
+        sdp: Description,
     },
     RestartIce(PeerId),
     /// The track that a client's own id stands for.
@@ -136,6 +147,7 @@ pub(crate) enum Command {
         track: TrackId,
     },
     Unsubscribe(PeerId, TrackId),
+    SetPaused(PeerId, TrackId, bool),
     SetMix(TrackId, Option<TrackInput>),
     SetMuted(TrackId, bool),
     /// The next 20 ms of a caller's track.
@@ -157,6 +169,7 @@ struct Shared {
     commands: Sender<Command>,
     next_peer: AtomicU64,
     address: SocketAddr,
+    tcp_port: u16,
     advertised_ip: Option<IpAddr>,
 }
 
@@ -166,22 +179,23 @@ pub struct RtcOwner {
     thread: JoinHandle<()>,
 }
 
-/// Binds the port and starts its thread.
+/// Starts the thread of the sockets.
 ///
 /// # Errors
-/// The port is in use, or the system cannot start a thread.
+/// The system cannot configure the sockets or start a thread.
 pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
-    let socket = UdpSocket::bind(config.listen)?;
-    socket.set_nonblocking(true)?;
-    let address = socket.local_addr()?;
+    let address = config.udp.local_addr()?;
+    let tcp_port = config.tcp.local_addr()?.port();
+    let port = Port::new(config.udp, TcpPort::new(config.tcp)?)?;
     let (commands, inbox) = bounded(COMMAND_BOUND);
-    let engine = Engine::new(socket, inbox);
+    let engine = Engine::new(port, inbox);
     let thread = std::thread::Builder::new().name("rtc".to_owned());
     let thread = thread.spawn(|| engine.run())?;
     let shared = Shared {
         commands: commands.clone(),
         next_peer: AtomicU64::new(1),
         address,
+        tcp_port,
         advertised_ip: config.advertised_ip,
     };
     let rtc = Rtc {
@@ -191,7 +205,13 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
 }
 
 impl Rtc {
-    /// The bound address.
+    /// The address at which a client reaches this node.
+    #[must_use]
+    pub fn ip_for(&self, client: IpAddr) -> IpAddr {
+        self.shared.ip_for(client).to_canonical()
+    }
+
+    /// The bound UDP address.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.shared.address
@@ -212,10 +232,14 @@ impl Rtc {
 
     fn open_as(&self, client: IpAddr, events: Arc<dyn PeerEvents>, is_offering: bool) -> PeerId {
         let peer = PeerId(self.shared.next_peer.fetch_add(1, Ordering::Relaxed));
-        let address = SocketAddr::new(self.shared.ip_for(client), self.shared.address.port());
+        let candidates = Candidates {
+            ip: self.ip_for(client),
+            udp_port: self.shared.address.port(),
+            tcp_port: self.shared.tcp_port,
+        };
         self.send_command(Command::Open {
             peer,
-            address,
+            candidates,
             events,
             is_offering,
         });
@@ -223,12 +247,12 @@ impl Rtc {
     }
 
     /// Answers an offer. [`PeerEvent::Answered`] or [`PeerEvent::Rejected`] follows.
-    pub fn offer(&self, peer: PeerId, id: u32, sdp: String) {
+    pub fn offer(&self, peer: PeerId, id: u32, sdp: Description) {
         self.send_command(Command::Offer { peer, id, sdp });
     }
 
     /// Takes the answer to [`PeerEvent::Offered`].
-    pub fn answer(&self, peer: PeerId, id: u32, sdp: String) {
+    pub fn answer(&self, peer: PeerId, id: u32, sdp: Description) {
         self.send_command(Command::Answer { peer, id, sdp });
     }
 
@@ -265,6 +289,11 @@ impl Rtc {
     /// Stops sending a track to a client.
     pub fn unsubscribe(&self, peer: PeerId, track: TrackId) {
         self.send_command(Command::Unsubscribe(peer, track));
+    }
+
+    /// Stops or resumes the packets of a track for one subscriber, without another offer.
+    pub fn set_paused(&self, peer: PeerId, track: TrackId, is_paused: bool) {
+        self.send_command(Command::SetPaused(peer, track, is_paused));
     }
 
     /// Adds the audio of a track to a mix; `None` removes it.
@@ -309,7 +338,6 @@ impl Rtc {
 }
 
 impl Shared {
-    /// The address at which a client reaches this node.
     fn ip_for(&self, client: IpAddr) -> IpAddr {
         let bound = self.address.ip();
         if let Some(ip) = self.advertised_ip {

@@ -6,6 +6,7 @@ use tandem_model::ParticipantSid;
 use tandem_rtp_io::{TrackInput, TrackPacket};
 
 use crate::PeerId;
+use crate::quality::LossMeter;
 use crate::speaker::SpeakerMeter;
 
 /// How often a publisher is asked for a whole picture at most. One costs as much as many ordinary ones.
@@ -22,6 +23,9 @@ pub(crate) struct Track {
     pub(crate) mix: Option<TrackInput>,
     pub(crate) is_muted: bool,
     pub(crate) meter: SpeakerMeter,
+    pub(crate) loss: LossMeter,
+    /// Whether the publisher was given a highest bitrate.
+    pub(crate) is_limited: bool,
     /// When the publisher was last asked for a whole picture.
     pub(crate) picture_requested_at: Option<Instant>,
 }
@@ -47,6 +51,8 @@ impl Track {
             mix: None,
             is_muted: false,
             meter: SpeakerMeter::default(),
+            loss: LossMeter::default(),
+            is_limited: false,
             picture_requested_at: None,
         }
     }
@@ -54,15 +60,20 @@ impl Track {
     /// Whether the publisher should be asked for a whole picture now. If not, a subscriber asks again.
     pub(crate) fn may_request_picture(&mut self, now: Instant) -> bool {
         let last = self.picture_requested_at;
-        let is_due = last.is_none_or(|last| now.duration_since(last) >= PICTURE_INTERVAL);
+        let is_due = self.kind == RtpCodecKind::Video
+            && last.is_none_or(|last| now.duration_since(last) >= PICTURE_INTERVAL);
         if is_due {
             self.picture_requested_at = Some(now);
         }
         is_due
     }
 
-    /// Gives a packet to the room's mix, and to the meter.
+    /// Gives a packet to the room's mix, and to the meters.
     pub(crate) fn receive(&mut self, packet: &MediaPacket) {
+        self.loss.add(packet.sequence);
+        if self.is_muted {
+            return;
+        }
         self.meter.add(packet.level_below);
         if let Some(mix) = &self.mix
             && self.kind == RtpCodecKind::Audio
@@ -73,6 +84,21 @@ impl Track {
                 level_below: packet.level_below,
                 payload: packet.payload.to_vec(),
             });
+        }
+    }
+}
+
+impl MediaPacket {
+    /// A packet without a level counts as silent.
+    pub(crate) fn from_rtp(packet: rtc::rtp::Packet, level_extension: Option<u8>) -> Self {
+        let level = level_extension.and_then(|number| packet.header.get_extension(number));
+        let level = level.and_then(|level| level.first().copied());
+        Self {
+            sequence: packet.header.sequence_number,
+            timestamp: packet.header.timestamp,
+            is_marked: packet.header.marker,
+            level_below: level.unwrap_or(u8::MAX) & 0x7f,
+            payload: packet.payload,
         }
     }
 }

@@ -18,9 +18,9 @@ pub(crate) async fn index(State(http): State<Http>, headers: HeaderMap) -> Respo
     let accept = headers.get(ACCEPT);
     let accept = accept.and_then(|accept| accept.to_str().ok());
     let is_browser = accept.is_some_and(|accept| accept.contains("text/html"));
-    match http.has_page && is_browser {
-        true => Html(INDEX).into_response(),
-        false => "OK".into_response(),
+    match http.test_phone.filter(|_| is_browser) {
+        Some(phone) => Html(INDEX.replace("{test_phone}", &phone.to_string())).into_response(),
+        None => "OK".into_response(),
     }
 }
 
@@ -31,7 +31,7 @@ pub(crate) async fn file(State(http): State<Http>, Path(name): Path<String>) -> 
         "livekit-client.js" => ("text/javascript", SDK),
         _ => return StatusCode::NOT_FOUND.into_response(),
     };
-    if !http.has_page {
+    if http.test_phone.is_none() {
         return StatusCode::NOT_FOUND.into_response();
     }
     // A newer node may have a newer page.

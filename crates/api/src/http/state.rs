@@ -1,3 +1,5 @@
+use std::net::SocketAddr;
+
 use tandem_telemetry::instruments::MetricsPage;
 
 use crate::Api;
@@ -18,7 +20,7 @@ pub(crate) struct Http {
     pub(crate) metrics: MetricsPage,
     pub(crate) limits: RequestLimits,
     pub(crate) readiness: Readiness,
-    /// Whether browsers get a page for calls.
-    pub(crate) has_page: bool,
+    /// The SIP address that the page for calls offers; `None` without the page.
+    pub(crate) test_phone: Option<SocketAddr>,
     pub(crate) signal: Signal,
 }

@@ -1,10 +1,15 @@
 //! MoveParticipant: moves a participant to another room, as needed for warm transfers.
 
+use std::time::Duration;
+
 use tandem_control_plane::outbound::{MoveError, MoveRequest};
+use tandem_model::{RoomConfig, RoomName};
+use tandem_rooms::{ParticipantHandle, ParticipantInfo, ParticipantKind};
 use tandem_wire::livekit as wire;
 
 use super::from_wire::room_name;
 use super::participants::call_of;
+use super::room_service::room_unreachable;
 use super::sip_failure::PREFIX;
 use crate::auth::Grant;
 use crate::call::Call;
@@ -14,6 +19,10 @@ use crate::{Answer, Api, ApiError, Code};
 
 const SERVICE: &str = "livekit.RoomService";
 const METHOD: &str = "MoveParticipant";
+
+/// How long a client may take to join its new room, and how often its arrival is checked.
+const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
+const ARRIVAL_INTERVAL: Duration = Duration::from_millis(50);
 
 type Response = wire::MoveParticipantResponse;
 
@@ -25,13 +34,15 @@ impl Api {
     ) -> Result<Answer<Response>, ApiError> {
         let (from, to) = (&request.room, &request.destination_room);
         context.caller.check(Grant::MoveTo { from, to })?;
-        let room = room_name("room", from)?;
-        let destination = room_name("destination_room", to)?;
-        if room == destination {
-            let text = "destination_room is the participant's current room: name another room";
-            return Err(ApiError::invalid(text).with("field", "destination_room"));
-        }
+        let (room, destination) = two_rooms(from, to)?;
         let participant = self.participant_of(&room, &request.identity).await?;
+        if participant.kind != ParticipantKind::Sip {
+            if !self.rooms.here().has(&room) {
+                return self.at_room(context, METHOD, &request).await;
+            }
+            self.move_client(room, participant, &destination).await?;
+            return Ok(Response {}.into());
+        }
         let moved = self.plane.move_call(MoveRequest {
             call: call_of(&participant)?,
             room: destination,
@@ -52,6 +63,54 @@ impl Api {
             Err(error) => Err(failed(error)),
         }
     }
+
+    /// Moves a WebRTC client of this node. The client connects again, because the new room may be on another node.
+    async fn move_client(
+        &self,
+        room: RoomName,
+        client: ParticipantInfo,
+        destination: &RoomName,
+    ) -> Result<(), ApiError> {
+        let now = tandem_control_plane::now();
+        let created = self
+            .rooms
+            .create_room(destination, &RoomConfig::default(), now)
+            .await;
+        let info = created.map_err(room_unreachable)?;
+        if (1..=info.participants).contains(&info.max_participants) {
+            return Err(failed(MoveError::Full));
+        }
+        self.rooms.here().move_client(
+            &ParticipantHandle {
+                room,
+                participant: client.sid,
+            },
+            info,
+        );
+        let arrival = async {
+            while self
+                .participant_of(destination, &client.identity)
+                .await
+                .is_err()
+            {
+                tokio::time::sleep(ARRIVAL_INTERVAL).await;
+            }
+        };
+        let text = "the participant has left its room, but has not joined destination_room yet";
+        tokio::time::timeout(ARRIVAL_TIMEOUT, arrival)
+            .await
+            .map_err(|_| ApiError::new(Code::DeadlineExceeded, text))
+    }
+}
+
+/// The names of a participant's room and of another one.
+pub(super) fn two_rooms(from: &str, to: &str) -> Result<(RoomName, RoomName), ApiError> {
+    let (room, destination) = (room_name("room", from)?, room_name("destination_room", to)?);
+    if room == destination {
+        let text = "destination_room is the participant's current room: name another room";
+        return Err(ApiError::invalid(text).with("field", "destination_room"));
+    }
+    Ok((room, destination))
 }
 
 fn failed(error: MoveError) -> ApiError {

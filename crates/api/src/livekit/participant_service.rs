@@ -12,6 +12,7 @@ use tandem_wire::livekit as wire;
 use tandem_wire::livekit_rtc as rtc_wire;
 
 use super::from_wire::room_name;
+use super::limits::{check_metadata, check_participant};
 use super::to_wire::{participant, room, track};
 use crate::auth::Grant;
 use crate::call::Call;
@@ -21,10 +22,6 @@ use crate::{Answer, Api, ApiError, Code};
 
 const SERVICE: &str = "livekit.RoomService";
 const NO_ROOM: &str = "requested room does not exist";
-/// The longest metadata, in octets.
-const LONGEST_METADATA: usize = 512 << 10;
-/// The most octets of all attributes of a participant.
-const MOST_ATTRIBUTES: usize = 64 << 10;
 /// How long a remote method may take, unless the request has another limit.
 const RPC_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -67,19 +64,16 @@ impl Api {
         request: wire::UpdateParticipantRequest,
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        check_metadata(&request.metadata)?;
-        let attributes = request.attributes.iter();
-        let octets = attributes
-            .map(|(name, value)| name.len() + value.len())
-            .sum::<usize>();
-        if octets > MOST_ATTRIBUTES {
-            let text = format!("attributes size exceeds limits {MOST_ATTRIBUTES}");
-            return Err(ApiError::invalid(text).with("argument", "attributes"));
-        }
         let Some(name) = self.room_here(&request.room)? else {
             return self.at_room(context, "UpdateParticipant", &request).await;
         };
-        let (_, handle) = self.participant_here(&name, &request.identity)?;
+        let (old, handle) = self.participant_here(&name, &request.identity)?;
+        check_participant(
+            &request.name,
+            &request.metadata,
+            &request.attributes,
+            &old.attributes,
+        )?;
         let rooms = self.rooms.here();
         rooms.set_description(&handle, &request.name, &request.metadata);
         let attributes = request.attributes.iter();
@@ -150,12 +144,20 @@ impl Api {
             value: Some(rtc_wire::data_packet::Value::User(user)),
             ..rtc_wire::DataPacket::default()
         };
+        #[expect(
+            deprecated,
+            reason = "older clients must not reach all participants instead"
+        )]
         let data = Data {
             from: Sender::default(),
             packet: packet.encode_to_vec().into(),
             is_reliable: request.kind == 0,
             key: None,
-            to: to.into_iter().map(Into::into).collect(),
+            to: to
+                .into_iter()
+                .chain(request.destination_sids)
+                .map(Into::into)
+                .collect(),
         };
         self.rooms
             .here()
@@ -215,13 +217,14 @@ impl Api {
     ) -> Outcome<wire::ForwardParticipantResponse> {
         let (from, to) = (&request.room, &request.destination_room);
         context.caller.check(Grant::MoveTo { from, to })?;
+        super::move_participant::two_rooms(from, to)?;
         // As LiveKit's open server.
         let text = "twirp error unknown: not implemented: move the participant instead";
         Err(ApiError::new(Code::Unimplemented, text))
     }
 
     /// The name of a room, if the room is on this node.
-    fn room_here(&self, name: &str) -> Result<Option<RoomName>, ApiError> {
+    pub(crate) fn room_here(&self, name: &str) -> Result<Option<RoomName>, ApiError> {
         let name = room_name("room", name)?;
         Ok(self.rooms.here().has(&name).then_some(name))
     }
@@ -243,7 +246,7 @@ impl Api {
     }
 
     /// The answer of the node that has the room.
-    async fn at_room<T: Message + Default>(
+    pub(super) async fn at_room<T: Message + Default>(
         &self,
         context: &Context,
         method: &'static str,
@@ -258,30 +261,21 @@ impl Api {
     }
 }
 
-fn check_metadata(metadata: &str) -> Result<(), ApiError> {
-    if metadata.len() > LONGEST_METADATA {
-        let text = format!("metadata size exceeds limits {LONGEST_METADATA}");
-        return Err(ApiError::invalid(text).with("argument", "metadata"));
-    }
-    Ok(())
-}
-
-fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
-    let sources = permission.can_publish_sources();
-    let sources = sources.map(|source| match source {
+pub(crate) fn track_source(source: wire::TrackSource) -> TrackSource {
+    match source {
         wire::TrackSource::Unknown => TrackSource::Unknown,
         wire::TrackSource::Camera => TrackSource::Camera,
         wire::TrackSource::Microphone => TrackSource::Microphone,
         wire::TrackSource::ScreenShare => TrackSource::ScreenShare,
         wire::TrackSource::ScreenShareAudio => TrackSource::ScreenShareAudio,
-    });
+    }
+}
+
+pub(crate) fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
+    let sources = permission.can_publish_sources().map(track_source);
     Permissions {
         can_subscribe: permission.can_subscribe,
-        publishing: match permission.can_publish {
-            false => Publishing::Forbidden,
-            true if permission.can_publish_sources.is_empty() => Publishing::All,
-            true => Publishing::Only(sources.collect()),
-        },
+        publishing: Publishing::new(permission.can_publish, sources.collect()),
         can_publish_data: permission.can_publish_data,
         can_update_metadata: permission.can_update_metadata,
         is_hidden: permission.hidden,

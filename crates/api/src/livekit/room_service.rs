@@ -2,6 +2,7 @@ use tandem_rooms::NodeUnreachable;
 use tandem_wire::livekit as wire;
 
 use super::from_wire::room_name;
+use super::limits::check_metadata;
 use super::to_wire::{participant, room};
 use crate::auth::Grant;
 use crate::context::Context;
@@ -20,6 +21,11 @@ impl Api {
     ) -> Outcome<wire::Room> {
         context.caller.check(Grant::RoomCreate)?;
         let name = room_name("name", &request.name)?;
+        check_metadata(&request.metadata)?;
+        if !request.room_preset.is_empty() {
+            let text = "unknown room configuration in create room request: leave out room_preset";
+            return Err(ApiError::invalid(text).with("argument", "room_preset"));
+        }
         let config = self.reader().room_config(wire::RoomConfiguration {
             empty_timeout: request.empty_timeout,
             departure_timeout: request.departure_timeout,

@@ -300,10 +300,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
 }
 
 fn permission(permissions: &Permissions) -> wire::ParticipantPermission {
-    let sources = match &permissions.publishing {
-        Publishing::All | Publishing::Forbidden => &[][..],
-        Publishing::Only(sources) => sources,
-    };
+    let sources = permissions.publishing.sources();
     wire::ParticipantPermission {
         can_subscribe: permissions.can_subscribe,
         can_publish: permissions.publishing != Publishing::Forbidden,
@@ -332,6 +329,8 @@ pub(crate) fn track(info: &TrackInfo) -> wire::TrackInfo {
         height: info.height,
         source: track_source(info.source).into(),
         mime_type: mime_type.to_owned(),
+        encryption: info.features.encryption,
+        audio_features: info.features.audio.clone(),
         ..wire::TrackInfo::default()
     }
 }

@@ -9,7 +9,7 @@ const KEYS = ["1", "2", "3", "4", "5", "6", "7", "8", "9", "*", "0", "#"];
 // The codes of telephone events (RFC 4733).
 const KEY_CODES = "0123456789*#";
 
-const {Room, RoomEvent, Track} = LivekitClient;
+const {ParticipantKind, Room, RoomEvent, Track} = LivekitClient;
 const byId = (id) => document.getElementById(id);
 
 let room;
@@ -45,7 +45,12 @@ function title(participant) {
   return participant.name || participant.identity;
 }
 
+function phones() {
+  return [...room.remoteParticipants.values()].filter((participant) => participant.kind === ParticipantKind.SIP);
+}
+
 function showPeople() {
+  byId("hang-up").disabled = phones().length === 0;
   const all = [room.localParticipant, ...room.remoteParticipants.values()];
   byId("people").replaceChildren(...all.map((participant) => {
     const item = document.createElement("li");
@@ -86,6 +91,8 @@ function follow(room) {
     log("You left the room.");
     byId("room").hidden = true;
     byId("entry").hidden = false;
+    byId("mute").setAttribute("aria-pressed", "false");
+    byId("join").elements.room.focus();
   });
 }
 
@@ -108,11 +115,12 @@ async function join(form) {
 
 /** Sends a request to a service of this node. */
 async function request(method, body) {
+  const grants = {sip: {admin: true, call: true}, video: {roomAdmin: true, room: room.name}};
   const response = await fetch(`/twirp/${method}`, {
     method: "POST",
     headers: {
       "Content-Type": "application/json",
-      Authorization: `Bearer ${await token("page", {sip: {admin: true, call: true}})}`,
+      Authorization: `Bearer ${await token("page", grants)}`,
     },
     body: JSON.stringify(body),
   });
@@ -134,17 +142,24 @@ async function admitCallers() {
   log("Calls to this node now enter this room.");
 }
 
-async function call(form) {
-  const fields = new FormData(form);
-  const number = fields.get("number");
-  log(`Calling ${number}.`);
+async function call(number, server, name = number) {
+  log(`Calling ${name}.`);
   await request("livekit.SIP/CreateSIPParticipant", {
-    trunk: {hostname: fields.get("server")},
+    trunk: {hostname: server},
+    sip_number: "tandem",
     sip_call_to: number,
     room_name: room.name,
     participant_identity: `phone-${number}`,
-    participant_name: number,
+    participant_name: name,
   });
+}
+
+async function hangUp() {
+  // The button is about to be disabled, and would lose the keyboard's focus.
+  byId("mute").focus();
+  for (const {identity} of phones()) {
+    await request("livekit.RoomService/RemoveParticipant", {room: room.name, identity});
+  }
 }
 
 /** Runs an action of a form or button, and shows its failure. */
@@ -160,7 +175,9 @@ function run(element, event, action) {
 }
 
 run(byId("join"), "submit", join);
-run(byId("call"), "submit", call);
+run(byId("call"), "submit", ({elements}) => call(elements.number.value, elements.server.value));
+run(byId("test"), "click", (button) => call("test", button.dataset.server, "Test phone"));
+run(byId("hang-up"), "click", hangUp);
 run(byId("admit"), "click", admitCallers);
 run(byId("leave"), "click", () => room.disconnect());
 run(byId("mute"), "click", async (button) => {

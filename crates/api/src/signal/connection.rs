@@ -1,33 +1,56 @@
+use std::time::{Duration, Instant};
+
 use axum::extract::ws::{Message as Frame, WebSocket};
 use bytes::Bytes;
 use prost::Message as _;
+use tandem_rooms::Budget;
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tandem_wire::internal::SignalFrame;
 use tandem_wire::internal::signal_frame::Frame as NodeFrame;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::mpsc;
+use tokio::time::timeout;
 use tonic::{Status, Streaming};
 
 use super::to_wire;
 
-/// The way to a client.
-pub(crate) enum Link {
-    WebSocket(WebSocket),
+/// How long a client may take to accept a message before its connection counts as interrupted.
+const SEND_TIMEOUT: Duration = Duration::from_secs(10);
+/// The octets of requests that are read in a second, and the time for which a client may send them at once.
+const OCTETS_PER_SECOND: u32 = 512 << 10;
+const BURST: Duration = Duration::from_secs(4);
+/// A shorter frame counts as this many octets.
+const LEAST_COST: usize = 256;
+
+/// Carries the signalling of a client.
+pub(crate) enum Transport {
+    WebSocket(Box<WebSocket>),
     /// The client is connected to another node.
     Node {
-        from: Streaming<SignalFrame>,
+        from: Box<Streaming<SignalFrame>>,
         to: mpsc::Sender<Result<SignalFrame, Status>>,
     },
 }
 
-impl Link {
+impl Transport {
     /// The next message; `None` when the connection has ended.
     async fn receive(&mut self) -> Option<Bytes> {
         loop {
             match self {
                 Self::WebSocket(socket) => match socket.recv().await? {
                     Ok(Frame::Binary(octets)) => return Some(octets),
-                    Ok(Frame::Text(_) | Frame::Ping(_) | Frame::Pong(_)) => {}
-                    Ok(Frame::Close(_)) | Err(_) => return None,
+                    // No current client sends JSON, so text counts as a request of an unknown kind.
+                    Ok(Frame::Text(_)) => return Some(Bytes::new()),
+                    Ok(Frame::Ping(_) | Frame::Pong(_)) => {}
+                    Ok(Frame::Close(_)) => return None,
+                    Err(error) => {
+                        if let Some(tungstenite::Error::Capacity(_)) =
+                            error.into_inner().downcast_ref()
+                        {
+                            webrtc_limited(WebrtcLimit::Frame);
+                        }
+                        return None;
+                    }
                 },
                 Self::Node { from, .. } => {
                     if let Some(NodeFrame::Message(octets)) = from.message().await.ok()??.frame {
@@ -41,10 +64,10 @@ impl Link {
     /// Sends a message. Returns `false` if the connection has ended.
     async fn send(&mut self, octets: Bytes) -> bool {
         match self {
-            Self::WebSocket(socket) => socket.send(Frame::Binary(octets)).await.is_ok(),
+            Self::WebSocket(socket) => in_time(socket.send(Frame::Binary(octets))).await,
             Self::Node { to, .. } => {
                 let frame = Some(NodeFrame::Message(octets));
-                to.send(Ok(SignalFrame { frame })).await.is_ok()
+                in_time(to.send(Ok(SignalFrame { frame }))).await
             }
         }
     }
@@ -52,7 +75,7 @@ impl Link {
     /// Keeps proxies from closing the connection. Between nodes, gRPC does that.
     async fn ping(&mut self) -> bool {
         match self {
-            Self::WebSocket(socket) => socket.send(Frame::Ping(Bytes::new())).await.is_ok(),
+            Self::WebSocket(socket) => in_time(socket.send(Frame::Ping(Bytes::new()))).await,
             Self::Node { .. } => true,
         }
     }
@@ -60,7 +83,7 @@ impl Link {
     pub(super) async fn close(self) {
         if let Self::WebSocket(mut socket) = self {
             // The client may have closed it.
-            let _ = socket.send(Frame::Close(None)).await;
+            in_time(socket.send(Frame::Close(None))).await;
         }
     }
 
@@ -71,9 +94,14 @@ impl Link {
     }
 }
 
+/// Whether sending succeeds within [`SEND_TIMEOUT`].
+async fn in_time<E>(sending: impl Future<Output = Result<(), E>>) -> bool {
+    matches!(timeout(SEND_TIMEOUT, sending).await, Ok(Ok(())))
+}
+
 /// Relays messages between a client and the node of its room, until one side ends the connection.
 pub(super) async fn copy(
-    mut client: Link,
+    mut client: Transport,
     to: mpsc::Sender<SignalFrame>,
     mut from: Streaming<SignalFrame>,
 ) {
@@ -100,56 +128,79 @@ pub(super) async fn copy(
 
 /// The signalling of a client, which may be interrupted.
 pub(super) struct Connection {
-    link: Option<Link>,
+    transport: Option<Transport>,
+    budget: Budget,
 }
 
 impl Connection {
-    pub(super) fn new(link: Link) -> Self {
-        Self { link: Some(link) }
+    pub(super) fn new(transport: Transport) -> Self {
+        Self {
+            transport: Some(transport),
+            budget: Budget::new(OCTETS_PER_SECOND, BURST, Instant::now()),
+        }
+    }
+
+    /// Continues on a new transport.
+    pub(super) fn resume(&mut self, transport: Transport) {
+        self.transport = Some(transport);
+    }
+
+    /// Counts work that the client has caused as octets. Beyond its budget, its next requests wait.
+    pub(super) fn charge(&mut self, octets: usize) {
+        let now = Instant::now();
+        self.budget.spend(octets, now);
+        if self.budget.overdrawn_until(now).is_some() {
+            webrtc_limited(WebrtcLimit::RequestRate);
+        }
     }
 
     pub(super) fn is_open(&self) -> bool {
-        self.link.is_some()
+        self.transport.is_some()
     }
 
     /// The next request; `None` once when the connection ends.
     pub(super) async fn receive(&mut self) -> Option<wire::signal_request::Message> {
         loop {
-            let Some(link) = &mut self.link else {
+            let Some(transport) = &mut self.transport else {
                 return std::future::pending().await;
             };
-            let Some(octets) = link.receive().await else {
-                self.link = None;
+            if let Some(until) = self.budget.overdrawn_until(Instant::now()) {
+                tokio::time::sleep_until(until.into()).await;
+            }
+            let Some(octets) = transport.receive().await else {
+                self.transport = None;
                 return None;
             };
+            self.charge(octets.len().max(LEAST_COST));
             // Requests that are not known belong to features that are not offered.
             let request = wire::SignalRequest::decode(octets);
             if let Ok(Some(request)) = request.map(|request| request.message) {
                 return Some(request);
             }
+            webrtc_limited(WebrtcLimit::Frame);
         }
     }
 
     /// Sends a message. Without a connection it is lost: the client gets the whole state when it returns.
     pub(super) async fn send(&mut self, message: wire::signal_response::Message) {
-        if let Some(link) = &mut self.link
-            && !link.send(to_wire::encoded(message).into()).await
+        if let Some(transport) = &mut self.transport
+            && !transport.send(to_wire::encoded(message).into()).await
         {
-            self.link = None;
+            self.transport = None;
         }
     }
 
     pub(super) async fn ping(&mut self) {
-        if let Some(link) = &mut self.link
-            && !link.ping().await
+        if let Some(transport) = &mut self.transport
+            && !transport.ping().await
         {
-            self.link = None;
+            self.transport = None;
         }
     }
 
     pub(super) async fn close(&mut self) {
-        if let Some(link) = self.link.take() {
-            link.close().await;
+        if let Some(transport) = self.transport.take() {
+            transport.close().await;
         }
     }
 }

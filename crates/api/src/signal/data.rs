@@ -9,11 +9,12 @@ use wire::data_packet::Value;
 /// DTMF keys in the order of their event numbers (RFC 4733 §3.2).
 const KEYS: &str = "0123456789*#ABCD";
 
-/// Reads a client's message. Returns `None` if it is malformed, or if it is an older one that the client repeats.
+/// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription of no agent.
 pub(super) fn from_client(
     octets: &[u8],
     is_reliable: bool,
     from: &Sender,
+    is_agent: bool,
     last_sequence: &mut u32,
 ) -> Option<Data> {
     let mut packet = wire::DataPacket::decode(octets).ok()?;
@@ -26,7 +27,22 @@ pub(super) fn from_client(
     // The channel decides, as some clients state the wrong kind.
     packet.kind = i32::from(!is_reliable);
     packet.participant_sid = from.sid.to_string();
-    packet.participant_identity = from.identity.to_string();
+    // Agents publish transcripts in the name of the speaker.
+    let is_text = matches!(
+        packet.value,
+        Some(
+            Value::ChatMessage(_)
+                | Value::StreamHeader(_)
+                | Value::StreamChunk(_)
+                | Value::StreamTrailer(_)
+        )
+    );
+    if !(is_agent && is_text) || packet.participant_identity.is_empty() {
+        packet.participant_identity = from.identity.to_string();
+    }
+    if !is_agent && matches!(packet.value, Some(Value::Transcription(_))) {
+        return None;
+    }
     if let Some(Value::User(user)) = &mut packet.value {
         if packet.destination_identities.is_empty() {
             packet
@@ -40,11 +56,19 @@ pub(super) fn from_client(
         user.destination_identities
             .clone_from(&packet.destination_identities);
     }
+    let sids = match &packet.value {
+        Some(Value::User(user)) => &user.destination_sids[..],
+        Some(_) | None => &[],
+    };
     let key = match &packet.value {
-        Some(Value::SipDtmf(dtmf)) => dtmf.digit.chars().next(),
+        Some(Value::SipDtmf(dtmf)) => dtmf
+            .digit
+            .chars()
+            .next()
+            .or_else(|| KEYS.chars().nth(dtmf.code as usize)),
         Some(_) | None => None,
     };
-    let to = packet.destination_identities.iter();
+    let to = packet.destination_identities.iter().chain(sids);
     Some(Data {
         from: from.clone(),
         to: to.map(|identity| identity.as_str().into()).collect(),
@@ -101,7 +125,7 @@ mod tests {
         };
         let octets = packet.encode_to_vec();
         let mut last = 2;
-        let data = from_client(&octets, true, &anna(), &mut last).expect("new");
+        let data = from_client(&octets, true, &anna(), false, &mut last).expect("new");
         assert_eq!(data.to, ["ben".into()]);
         let sent = wire::DataPacket::decode(data.packet).expect("a packet");
         assert_eq!((sent.kind, sent.participant_identity.as_str()), (0, "anna"));
@@ -113,12 +137,12 @@ mod tests {
             ("anna", &b"hello"[..])
         );
         assert_eq!(
-            from_client(&octets, true, &anna(), &mut last),
+            from_client(&octets, true, &anna(), false, &mut last),
             None,
             "repeated"
         );
         assert_eq!(
-            from_client(&[0xff; 4], true, &anna(), &mut last),
+            from_client(&[0xff; 4], true, &anna(), false, &mut last),
             None,
             "malformed"
         );
@@ -128,7 +152,7 @@ mod tests {
     fn opaque_contents_are_kept() {
         // A field of a kind that is only forwarded: 13, with two octets.
         let octets = [13 << 3 | 2, 2, 8, 1];
-        let data = from_client(&octets, true, &anna(), &mut 0).expect("read");
+        let data = from_client(&octets, true, &anna(), false, &mut 0).expect("read");
         assert!(
             data.packet.windows(4).any(|part| part == octets),
             "{:?}",
@@ -146,7 +170,7 @@ mod tests {
             digit: "#".to_owned(),
         };
         assert_eq!(sent.value, Some(Value::SipDtmf(dtmf)));
-        let back = from_client(&packet(&data), true, &anna(), &mut 0).expect("read");
+        let back = from_client(&packet(&data), true, &anna(), false, &mut 0).expect("read");
         assert_eq!(back.key, Some('#'));
     }
 }

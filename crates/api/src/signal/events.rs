@@ -1,9 +1,14 @@
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use tandem_rooms::{ParticipantSink, PeerEvent, PeerEvents, RemovalReason, RoomEvent, RoomUpdate};
+use tandem_rooms::{
+    Channel, ParticipantSink, PeerEvent, PeerEvents, PeerId, RemovalReason, RoomEvent, RoomUpdate,
+    Rtc,
+};
 use tokio::sync::mpsc;
 
-use super::connection::Link;
+use super::connection::Transport;
+use super::data;
 
 /// Events that may wait for a session. A client that cannot keep up with more is disconnected.
 pub(super) const EVENT_BOUND: usize = 4_096;
@@ -14,12 +19,14 @@ pub(super) enum Event {
     Room(RoomUpdate),
     Removed(RemovalReason),
     /// The client has connected again.
-    Resumed(Box<Link>),
+    Resumed(Box<Transport>),
 }
 
 /// Forwards the events of the room and of the media to a session.
 pub(super) struct EventSink {
     events: mpsc::Sender<Event>,
+    /// The connection that data packets take. They bypass the queue, which other participants must not fill.
+    pub(super) receiving: OnceLock<(Rtc, PeerId)>,
     /// An event was lost, so that the client no longer knows the state of the room.
     has_lost: AtomicBool,
 }
@@ -28,6 +35,7 @@ impl EventSink {
     pub(super) fn new(events: mpsc::Sender<Event>) -> Self {
         Self {
             events,
+            receiving: OnceLock::new(),
             has_lost: AtomicBool::new(false),
         }
     }
@@ -58,6 +66,13 @@ impl ParticipantSink for EventSink {
     }
 
     fn room_update(&self, update: &RoomUpdate) {
-        self.post(Event::Room(update.clone()));
+        let (RoomUpdate::Data(data), Some((rtc, peer))) = (update, self.receiving.get()) else {
+            return self.post(Event::Room(update.clone()));
+        };
+        let channel = match data.is_reliable {
+            true => Channel::Reliable,
+            false => Channel::Lossy,
+        };
+        rtc.send(*peer, channel, data::packet(data));
     }
 }

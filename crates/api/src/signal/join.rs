@@ -17,6 +17,7 @@ use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::livekit_rtc as wire;
 
 use crate::Api;
+use crate::livekit::limits::check_participant;
 
 /// The longest decoded request, in octets.
 const LONGEST_REQUEST: u64 = 1 << 20;
@@ -63,7 +64,7 @@ struct JoinGrant {
 
 /// A participant as its token describes it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Guest {
+pub(crate) struct Joiner {
     pub(crate) room: RoomName,
     pub(crate) identity: Box<str>,
     pub(crate) name: Box<str>,
@@ -108,7 +109,7 @@ impl JoinClaims {
     ///
     /// # Errors
     /// [`Refusal`].
-    pub(crate) fn guest(&self, all: Map<String, Value>) -> Result<Guest, Refusal> {
+    pub(crate) fn joiner(&self, all: Map<String, Value>) -> Result<Joiner, Refusal> {
         let refuse = |status, text: &str| Err((status, text.to_owned()));
         let Some(grant) = self.video.as_ref().filter(|grant| grant.room_join) else {
             return refuse(StatusCode::UNAUTHORIZED, "permissions denied");
@@ -129,7 +130,7 @@ impl JoinClaims {
         let room = RoomName::try_new(&grant.room)
             .map_err(|error| (StatusCode::BAD_REQUEST, format!("room: {error}")))?;
         let attributes = self.attributes.iter();
-        Ok(Guest {
+        Ok(Joiner {
             room,
             identity: identity.into(),
             name: self.name.as_str().into(),
@@ -148,6 +149,24 @@ impl JoinClaims {
     }
 }
 
+impl Joiner {
+    /// Checks the metadata and attributes that a client adds to those of its token.
+    ///
+    /// # Errors
+    /// [`Refusal`].
+    pub(crate) fn check(&self, request: &wire::JoinRequest) -> Result<(), Refusal> {
+        let (metadata, attributes) = (&request.metadata, &request.participant_attributes);
+        let has_own = !metadata.is_empty() || !attributes.is_empty();
+        if has_own && !self.permissions.can_update_metadata {
+            let text =
+                "permissions denied: metadata and attributes need the grant canUpdateOwnMetadata";
+            return Err((StatusCode::UNAUTHORIZED, text.to_owned()));
+        }
+        check_participant(&self.name, metadata, attributes, &self.attributes)
+            .map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
+    }
+}
+
 impl JoinGrant {
     fn permissions(&self) -> Permissions {
         let can_publish = self.can_publish.unwrap_or(true);
@@ -161,11 +180,7 @@ impl JoinGrant {
         });
         Permissions {
             can_subscribe: self.can_subscribe.unwrap_or(true),
-            publishing: match can_publish {
-                false => Publishing::Forbidden,
-                true if self.can_publish_sources.is_empty() => Publishing::All,
-                true => Publishing::Only(sources.collect()),
-            },
+            publishing: Publishing::new(can_publish, sources.collect()),
             can_publish_data: self.can_publish_data.unwrap_or(can_publish),
             can_update_metadata: self.can_update_own_metadata,
             is_hidden: self.hidden,
@@ -229,27 +244,27 @@ mod tests {
 
     #[test]
     fn rights_and_their_defaults() {
-        let guest = claims(&json!({"roomJoin": true, "room": "r"}))
-            .guest(Map::new())
+        let joiner = claims(&json!({"roomJoin": true, "room": "r"}))
+            .joiner(Map::new())
             .expect("granted");
         let expected = Permissions {
             can_update_metadata: false,
             ..Permissions::default()
         };
         assert_eq!(
-            (guest.permissions, guest.kind),
+            (joiner.permissions, joiner.kind),
             (expected, ParticipantKind::Agent)
         );
         let listener = json!({"roomJoin": true, "room": "r", "canPublish": false, "hidden": true});
         let permissions = claims(&listener)
-            .guest(Map::new())
+            .joiner(Map::new())
             .expect("granted")
             .permissions;
         assert_eq!(permissions.publishing, Publishing::Forbidden);
         assert!(!permissions.can_publish_data && permissions.is_hidden);
         let singer = json!({"roomJoin": true, "room": "r", "canPublishSources": ["microphone"]});
         let permissions = claims(&singer)
-            .guest(Map::new())
+            .joiner(Map::new())
             .expect("granted")
             .permissions;
         assert_eq!(
@@ -271,9 +286,31 @@ mod tests {
             (nobody, 400),
         ] {
             let refused = claims
-                .guest(Map::new())
+                .joiner(Map::new())
                 .map_err(|(status, _)| status.as_u16());
             assert_eq!(refused, Err(status), "{claims:?}");
+        }
+    }
+
+    #[test]
+    fn damaged_join_requests_are_read_or_refused() {
+        let request = wire::JoinRequest {
+            metadata: "metadata".to_owned(),
+            publisher_offer: Some(wire::SessionDescription::default()),
+            add_track_requests: vec![wire::AddTrackRequest::default()],
+            ..wire::JoinRequest::default()
+        };
+        let plain = request.encode_to_vec();
+        let mut gzip = GzEncoder::new(Vec::new(), Compression::default());
+        gzip.write_all(&plain).expect("written");
+        for (octets, is_compressed) in [(gzip.finish().expect("compressed"), true), (plain, false)]
+        {
+            let refused = (0..octets.len() * 8).filter(|bit| {
+                let mut damaged = octets.clone();
+                damaged[bit / 8] ^= 1 << (bit % 8);
+                join_request(&encoded(&damaged, is_compressed)).is_err()
+            });
+            assert!((1..octets.len() * 8).contains(&refused.count()));
         }
     }
 

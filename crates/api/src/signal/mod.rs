@@ -1,29 +1,33 @@
 //! LiveKit's signalling for WebRTC clients, over one WebSocket for each.
 //!
 //! A client sends a session description with its request. Tandem answers it, and never offers: for more tracks than the
-//! client has sections for, it asks for another offer. Older clients have a second connection for what they receive, on
-//! which Tandem offers. `request.rs` and `join.rs` read and checks the request, `session.rs` is one
+//! client has sections for, it asks for another offer. Older clients have a second connection for receiving, on
+//! which Tandem offers. `request.rs` and `join.rs` read and check the request, `session.rs` is one
 //! participant's connection, and `owner.rs` has the tasks of all. If the room is on another node, `other_node.rs` relays the
 //! signalling there.
 
 mod connection;
 mod data;
 mod events;
+mod ice_servers;
 mod join;
 mod other_node;
 mod owner;
 mod request;
+mod requests;
 mod route;
 mod session;
 mod to_wire;
 mod token;
+mod tracks;
 
+pub use ice_servers::IceServers;
 pub(crate) use owner::Signal;
-pub(crate) use route::{ClientAddress, OLDER_PATH, PATH, connect, validate};
+pub(crate) use route::{ClientAddress, routes};
 
 /// The version of LiveKit's server that clients see. Its SDKs choose features by it.
 const SERVER_VERSION: &str = "1.13.11";
 /// The protocol of that server, without the data channels that later clients expect to be agreed beforehand.
 const PROTOCOL: i32 = 17;
 /// The longest message of a client, in octets.
-const LONGEST_MESSAGE: usize = 1 << 20;
+const LONGEST_MESSAGE: usize = 2 << 20;

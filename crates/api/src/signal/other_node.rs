@@ -14,8 +14,8 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Code, Status, Streaming};
 
 use super::Signal;
-use super::connection::{Link, copy};
-use super::join::{Guest, Refusal};
+use super::connection::{Transport, copy};
+use super::join::{Joiner, Refusal};
 use super::request::ClientRequest;
 
 /// Messages that may wait for the other node.
@@ -31,11 +31,11 @@ impl OtherNode {
     /// Joins a client to its room on another node; `None` if no node has the room or may create it.
     pub(super) async fn connect(
         signal: &Signal,
-        guest: &Guest,
+        joiner: &Joiner,
         request: &ClientRequest,
         client: IpAddr,
     ) -> Result<Option<Self>, Refusal> {
-        let Some(address) = signal.api.rooms.node_for(&guest.room).await else {
+        let Some(address) = signal.api.rooms.node_for(&joiner.room).await else {
             return Ok(None);
         };
         let plane = &signal.api.plane;
@@ -43,7 +43,7 @@ impl OtherNode {
             .channel(&address)
             .map_err(|error| unreachable(&error))?;
         let join = SignalJoin {
-            claims: Value::Object(guest.claims.clone()).to_string(),
+            claims: Value::Object(joiner.claims.clone()).to_string(),
             request: request.message.encode_to_vec().into(),
             has_two_connections: request.has_two_connections,
             client: client.to_string(),
@@ -66,7 +66,7 @@ impl OtherNode {
     }
 
     /// Relays messages until one side ends the connection.
-    pub(super) async fn relay(self, client: Link) {
+    pub(super) async fn relay(self, client: Transport) {
         copy(client, self.to, self.from).await;
     }
 }
@@ -118,7 +118,8 @@ impl Signal {
             StatusCode::BAD_REQUEST => Status::invalid_argument(text),
             _ => Status::unavailable(text),
         })?;
-        self.serve(accepted, Link::Node { from, to }).await;
+        let from = Box::new(from);
+        self.serve(accepted, Transport::Node { from, to }).await;
         Ok(())
     }
 }

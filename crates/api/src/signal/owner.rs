@@ -5,8 +5,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use futures::future::BoxFuture;
 use http::StatusCode;
 use serde_json::{Map, Value};
-use tandem_model::RoomConfig;
-use tandem_rooms::{Client, ClientFeatures, Join, JoinError, ParticipantSink, PeerId, Rtc, Sender};
+use tandem_model::{RoomConfig, RoomName};
+use tandem_rooms::{
+    Client, ClientFeatures, Join, JoinError, ParticipantInfo, ParticipantSink, PeerId, Rtc,
+};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
@@ -15,14 +17,16 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
-use super::connection::Link;
+use super::IceServers;
+use super::connection::Transport;
 use super::events::{EVENT_BOUND, Event, EventSink};
-use super::join::{Guest, JoinClaims, Refusal};
+use super::join::{JoinClaims, Joiner, Refusal};
 use super::other_node::OtherNode;
 use super::request::ClientRequest;
-use super::session::{Peers, Session, Tracks};
+use super::session::{Peers, Session, Shown};
 use super::to_wire;
 use super::token::TokenRenewal;
+use super::tracks::Tracks;
 use crate::{Api, ApiConfig, Keys};
 
 /// Sessions that may wait to be started.
@@ -35,6 +39,7 @@ pub(crate) struct Signal {
     keys: Keys,
     /// The media of this node's rooms; `None` if it has no rooms.
     rtc: Option<Rtc>,
+    ice_servers: Option<IceServers>,
     started: mpsc::Sender<BoxFuture<'static, ()>>,
     stopped: watch::Receiver<bool>,
     sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
@@ -43,6 +48,7 @@ pub(crate) struct Signal {
 /// A session that its client may resume.
 struct RunningSession {
     identity: Box<str>,
+    room: RoomName,
     events: mpsc::Sender<Event>,
 }
 
@@ -54,7 +60,7 @@ pub(super) enum Accepted {
     /// The client has joined its room.
     Joined(Box<Session>),
     /// The client returns to a session of this node.
-    Returns { sid: Box<str>, identity: Box<str> },
+    Returns { sid: Box<str>, joiner: Box<Joiner> },
     /// The client's room is on another node.
     Elsewhere(Box<OtherNode>),
 }
@@ -70,6 +76,7 @@ impl Signal {
             api: api.clone(),
             keys: config.keys.clone(),
             rtc: config.rtc.clone(),
+            ice_servers: config.ice_servers.clone(),
             started,
             stopped: stopped.clone(),
             sessions: Arc::default(),
@@ -89,31 +96,32 @@ impl Signal {
         is_forwarded: bool,
     ) -> Result<Accepted, Refusal> {
         let parsed = JoinClaims::parse(claims.clone())?;
-        let guest = parsed.guest(claims)?;
+        let joiner = parsed.joiner(claims)?;
         let request = request?;
         let message = &request.message;
-        let is_known = self.sessions().contains_key(&*message.participant_sid);
-        let is_elsewhere = !is_known && !is_forwarded && !self.api.rooms.hosts(&guest.room);
+        joiner.check(message)?;
+        let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
+        let is_elsewhere = !is_known && !is_forwarded && !self.api.rooms.hosts(&joiner.room);
         if is_elsewhere
-            && let Some(node) = OtherNode::connect(self, &guest, &request, client).await?
+            && let Some(node) = OtherNode::connect(self, &joiner, &request, client).await?
         {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
         if message.reconnect {
             return Ok(Accepted::Returns {
                 sid: message.participant_sid.as_str().into(),
-                identity: guest.identity,
+                joiner: Box::new(joiner),
             });
         }
         let config = parsed.room_config(&self.api)?;
-        let session = self.join(guest, request, config, client)?;
+        let session = self.join(joiner, request, config, client)?;
         Ok(Accepted::Joined(Box::new(session)))
     }
 
     /// Joins a client to a room of this node.
     fn join(
         &self,
-        guest: Guest,
+        joiner: Joiner,
         request: ClientRequest,
         room_config: Option<Box<RoomConfig>>,
         client: IpAddr,
@@ -131,61 +139,74 @@ impl Signal {
                 .then(|| rtc.open_offering(client, sink.clone())),
         };
         let request = request.message;
-        let (identity, permissions) = (guest.identity.clone(), guest.permissions.clone());
+        sink.receiving
+            .get_or_init(|| (rtc.clone(), peers.receiving()));
         let tokens = TokenRenewal {
             keys: self.keys.clone(),
-            claims: guest.claims.clone(),
+            claims: joiner.claims.clone(),
         };
         let rooms = self.api.rooms.here();
         let joined = rooms.join(Join {
             room_config,
-            ..join(guest, &request, peers.receiving(), sink.clone())
+            ..join(joiner, &request, peers.receiving(), sink.clone())
         });
-        let joined = joined.map_err(|error @ JoinError::Full { .. }| {
+        let joined = joined
+            .map_err(|error @ JoinError::Full { .. }| error.to_string())
+            .and_then(|joined| {
+                let own = rooms
+                    .participant_of(&joined.handle)
+                    .ok_or("the participant was removed at once")?;
+                Ok((joined.handle, own))
+            });
+        let (handle, own) = joined.map_err(|text| {
             peers.close(&rtc);
-            (StatusCode::SERVICE_UNAVAILABLE, error.to_string())
+            (StatusCode::SERVICE_UNAVAILABLE, text)
         })?;
-        let sender = Sender {
-            sid: joined.handle.participant.as_str().into(),
-            identity: identity.clone(),
-        };
-        self.remember(&sender, events);
+        self.remember(&own, &handle.room, events);
         Ok(Session {
             rooms: rooms.clone(),
+            ice_servers: self
+                .ice_servers
+                .clone()
+                .map(|servers| (servers, rtc.ip_for(client))),
             rtc,
             peers,
-            handle: joined.handle,
-            sender,
-            permissions,
+            handle,
+            own: Arc::new(own),
             tokens,
             sink,
             events: inbox,
-            offer: request.publisher_offer,
-            announced: request.add_track_requests,
+            request,
             has_connected: false,
             tracks: Tracks::default(),
+            shown: Shown::default(),
             last_sequence: 0,
+            candidates: 0,
         })
     }
 
     /// Lets the client resume its session.
-    fn remember(&self, sender: &Sender, events: mpsc::Sender<Event>) {
+    fn remember(&self, own: &ParticipantInfo, room: &RoomName, events: mpsc::Sender<Event>) {
         let session = RunningSession {
-            identity: sender.identity.clone(),
+            identity: own.identity.clone(),
+            room: room.clone(),
             events,
         };
         let mut sessions = self.sessions();
-        sessions.retain(|_, session| !session.events.is_closed());
-        sessions.insert(sender.sid.clone(), session);
+        // Ended sessions are removed only when the table would grow, so that a join takes constant time.
+        if sessions.len() == sessions.capacity() {
+            sessions.retain(|_, session| !session.events.is_closed());
+        }
+        sessions.insert(own.sid.as_str().into(), session);
     }
 
     /// Serves a client on its connection.
-    pub(super) async fn serve(&self, accepted: Accepted, link: Link) {
+    pub(super) async fn serve(&self, accepted: Accepted, transport: Transport) {
         let served: BoxFuture<'static, ()> = match accepted {
-            Accepted::Joined(session) => Box::pin(session.run(link, self.stopped.clone())),
-            Accepted::Elsewhere(node) => Box::pin(node.relay(link)),
-            Accepted::Returns { sid, identity } => {
-                return self.resume(&sid, &identity, link).await;
+            Accepted::Joined(session) => Box::pin(session.run(transport, self.stopped.clone())),
+            Accepted::Elsewhere(node) => Box::pin(node.relay(transport)),
+            Accepted::Returns { sid, joiner } => {
+                return self.resume(&sid, &joiner, transport).await;
             }
         };
         // Fails only at shutdown, when the room ends, too.
@@ -193,23 +214,25 @@ impl Signal {
     }
 
     /// Gives a new connection to the session that it belongs to. Without one, the client has to join again.
-    async fn resume(&self, sid: &str, identity: &str, link: Link) {
+    async fn resume(&self, sid: &str, joiner: &Joiner, transport: Transport) {
         let events = {
             let sessions = self.sessions();
             let session = sessions.get(sid);
-            let session = session.filter(|session| &*session.identity == identity);
+            let session = session.filter(|session| {
+                session.identity == joiner.identity && session.room == joiner.room
+            });
             session.map(|session| session.events.clone())
         };
         let unsent = match events {
-            None => Some(link),
-            Some(events) => match events.send(Event::Resumed(Box::new(link))).await {
-                Err(SendError(Event::Resumed(link))) => Some(*link),
+            None => Some(transport),
+            Some(events) => match events.send(Event::Resumed(Box::new(transport))).await {
+                Err(SendError(Event::Resumed(transport))) => Some(*transport),
                 Ok(()) | Err(_) => None,
             },
         };
-        if let Some(link) = unsent {
+        if let Some(transport) = unsent {
             let again = to_wire::leave(DisconnectReason::StateMismatch, Action::Reconnect);
-            link.refuse(again).await;
+            transport.refuse(again).await;
         }
     }
 
@@ -220,31 +243,34 @@ impl Signal {
 
 /// The participant that a client asks to be.
 fn join(
-    guest: Guest,
+    joiner: Joiner,
     request: &wire::JoinRequest,
     peer: PeerId,
     sink: Arc<dyn ParticipantSink>,
 ) -> Join {
     let info = request.client_info.as_ref();
     let settings = request.connection_settings.as_ref();
-    let own = request.participant_attributes.iter();
+    let own = request
+        .participant_attributes
+        .iter()
+        .filter(|(_, value)| !value.is_empty());
     let own = own.map(|(name, value)| (name.as_str().into(), value.as_str().into()));
-    let mut attributes = guest.attributes;
+    let mut attributes = joiner.attributes;
     attributes.extend(own);
     Join {
-        room: guest.room,
-        identity: guest.identity,
-        name: guest.name,
+        room: joiner.room,
+        identity: joiner.identity,
+        name: joiner.name,
         metadata: match request.metadata.as_str() {
-            "" => guest.metadata,
+            "" => joiner.metadata,
             metadata => metadata.into(),
         },
         attributes,
-        kind: guest.kind,
+        kind: joiner.kind,
         leg: None,
         client: Some(Box::new(Client {
             peer,
-            permissions: guest.permissions,
+            permissions: joiner.permissions,
             auto_subscribe: settings.is_some_and(|settings| settings.auto_subscribe),
             features: info.map_or_else(ClientFeatures::default, |info| ClientFeatures {
                 protocol: info.client_protocol,

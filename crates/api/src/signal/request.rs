@@ -9,7 +9,7 @@ use tandem_wire::livekit_rtc as wire;
 
 use super::join::{BASE64, Refusal, join_request};
 
-/// What a client asks for when it connects.
+/// The request with which a client connects.
 pub(crate) struct ClientRequest {
     pub(super) message: wire::JoinRequest,
     /// Older clients publish on one connection, and receive on another.

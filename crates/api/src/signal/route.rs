@@ -1,16 +1,18 @@
 use std::net::IpAddr;
 
-use axum::Extension;
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::{MatchedPath, Query, State};
 use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use axum::{Extension, Router};
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, StatusCode};
 use serde_json::{Map, Value};
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use super::LONGEST_MESSAGE;
-use super::connection::Link;
+use super::connection::Transport;
 use super::join::{JoinClaims, Refusal};
 use super::request::{ClientRequest, Parameters};
 use crate::http::state::Http;
@@ -20,29 +22,41 @@ use crate::http::state::Http;
 pub(crate) struct ClientAddress(pub(crate) IpAddr);
 
 /// The path of clients with one connection.
-pub(crate) const PATH: &str = "/rtc/v1";
+const PATH: &str = "/rtc/v1";
 /// The path of older clients.
-pub(crate) const OLDER_PATH: &str = "/rtc";
+const OLDER_PATH: &str = "/rtc";
+/// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
+const READ_BUFFER: usize = 4 << 10;
+
+/// Both paths, also after a second slash, as users configure URLs that end in one.
+pub(crate) fn routes() -> Router<Http> {
+    let paths = [PATH, OLDER_PATH].map(|path| [path.to_owned(), format!("/{path}")]);
+    paths.iter().flatten().fold(Router::new(), |router, path| {
+        router
+            .route(path, get(connect))
+            .route(&format!("{path}/validate"), get(validate))
+    })
+}
 
 /// Checks a request to join without joining. Browsers ask for the reason of a failure here.
-pub(crate) async fn validate(
+async fn validate(
     State(http): State<Http>,
     path: MatchedPath,
     Query(parameters): Query<Parameters>,
     headers: HeaderMap,
 ) -> Response {
     let checked = http.claims(&headers, &parameters).and_then(|claims| {
-        JoinClaims::parse(claims.clone())?.guest(claims)?;
-        request(&path, &parameters)
+        let joiner = JoinClaims::parse(claims.clone())?.joiner(claims)?;
+        joiner.check(&request(&path, &parameters)?.message)
     });
     match checked {
-        Ok(_) => "success".into_response(),
+        Ok(()) => "success".into_response(),
         Err(refusal) => refusal.into_response(),
     }
 }
 
 /// Joins a client to a room, or resumes its session.
-pub(crate) async fn connect(
+async fn connect(
     State(http): State<Http>,
     Extension(client): Extension<ClientAddress>,
     path: MatchedPath,
@@ -61,17 +75,28 @@ pub(crate) async fn connect(
     };
     match accepted.await {
         Ok(accepted) => {
-            let upgrade = upgrade.max_message_size(LONGEST_MESSAGE);
+            let upgrade = upgrade
+                .max_message_size(LONGEST_MESSAGE)
+                .max_frame_size(LONGEST_MESSAGE)
+                .read_buffer_size(READ_BUFFER);
             upgrade.on_upgrade(async move |socket| {
-                signal.serve(accepted, Link::WebSocket(socket)).await;
+                signal
+                    .serve(accepted, Transport::WebSocket(Box::new(socket)))
+                    .await;
             })
         }
-        Err(refusal) => refusal.into_response(),
+        Err(refusal) => {
+            webrtc_limited(match refusal.0 {
+                StatusCode::UNAUTHORIZED => WebrtcLimit::Token,
+                _ => WebrtcLimit::Join,
+            });
+            refusal.into_response()
+        }
     }
 }
 
 fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest, Refusal> {
-    match path.as_str().starts_with(PATH) {
+    match path.as_str().contains(PATH) {
         true => parameters.request(),
         false => parameters.older_request(),
     }

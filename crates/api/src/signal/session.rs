@@ -1,56 +1,65 @@
-use std::collections::{HashMap, HashSet};
+use std::collections::{HashSet, VecDeque};
+use std::convert::Infallible;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Answer, Channel, ParticipantHandle, PeerEvent, PeerId, Permissions, RoomUpdate, Rooms, Rtc,
-    Sender, TrackInfo, TrackKind, TrackSource,
+    Channel, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerEvent, PeerId, Quality,
+    RemovalReason, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
 };
-use tandem_telemetry::instruments;
-use tandem_wire::livekit::{DisconnectReason, TrackType};
+use tandem_telemetry::instruments::{self, WebrtcLimit};
+use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, interval, sleep_until};
 use wire::leave_request::Action;
-use wire::request_response::{Reason, Request};
-use wire::signal_request::Message as Request_;
+use wire::signal_request::Message as Request;
 use wire::signal_response::Message;
 
-use super::connection::{Connection, Link};
+use super::connection::{Connection, Transport};
 use super::events::{Event, EventSink};
 use super::token::TokenRenewal;
-use super::{data, to_wire};
-use crate::livekit::to_wire::participant;
+use super::tracks::Tracks;
+use super::{IceServers, data, to_wire};
+use crate::livekit::to_wire::{participant, room};
+use crate::serve::until;
 
+/// How long a client may take from joining until media can flow.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a client may be without signalling. Its media continues meanwhile.
 const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
-/// The interval of the WebSocket's own pings, which keep proxies from closing it.
-const PING_INTERVAL: Duration = Duration::from_secs(10);
+/// The interval of the WebSocket's own pings, which keep proxies from closing it, and of the room's counts.
+const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// How often a client gets a new token.
 const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
-/// The most tracks that a client has announced and not yet offered.
-const MAX_PENDING_TRACKS: usize = 20;
+/// Departures that are repeated to a client that resumes.
+const MAX_DEPARTURES: usize = 128;
 
-/// One client in a room.
+/// One client in a room. Dropping it leaves the room, also if the WebSocket never opens.
 pub(crate) struct Session {
     pub(super) rooms: Rooms,
     pub(super) rtc: Rtc,
+    /// With the address at which the client reaches this node.
+    pub(super) ice_servers: Option<(IceServers, IpAddr)>,
     pub(super) peers: Peers,
     pub(super) handle: ParticipantHandle,
-    pub(super) sender: Sender,
-    pub(super) permissions: Permissions,
+    /// The participant as of the last update.
+    pub(super) own: Arc<ParticipantInfo>,
     pub(super) tokens: TokenRenewal,
     pub(super) sink: Arc<EventSink>,
     pub(super) events: mpsc::Receiver<Event>,
-    /// The offer of the request to join.
-    pub(super) offer: Option<wire::SessionDescription>,
-    /// The tracks of the same request.
-    pub(super) announced: Vec<wire::AddTrackRequest>,
+    /// Its offer and tracks are taken at the start.
+    pub(super) request: wire::JoinRequest,
     /// Whether media has flowed.
     pub(super) has_connected: bool,
     pub(super) tracks: Tracks,
+    pub(super) shown: Shown,
     /// The number of the last reliable message.
     pub(super) last_sequence: u32,
+    /// Candidates since the last description.
+    pub(super) candidates: usize,
 }
 
 /// The connections of a client.
@@ -74,21 +83,19 @@ impl Peers {
     }
 }
 
-/// The tracks of a client, by the ids that the client gives them.
+/// Updates that the client has been sent.
 #[derive(Default)]
-pub(super) struct Tracks {
-    /// Announced, but not yet offered.
-    pending: HashMap<String, TrackInfo>,
-    published: HashMap<String, TrackId>,
-    /// The ids in the last offer.
-    offered: Vec<String>,
-    /// Tracks that somebody has received.
-    heard: HashSet<TrackId>,
+pub(super) struct Shown {
+    room: Option<RoomInfo>,
+    /// Own tracks that have had a subscriber.
+    subscribed: HashSet<TrackId>,
+    /// The latest first.
+    departures: VecDeque<(Arc<ParticipantInfo>, Option<RemovalReason>)>,
 }
 
 /// Why a session ends.
-enum End {
-    /// Tell the client.
+pub(super) enum End {
+    /// The client receives the reason.
     Leave(DisconnectReason, Action),
     /// The client has left, or is gone.
     Gone,
@@ -99,411 +106,326 @@ impl End {
     fn label(&self) -> &'static str {
         match self {
             Self::Gone => "left",
-            Self::Leave(_, Action::Disconnect) => "removed",
+            Self::Leave(DisconnectReason::DuplicateIdentity, _) => "replaced",
+            Self::Leave(DisconnectReason::JoinFailure, _) => "rejected",
+            Self::Leave(DisconnectReason::Migration, _) => "moved",
             Self::Leave(DisconnectReason::ServerShutdown, _) => "shutdown",
             Self::Leave(DisconnectReason::StateMismatch, _) => "slow",
+            Self::Leave(_, Action::Disconnect) => "removed",
             Self::Leave(..) => "lost",
         }
     }
 }
 
+impl Drop for Session {
+    fn drop(&mut self) {
+        self.rooms.leave(&self.handle);
+        self.peers.close(&self.rtc);
+    }
+}
+
 impl Session {
     /// Serves the client until it leaves, is removed or is lost.
-    pub(crate) async fn run(mut self, link: Link, mut stopped: watch::Receiver<bool>) {
-        let mut connection = Connection::new(link);
-        connection.send(self.join_response()).await;
-        for request in std::mem::take(&mut self.announced) {
-            let response = self.add_track(request);
-            connection.send(response).await;
-        }
-        if let Some(offer) = self.offer.take() {
-            self.rtc.offer(self.peers.publishing, offer.id, offer.sdp);
-        }
-        let mut pings = tokio::time::interval(PING_INTERVAL);
-        let mut renewals = tokio::time::interval(TOKEN_INTERVAL);
-        let mut resumes_by = tokio::time::Instant::now();
-        let end = loop {
-            let was_connected = connection.is_open();
-            let end = tokio::select! {
-                request = connection.receive() => match request {
-                    Some(request) => self.handle(request, &mut connection).await,
-                    // The media tells whether the client still exists.
-                    None if self.has_connected => None,
-                    None => Some(End::Gone),
-                },
-                event = self.events.recv() => match event {
-                    Some(event) => self.handle_event(event, &mut connection).await,
-                    None => Some(End::Gone),
-                },
-                _ = pings.tick() => {
-                    connection.ping().await;
-                    None
-                }
-                _ = renewals.tick() => {
-                    self.renew_token(&mut connection).await;
-                    None
-                }
-                () = tokio::time::sleep_until(resumes_by), if !was_connected => Some(End::Gone),
-                () = until(&mut stopped) => {
-                    Some(End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect))
-                }
-            };
-            if was_connected && !connection.is_open() {
-                resumes_by = tokio::time::Instant::now() + RESUME_TIMEOUT;
-            }
-            if let Some(end) = end {
-                break end;
-            }
-            if self.sink.has_lost() {
-                tracing::warn!(
-                    "a client was too slow for the events of its room: it must join again"
-                );
-                break End::Leave(DisconnectReason::StateMismatch, Action::Reconnect);
-            }
+    pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
+        let mut connection = Connection::new(transport);
+        let end = tokio::select! {
+            Err(end) = self.serve(&mut connection) => end,
+            () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
         };
         instruments::webrtc_ended(end.label());
+        self.rooms.leave(&self.handle);
         if let End::Leave(reason, action) = end {
             connection.send(to_wire::leave(reason, action)).await;
         }
         connection.close().await;
-        self.rooms.leave(&self.handle);
-        self.peers.close(&self.rtc);
     }
 
-    fn join_response(&self) -> Message {
-        let all = self.rooms.list_participants(&self.handle.room);
-        let rooms = self.rooms.list_rooms(&[self.handle.room.as_str()]);
-        match rooms.first() {
-            Some(room) => Message::Join(wire::JoinResponse {
-                // The connection that the client waits for.
-                subscriber_primary: self.peers.receiving.is_some(),
-                ..to_wire::join(room, &all, &self.sender.sid)
-            }),
-            // Removed since it joined.
-            None => to_wire::leave(DisconnectReason::RoomDeleted, Action::Disconnect),
-        }
-    }
-
-    async fn handle(&mut self, request: Request_, connection: &mut Connection) -> Option<End> {
-        match request {
-            Request_::Offer(offer) => {
-                self.rtc.offer(self.peers.publishing, offer.id, offer.sdp);
-            }
-            Request_::Answer(answer) => {
-                self.rtc
-                    .answer(self.peers.receiving(), answer.id, answer.sdp);
-            }
-            Request_::AddTrack(request) => {
-                let response = self.add_track(request);
-                connection.send(response).await;
-                self.publish_offered();
-            }
-            Request_::Mute(request) => {
-                let track = TrackId::try_new(&request.sid);
-                let muted =
-                    track.map(|track| self.rooms.set_muted(&self.handle, &track, request.muted));
-                if !matches!(muted, Ok(Ok(()))) {
-                    let request = Request::Mute(request);
-                    connection.send(refused(Reason::NotFound, 0, request)).await;
+    async fn serve(&mut self, connection: &mut Connection) -> Result<Infallible, End> {
+        self.begin(connection).await?;
+        let (mut pings, mut renewals) = (interval(PING_INTERVAL), interval(TOKEN_INTERVAL));
+        let connects_by = Instant::now() + CONNECT_TIMEOUT;
+        let mut resumes_by = Instant::now();
+        while !self.sink.has_lost() {
+            let was_open = connection.is_open();
+            tokio::select! {
+                request = connection.receive() => match request {
+                    Some(request) => self.handle_request(request, connection).await?,
+                    // The media tells whether the client still exists.
+                    None if self.has_connected => {}
+                    None => return Err(End::Gone),
+                },
+                Some(event) = self.events.recv() => self.handle_event(event, connection).await?,
+                _ = pings.tick() => {
+                    connection.ping().await;
+                    self.show_room(connection).await;
                 }
+                _ = renewals.tick() => self.renew_token(connection).await,
+                () = sleep_until(connects_by), if !self.has_connected => return Err(self.failed()),
+                () = sleep_until(resumes_by), if !was_open => return Err(End::Gone),
             }
-            Request_::Subscription(request) => self.set_subscriptions(&request, connection).await,
-            Request_::UpdateMetadata(request) => {
-                let response = self.update_metadata(request);
-                connection.send(response).await;
+            if was_open && !connection.is_open() {
+                resumes_by = Instant::now() + RESUME_TIMEOUT;
             }
-            Request_::Ping(_) => connection.send(Message::Pong(now_ms())).await,
-            Request_::PingReq(ping) => {
-                let pong = wire::Pong {
-                    last_ping_timestamp: ping.timestamp,
-                    timestamp: now_ms(),
-                };
-                connection.send(Message::PongResp(pong)).await;
-            }
-            Request_::Leave(_) => return Some(End::Gone),
-            // The address of a client follows from its connectivity checks. The other requests concern video, or state
-            // that has not changed.
-            Request_::Trickle(_)
-            | Request_::TrackSetting(_)
-            | Request_::SyncState(_)
-            | Request_::UpdateAudioTrack(_) => {}
         }
-        None
+        tracing::warn!("a client was too slow for the events of its room: it must join again");
+        Err(End::Leave(
+            DisconnectReason::StateMismatch,
+            Action::Reconnect,
+        ))
     }
 
-    async fn handle_event(&mut self, event: Event, connection: &mut Connection) -> Option<End> {
+    /// Answers the request to join, with its tracks and its offer.
+    async fn begin(&mut self, connection: &mut Connection) -> Result<(), End> {
+        let deleted = End::Leave(DisconnectReason::RoomDeleted, Action::Disconnect);
+        let info = self.rooms.room(&self.handle.room).ok_or(deleted)?;
+        let response = wire::JoinResponse {
+            // The connection that the client waits for.
+            subscriber_primary: self.peers.receiving.is_some(),
+            ice_servers: self.ice_servers(),
+            ..to_wire::join(&info, &self.own, &self.others())
+        };
+        self.shown.room = Some(info);
+        connection.send(Message::Join(response)).await;
+        let request = std::mem::take(&mut self.request);
+        let tracks = request
+            .add_track_requests
+            .into_iter()
+            .map(Request::AddTrack);
+        for request in tracks.chain(request.publisher_offer.map(Request::Offer)) {
+            self.handle_request(request, connection).await?;
+        }
+        Ok(())
+    }
+
+    /// Sends the whole state, because messages before the interruption may be lost.
+    async fn resume(&mut self, connection: &mut Connection) {
+        connection
+            .send(to_wire::reconnect(self.ice_servers(), self.last_sequence))
+            .await;
+        let mut all = self.others();
+        all.push(ParticipantInfo::clone(&self.own));
+        let departures = self.shown.departures.iter();
+        let gone =
+            departures.filter(|(left, _)| all.iter().all(|one| one.identity != left.identity));
+        let gone = gone.map(|(left, reason)| to_wire::left(left, *reason));
+        let update = to_wire::update(all.iter().map(participant).chain(gone).collect());
+        connection.send(update).await;
+        self.shown.room = None;
+        self.show_room(connection).await;
+        if let Some(receiving) = self.peers.receiving {
+            self.rtc.restart_ice(receiving);
+        }
+    }
+
+    /// The participants that the client sees.
+    fn others(&self) -> Vec<ParticipantInfo> {
+        let mut all = self.rooms.list_participants(&self.handle.room);
+        all.retain(|one| one.sid != self.own.sid && !one.permissions.is_hidden);
+        all
+    }
+
+    fn ice_servers(&self) -> Vec<wire::IceServer> {
+        let servers = self.ice_servers.iter();
+        servers
+            .map(|(servers, ip)| servers.for_participant(self.own.sid.as_str(), *ip))
+            .collect()
+    }
+
+    async fn handle_event(&mut self, event: Event, connection: &mut Connection) -> Result<(), End> {
         match event {
-            Event::Peer(event) => return self.handle_peer_event(event, connection).await,
+            Event::Peer(event) => self.handle_peer_event(event, connection).await,
             Event::Room(update) => self.handle_update(update, connection).await,
-            Event::Removed(reason) => {
-                let reason = to_wire::disconnect_reason(reason);
-                return Some(End::Leave(reason, Action::Disconnect));
-            }
-            Event::Resumed(link) => {
-                connection.close().await;
-                *connection = Connection::new(*link);
-                connection.send(to_wire::reconnect()).await;
-                let all = self.rooms.list_participants(&self.handle.room);
-                let visible = all.iter().filter(|one| !one.permissions.is_hidden);
-                connection
-                    .send(to_wire::update(visible.map(participant).collect()))
-                    .await;
-                if let Some(receiving) = self.peers.receiving {
-                    self.rtc.restart_ice(receiving);
-                }
+            Event::Removed(reason) => Err(End::Leave(
+                to_wire::disconnect_reason(reason),
+                Action::Disconnect,
+            )),
+            Event::Resumed(transport) => {
+                connection.resume(*transport);
+                self.resume(connection).await;
+                Ok(())
             }
         }
-        None
     }
 
     async fn handle_peer_event(
         &mut self,
         event: PeerEvent,
         connection: &mut Connection,
-    ) -> Option<End> {
-        match event {
-            PeerEvent::Answered(answer) => {
-                self.note_offered(&answer);
-                connection.send(to_wire::answer(answer)).await;
-                self.publish_offered();
+    ) -> Result<(), End> {
+        let message = match event {
+            PeerEvent::Answered(mut answer) => {
+                for track in self.tracks.offer(std::mem::take(&mut answer.published)) {
+                    self.shown.subscribed.remove(&track);
+                    self.rooms.unpublish(&self.handle, &track);
+                }
+                self.publish_ready();
+                to_wire::answer(answer)
             }
-            PeerEvent::Offered(offer) => connection.send(to_wire::offer(offer)).await,
-            PeerEvent::Rejected(reason) => {
-                tracing::info!(reason, "a client's description was rejected");
-                let action = match self.has_connected {
-                    true => Action::Reconnect,
-                    false => Action::Disconnect,
-                };
-                return Some(End::Leave(DisconnectReason::JoinFailure, action));
-            }
+            PeerEvent::Offered(offer) => to_wire::offer(offer),
             PeerEvent::SectionsNeeded { audio, video } => {
-                let needed = wire::MediaSectionsRequirement {
+                Message::MediaSectionsRequirement(wire::MediaSectionsRequirement {
                     num_audios: audio,
                     num_videos: video,
-                };
-                connection
-                    .send(Message::MediaSectionsRequirement(needed))
-                    .await;
+                })
             }
-            PeerEvent::Connected => self.has_connected = true,
-            PeerEvent::Disconnected => {}
-            PeerEvent::Failed => {
-                let reason = match self.has_connected {
-                    true => DisconnectReason::ConnectionTimeout,
-                    false => DisconnectReason::JoinFailure,
-                };
-                return Some(End::Leave(reason, Action::Reconnect));
+            PeerEvent::Connected => {
+                self.has_connected = true;
+                to_wire::quality([(self.own.sid.clone(), Quality::Excellent)].into())
             }
-            PeerEvent::Data(channel, octets) if self.permissions.can_publish_data => {
-                let is_reliable = channel == Channel::Reliable;
-                let last = &mut self.last_sequence;
-                if let Some(data) = data::from_client(&octets, is_reliable, &self.sender, last) {
-                    self.rooms.send(&self.handle, data);
-                }
+            PeerEvent::Speakers(speakers) => to_wire::speakers(speakers),
+            PeerEvent::Quality(qualities) => to_wire::quality(qualities),
+            PeerEvent::Rejected(reason) => return Err(self.rejected(&reason)),
+            PeerEvent::Failed => return Err(self.failed()),
+            PeerEvent::Data(channel, octets) => {
+                self.forward_data(channel, &octets);
+                return Ok(());
             }
-            PeerEvent::Data(..) => {}
-            PeerEvent::Speakers(speakers) => connection.send(to_wire::speakers(speakers)).await,
-        }
-        None
+        };
+        connection.send(message).await;
+        Ok(())
     }
 
-    async fn handle_update(&mut self, update: RoomUpdate, connection: &mut Connection) {
-        match update {
+    fn forward_data(&mut self, channel: Channel, octets: &[u8]) {
+        let own = &self.own;
+        let sender = match own.permissions.is_hidden {
+            true => Sender::default(),
+            false => Sender {
+                sid: own.sid.as_str().into(),
+                identity: own.identity.clone(),
+            },
+        };
+        let (is_reliable, is_agent) = (
+            channel == Channel::Reliable,
+            own.kind == ParticipantKind::Agent,
+        );
+        if own.permissions.can_publish_data
+            && let Some(data) = data::from_client(
+                octets,
+                is_reliable,
+                &sender,
+                is_agent,
+                &mut self.last_sequence,
+            )
+        {
+            self.rooms.send(&self.handle, data);
+        }
+    }
+
+    /// The end after a description that cannot be used. A first one would fail again.
+    pub(super) fn rejected(&self, reason: &str) -> End {
+        tracing::info!(reason, "a client's description was rejected");
+        match self.has_connected {
+            true => End::Leave(DisconnectReason::JoinFailure, Action::Reconnect),
+            false => End::Leave(DisconnectReason::JoinFailure, Action::Disconnect),
+        }
+    }
+
+    /// The end without a connection for media.
+    fn failed(&self) -> End {
+        if self.has_connected {
+            return End::Leave(DisconnectReason::ConnectionTimeout, Action::Reconnect);
+        }
+        instruments::webrtc_limited(WebrtcLimit::ConnectTimeout);
+        End::Leave(DisconnectReason::JoinFailure, Action::Reconnect)
+    }
+
+    async fn handle_update(
+        &mut self,
+        update: RoomUpdate,
+        connection: &mut Connection,
+    ) -> Result<(), End> {
+        let message = match update {
             RoomUpdate::Changed(info) => {
-                connection
-                    .send(to_wire::update(vec![participant(&info)]))
-                    .await;
-                if *info.sid.as_str() == *self.sender.sid && info.permissions != self.permissions {
-                    self.permissions.clone_from(&info.permissions);
-                    self.renew_token(connection).await;
+                if info.sid == self.own.sid {
+                    self.change_own(Arc::clone(&info), connection).await;
                 }
+                to_wire::update(vec![participant(&info)])
             }
-            RoomUpdate::Left(info, reason) => connection.send(to_wire::left(&info, reason)).await,
-            RoomUpdate::Subscribed(track) => {
-                if self.tracks.heard.insert(track.clone()) {
-                    let track_sid = track.to_string();
-                    let subscribed = wire::TrackSubscribed { track_sid };
-                    connection.send(Message::TrackSubscribed(subscribed)).await;
-                }
+            RoomUpdate::Left(info, reason) => {
+                self.shown.departures.truncate(MAX_DEPARTURES - 1);
+                self.shown
+                    .departures
+                    .push_front((Arc::clone(&info), reason));
+                to_wire::update(vec![to_wire::left(&info, reason)])
             }
-            RoomUpdate::Room(info) => {
-                let room = Some(crate::livekit::to_wire::room(&info));
-                connection
-                    .send(Message::RoomUpdate(wire::RoomUpdate { room }))
-                    .await;
+            RoomUpdate::Subscribed(track) if self.shown.subscribed.insert(track.clone()) => {
+                Message::TrackSubscribed(wire::TrackSubscribed {
+                    track_sid: track.to_string(),
+                })
             }
-            RoomUpdate::Muted(track, muted) => {
-                let sid = track.to_string();
-                connection
-                    .send(Message::Mute(wire::MuteTrackRequest { sid, muted }))
-                    .await;
-            }
+            RoomUpdate::SubscriptionAllowed {
+                publisher,
+                track,
+                is_allowed,
+            } => Message::SubscriptionPermissionUpdate(wire::SubscriptionPermissionUpdate {
+                participant_sid: publisher.to_string(),
+                track_sid: track.to_string(),
+                allowed: is_allowed,
+            }),
+            RoomUpdate::Room(info) => Message::RoomUpdate(wire::RoomUpdate {
+                room: Some(room(&info)),
+            }),
+            RoomUpdate::Muted(track, muted) => Message::Mute(wire::MuteTrackRequest {
+                sid: track.to_string(),
+                muted,
+            }),
             RoomUpdate::Unpublished(track) => {
-                self.tracks.published.retain(|_, other| *other != track);
-                let track_sid = track.to_string();
-                let unpublished = wire::TrackUnpublishedResponse { track_sid };
-                connection
-                    .send(Message::TrackUnpublished(unpublished))
-                    .await;
+                self.tracks.forget(&track);
+                Message::TrackUnpublished(wire::TrackUnpublishedResponse {
+                    track_sid: track.to_string(),
+                })
             }
-            RoomUpdate::Data(data) => {
-                let channel = match data.is_reliable {
-                    true => Channel::Reliable,
-                    false => Channel::Lossy,
-                };
-                self.rtc
-                    .send(self.peers.receiving(), channel, data::packet(&data));
-            }
+            RoomUpdate::Moved(destination) => return self.move_to(&destination, connection).await,
+            RoomUpdate::Subscribed(_) | RoomUpdate::Data(_) => return Ok(()),
+        };
+        connection.send(message).await;
+        Ok(())
+    }
+
+    /// The client joins again with its last token, so that must have its current state.
+    async fn change_own(&mut self, new: Arc<ParticipantInfo>, connection: &mut Connection) {
+        let old = std::mem::replace(&mut self.own, Arc::clone(&new));
+        if (&old.permissions, &old.name, &old.metadata, &old.attributes)
+            != (&new.permissions, &new.name, &new.metadata, &new.attributes)
+        {
+            self.renew_token(connection).await;
+        }
+    }
+
+    /// Gives the client a token for another room, and makes it join again.
+    async fn move_to(
+        &self,
+        destination: &RoomInfo,
+        connection: &mut Connection,
+    ) -> Result<(), End> {
+        let Some(token) = self.tokens.token(&self.own, &destination.name) else {
+            return Ok(());
+        };
+        // Some SDKs take the token only from the first message, others only from the second.
+        connection.send(Message::RefreshToken(token.clone())).await;
+        let moved = wire::RoomMovedResponse {
+            room: Some(room(destination)),
+            token,
+            participant: Some(participant(&self.own)),
+        };
+        connection.send(Message::RoomMoved(moved)).await;
+        Err(End::Leave(DisconnectReason::Migration, Action::Reconnect))
+    }
+
+    async fn show_room(&mut self, connection: &mut Connection) {
+        if let Some(info) = self.rooms.room(&self.handle.room)
+            && self.shown.room.as_ref() != Some(&info)
+        {
+            let room = Some(room(self.shown.room.insert(info)));
+            connection
+                .send(Message::RoomUpdate(wire::RoomUpdate { room }))
+                .await;
         }
     }
 
     async fn renew_token(&self, connection: &mut Connection) {
-        let own = self
-            .rooms
-            .participant(&self.handle.room, &self.sender.identity);
-        if let Some(token) = own.ok().and_then(|own| self.tokens.token(&own)) {
+        if let Some(token) = self.tokens.token(&self.own, &self.handle.room) {
             connection.send(Message::RefreshToken(token)).await;
         }
     }
-
-    /// Announces a track. It is published when it has been offered, too.
-    fn add_track(&mut self, request: wire::AddTrackRequest) -> Message {
-        let source = match request.source {
-            1 => TrackSource::Camera,
-            2 => TrackSource::Microphone,
-            3 => TrackSource::ScreenShare,
-            4 => TrackSource::ScreenShareAudio,
-            _ => TrackSource::Unknown,
-        };
-        let kind = match TrackType::try_from(request.r#type) {
-            Ok(TrackType::Audio) => TrackKind::Audio,
-            Ok(TrackType::Video) => TrackKind::Video,
-            _ => return refused(Reason::UnsupportedType, 0, Request::AddTrack(request)),
-        };
-        let reason = if !self.permissions.allow_source(source) {
-            Some(Reason::NotAllowed)
-        } else if self.tracks.pending.len() >= MAX_PENDING_TRACKS {
-            Some(Reason::LimitExceeded)
-        } else {
-            None
-        };
-        if let Some(reason) = reason {
-            return refused(reason, 0, Request::AddTrack(request));
-        }
-        let info = TrackInfo {
-            id: TrackId::from_random(rand::random()),
-            name: request.name.into(),
-            kind,
-            source,
-            is_muted: request.muted,
-            width: request.width,
-            height: request.height,
-        };
-        let track = crate::livekit::to_wire::track(&info);
-        self.tracks.pending.insert(request.cid.clone(), info);
-        Message::TrackPublished(wire::TrackPublishedResponse {
-            cid: request.cid,
-            track: Some(track),
-        })
-    }
-
-    /// Ends the tracks that a new offer no longer has.
-    fn note_offered(&mut self, answer: &Answer) {
-        self.tracks.offered.clone_from(&answer.published);
-        let offered = &self.tracks.offered;
-        let ended = self
-            .tracks
-            .published
-            .extract_if(|cid, _| !offered.contains(cid));
-        for (_, track) in ended {
-            self.rooms.unpublish(&self.handle, &track);
-        }
-    }
-
-    /// Publishes the tracks that are both announced and offered, which may happen in either order.
-    fn publish_offered(&mut self) {
-        let Tracks {
-            pending,
-            published,
-            offered,
-            ..
-        } = &mut self.tracks;
-        for (cid, track) in pending.extract_if(|cid, _| offered.contains(cid)) {
-            let (id, sid) = (track.id.clone(), self.handle.participant.clone());
-            self.rtc
-                .publish(self.peers.publishing, sid, cid.clone(), id.clone());
-            match self.rooms.publish(&self.handle, track) {
-                Ok(()) => drop(published.insert(cid, id)),
-                // The permissions have changed since the announcement.
-                Err(error) => tracing::info!(%error, "a track was not published"),
-            }
-        }
-    }
-
-    async fn set_subscriptions(
-        &mut self,
-        request: &wire::UpdateSubscription,
-        connection: &mut Connection,
-    ) {
-        let others = request
-            .participant_tracks
-            .iter()
-            .flat_map(|one| &one.track_sids);
-        for track_sid in request.track_sids.iter().chain(others) {
-            let changed = TrackId::try_new(track_sid).ok().and_then(|track| {
-                let changed = self
-                    .rooms
-                    .set_subscribed(&self.handle, &track, request.subscribe);
-                changed.ok()
-            });
-            if changed.is_none() && request.subscribe {
-                let response = wire::SubscriptionResponse {
-                    track_sid: track_sid.clone(),
-                    err: wire::subscription_response::Error::SeTrackNotfound.into(),
-                };
-                connection
-                    .send(Message::SubscriptionResponse(response))
-                    .await;
-            }
-        }
-    }
-
-    fn update_metadata(&mut self, request: wire::UpdateParticipantMetadata) -> Message {
-        let id = request.request_id;
-        if !self.permissions.can_update_metadata {
-            return refused(Reason::NotAllowed, id, Request::UpdateMetadata(request));
-        }
-        if !request.name.is_empty() || !request.metadata.is_empty() {
-            self.rooms
-                .set_description(&self.handle, &request.name, &request.metadata);
-        }
-        let attributes = request.attributes.iter();
-        let attributes: Vec<_> = attributes
-            .map(|(name, value)| (&**name, &**value))
-            .collect();
-        if !attributes.is_empty() {
-            self.rooms.set_attributes(&self.handle, &attributes);
-        }
-        refused(Reason::Ok, id, Request::UpdateMetadata(request))
-    }
-}
-
-async fn until(stopped: &mut watch::Receiver<bool>) {
-    // A dropped sender stops the sessions as well.
-    let _ = stopped.wait_for(|stopped| *stopped).await;
-}
-
-/// The result of a request, with a copy of it.
-fn refused(reason: Reason, request_id: u32, request: Request) -> Message {
-    Message::RequestResponse(wire::RequestResponse {
-        request_id,
-        reason: reason.into(),
-        message: String::new(),
-        request: Some(request),
-    })
-}
-
-fn now_ms() -> i64 {
-    let nanos = tandem_control_plane::now().unix_nanos;
-    i64::try_from(nanos / 1_000_000).unwrap_or(i64::MAX)
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use prost::Message as _;
-use tandem_model::TrackId;
-use tandem_rooms::{Answer, Offer, ParticipantInfo, RemovalReason, RoomInfo, Speaker};
+use tandem_model::{ParticipantSid, TrackId};
+use tandem_rooms::{Answer, Offer, ParticipantInfo, Quality, RemovalReason, RoomInfo, Speaker};
 use tandem_wire::livekit::participant_info::State;
 use tandem_wire::livekit::{Codec, DisconnectReason, ParticipantInfo as WireParticipant};
 use tandem_wire::livekit_rtc as wire;
@@ -25,13 +25,15 @@ pub(super) fn encoded(message: Message) -> Vec<u8> {
     response.encode_to_vec()
 }
 
-pub(super) fn join(info: &RoomInfo, all: &[ParticipantInfo], own: &str) -> wire::JoinResponse {
-    let (own, others): (Vec<_>, Vec<_>) = all.iter().partition(|one| one.sid.as_str() == own);
-    let visible = others.into_iter().filter(|one| !one.permissions.is_hidden);
+pub(super) fn join(
+    info: &RoomInfo,
+    own: &ParticipantInfo,
+    others: &[ParticipantInfo],
+) -> wire::JoinResponse {
     wire::JoinResponse {
         room: Some(room(info)),
-        participant: own.first().map(|own| participant(own)),
-        other_participants: visible.map(participant).collect(),
+        participant: Some(participant(own)),
+        other_participants: others.iter().map(participant).collect(),
         server_version: SERVER_VERSION.to_owned(),
         ping_timeout: PING_TIMEOUT_S,
         ping_interval: PING_INTERVAL_S,
@@ -49,10 +51,11 @@ fn codec(mime: &str) -> Codec {
     }
 }
 
-pub(super) fn reconnect() -> Message {
+pub(super) fn reconnect(ice_servers: Vec<wire::IceServer>, last_message_seq: u32) -> Message {
     Message::Reconnect(wire::ReconnectResponse {
+        ice_servers,
         server_info: Some(server_info()),
-        ..wire::ReconnectResponse::default()
+        last_message_seq,
     })
 }
 
@@ -94,13 +97,13 @@ pub(super) fn update(participants: Vec<WireParticipant>) -> Message {
 }
 
 /// A participant that has left; without a reason, it did so by itself.
-pub(super) fn left(info: &ParticipantInfo, reason: Option<RemovalReason>) -> Message {
+pub(super) fn left(info: &ParticipantInfo, reason: Option<RemovalReason>) -> WireParticipant {
     let reason = reason.map_or(DisconnectReason::ClientInitiated, disconnect_reason);
-    update(vec![WireParticipant {
+    WireParticipant {
         state: State::Disconnected.into(),
         disconnect_reason: reason.into(),
         ..participant(info)
-    }])
+    }
 }
 
 pub(super) fn disconnect_reason(reason: RemovalReason) -> DisconnectReason {
@@ -127,5 +130,24 @@ pub(super) fn speakers(speakers: Vec<Speaker>) -> Message {
     });
     Message::SpeakersChanged(wire::SpeakersChanged {
         speakers: speakers.collect(),
+    })
+}
+
+pub(super) fn quality(qualities: BTreeMap<ParticipantSid, Quality>) -> Message {
+    use wire::connection_quality_info::Quality as WireQuality;
+    let updates = qualities.into_iter().map(|(sid, quality)| {
+        let (quality, score) = match quality {
+            Quality::Poor => (WireQuality::Poor, 2.0),
+            Quality::Good => (WireQuality::Good, 3.5),
+            Quality::Excellent => (WireQuality::Excellent, 4.5),
+        };
+        wire::ConnectionQualityInfo {
+            participant_sid: sid.to_string(),
+            quality: quality.into(),
+            score,
+        }
+    });
+    Message::ConnectionQuality(wire::ConnectionQualityUpdate {
+        updates: updates.collect(),
     })
 }

@@ -1,11 +1,15 @@
 use jsonwebtoken::get_current_timestamp;
 use serde_json::{Map, Value, json};
+use tandem_model::RoomName;
 use tandem_rooms::{ParticipantInfo, Publishing, TrackSource};
 
 use crate::Keys;
 
 /// How long a renewed token is valid at least, in seconds.
 const VALIDITY_S: u64 = 10 * 60;
+
+/// The most octets of metadata and attributes in a renewed token. Browsers send it in a URL, whose length is limited.
+const MAX_DESCRIPTION: usize = 4 << 10;
 
 /// Renews the token of a client, which needs a valid one to return after an interruption.
 pub(super) struct TokenRenewal {
@@ -16,7 +20,7 @@ pub(super) struct TokenRenewal {
 
 impl TokenRenewal {
     /// Returns a token with the current state of the participant. `None` if the key no longer exists.
-    pub(super) fn token(&self, info: &ParticipantInfo) -> Option<String> {
+    pub(super) fn token(&self, info: &ParticipantInfo, room: &RoomName) -> Option<String> {
         let mut claims = self.claims.clone();
         let now = get_current_timestamp();
         let first = claims
@@ -27,14 +31,22 @@ impl TokenRenewal {
         claims.insert("exp".to_owned(), json!(expiry));
         claims.insert("nbf".to_owned(), json!(now));
         claims.insert("name".to_owned(), json!(info.name));
-        claims.insert("metadata".to_owned(), json!(info.metadata));
-        claims.insert("attributes".to_owned(), json!(info.attributes));
+        let attributes = info
+            .attributes
+            .iter()
+            .map(|(name, value)| name.len() + value.len());
+        if info.metadata.len() + attributes.sum::<usize>() <= MAX_DESCRIPTION {
+            claims.insert("metadata".to_owned(), json!(info.metadata));
+            claims.insert("attributes".to_owned(), json!(info.attributes));
+        }
         if let Some(Value::Object(video)) = claims.get_mut("video") {
+            if video.get("room") != Some(&json!(room.as_str())) {
+                // The participant was moved, and does not administer its new room.
+                video.remove("roomAdmin");
+                video.insert("room".to_owned(), json!(room.as_str()));
+            }
             let permissions = &info.permissions;
-            let sources = match &permissions.publishing {
-                Publishing::All | Publishing::Forbidden => &[][..],
-                Publishing::Only(sources) => sources,
-            };
+            let sources = permissions.publishing.sources();
             let sources: Vec<&str> = sources.iter().map(|source| source_name(*source)).collect();
             let can_publish = permissions.publishing != Publishing::Forbidden;
             for (name, value) in [

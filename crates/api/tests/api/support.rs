@@ -118,7 +118,8 @@ impl Servers {
             rtc: None,
             http_tls: None,
             grpc_tls: None,
-            has_page: false,
+            test_phone: None,
+            ice_servers: None,
         };
         let metrics = METRICS.clone();
         let running = serve_with(

@@ -40,9 +40,16 @@ fn check_roles(config: &Config, mistakes: &Mistakes<'_>) {
 }
 
 fn check_certificates(config: &Config, mistakes: &Mistakes<'_>) {
-    for (key, has_tls) in [("http.tls", config.http.tls), ("grpc.tls", config.grpc.tls)] {
+    for (key, has_tls) in [
+        ("http.tls", config.http.tls),
+        ("grpc.tls", config.grpc.tls),
+        (
+            "webrtc.turn.tls_listen",
+            config.webrtc.turn.tls_listen.is_some(),
+        ),
+    ] {
         if has_tls && config.sip.tls.is_none() {
-            let text = format!("{key} is true, and there are no certificates: add [sip.tls]");
+            let text = format!("{key} is set, and there are no certificates: add [sip.tls]");
             mistakes.at_key(key, text);
         }
     }

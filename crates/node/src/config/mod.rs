@@ -12,6 +12,7 @@ mod reader;
 pub mod sections;
 pub mod values;
 mod webhooks;
+mod webrtc;
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -25,6 +26,7 @@ use crate::cli::DevArgs;
 use sections::{Listener, Transport};
 use values::Secret;
 use webhooks::Webhooks;
+use webrtc::DEFAULT_PORT;
 
 /// Reads a configuration file.
 ///
@@ -87,6 +89,10 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     config.http.listen = SocketAddr::new(first, args.http_port);
     config.grpc.listen = SocketAddr::new(first, args.grpc_port);
     config.webrtc.listen = SocketAddr::new(first, args.webrtc_port);
+    // Another UDP port suggests a second node on this machine.
+    if args.webrtc_port != DEFAULT_PORT {
+        config.webrtc.tcp_port = 0;
+    }
     config.sip.listeners = listeners(&args.bind, args.sip_port);
     config.sip.answer = args.answer;
     // A first call needs only a rule; calls from other machines still need a trunk.

@@ -17,10 +17,11 @@ use super::reader::{
 use super::sections::{
     Api, Capture, Cluster, Config, Grpc, Http, Limits, Listener, MAX_CALL_DURATION,
     MAX_MEDIA_TIMEOUT, Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage,
-    Telemetry, Tls, Transport, WebRtc,
+    Telemetry, Tls, Transport,
 };
 use super::values::{FROM_LOOPBACK, PortRange, Secret};
 use super::webhooks::webhooks;
+use super::webrtc::webrtc;
 
 const SOCKET: &str = "127.0.0.1:5060";
 const SECOND: Duration = Duration::from_secs(1);
@@ -158,14 +159,6 @@ fn grpc(mut section: Section<'_>) -> Grpc {
     section.set("tls", &mut grpc.tls, boolean);
     section.finish();
     grpc
-}
-
-fn webrtc(mut section: Section<'_>) -> WebRtc {
-    let mut webrtc = WebRtc::default();
-    section.set("listen", &mut webrtc.listen, |value| address(value, SOCKET));
-    section.set("advertised_ip", &mut webrtc.advertised_ip, advertised_ip);
-    section.finish();
-    webrtc
 }
 
 fn sip(mut section: Section<'_>) -> Sip {

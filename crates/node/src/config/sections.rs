@@ -15,6 +15,7 @@ use super::values::{
     serialize_duration,
 };
 use super::webhooks::Webhooks;
+use super::webrtc::WebRtc;
 
 /// The configuration of a node.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize)]
@@ -407,25 +408,6 @@ impl Default for Rtp {
 
 /// Maximum of the media timeouts.
 pub const MAX_MEDIA_TIMEOUT: Duration = Duration::from_secs(10 * 60);
-
-/// WebRTC media of browsers, programs and agents. Only nodes with the role `rooms` serve it.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
-pub struct WebRtc {
-    /// UDP address and port of all connections; port 0 picks a free one.
-    pub listen: SocketAddr,
-    /// Address that clients send to, if it differs from `listen`, as behind NAT.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub advertised_ip: Option<IpAddr>,
-}
-
-impl Default for WebRtc {
-    fn default() -> Self {
-        Self {
-            listen: loopback(7885),
-            advertised_ip: None,
-        }
-    }
-}
 
 /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]

@@ -17,7 +17,11 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 const DRAIN_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Refuses new calls with 503, lets current ones continue until the deadline, and then stops all parts in order.
-pub(super) async fn shut_down(node: Node, reason: &StopReason, deadline: Duration) -> Result<()> {
+pub(super) async fn shut_down(
+    mut node: Node,
+    reason: &StopReason,
+    deadline: Duration,
+) -> Result<()> {
     let command_sender = node.sip.command_sender();
     let timeout = match reason {
         StopReason::Drain => deadline,
@@ -48,6 +52,9 @@ pub(super) async fn shut_down(node: Node, reason: &StopReason, deadline: Duratio
         peers.shutdown().await;
     }
     drop(node.rooms);
+    if let Some((_, turn)) = node.webrtc.as_mut().and_then(|webrtc| webrtc.turn.take()) {
+        turn.shutdown().await;
+    }
     let closing = tokio::task::spawn_blocking(move || {
         node.sip.shutdown();
         node.resolver_owner.shutdown();
@@ -57,8 +64,11 @@ pub(super) async fn shut_down(node: Node, reason: &StopReason, deadline: Duratio
         if let Some(relay) = node.relay_owner {
             relay.shutdown();
         }
-        if let Some(rtc) = node.rtc_owner {
-            rtc.shutdown();
+        if let Some(webrtc) = node.webrtc {
+            webrtc.owner.shutdown();
+        }
+        if let Some(phone) = node.test_phone {
+            phone.shutdown();
         }
         drop(node.media);
         node.media_owner.shutdown();

@@ -8,8 +8,8 @@ use std::time::Duration;
 use support::{Observed, audio, phone, sid, track, video, web};
 use tandem_model::RoomConfig;
 use tandem_room::{
-    JoinError, MAX_TRACKS, MediaPath, Notification, Permissions, PublishError, Publishing,
-    SubscribeError, TrackSource,
+    Audience, JoinError, MAX_TRACKS, MediaPath, Notification, Permissions, PublishError,
+    Publishing, SubscribeError, TrackPermission, TrackSource,
 };
 
 #[test]
@@ -158,4 +158,47 @@ fn changes_are_shown_to_clients() {
         (identity(1), 3, None),
     ];
     assert_eq!(room.seen, expected);
+}
+
+#[test]
+fn publisher_restricts_its_audience() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    room.join(web(1), vec![audio(1)]).expect("joined");
+    room.join(web(2), vec![]).expect("joined");
+    room.join(phone(3), vec![]).expect("joined");
+    let only = Audience::Only(vec![TrackPermission {
+        identity: web(4).identity,
+        tracks: None,
+    }]);
+    room.change(|room| room.set_audience(&sid(1), only))
+        .expect("set");
+    room.join(web(4), vec![]).expect("joined");
+    room.change(|room| room.set_subscribed(&sid(2), &track(1), true))
+        .expect("remembered");
+    let to = |id| MediaPath::TrackToParticipant(track(1), sid(id));
+    let mix = MediaPath::MixToParticipant(sid(3));
+    assert_eq!(room.paths(), [mix.clone(), to(4)]);
+    room.notifications();
+    room.change(|room| room.set_audience(&sid(1), Audience::All))
+        .expect("set");
+    assert_eq!(
+        room.paths(),
+        [MediaPath::TrackToMix(track(1)), mix, to(2), to(4)]
+    );
+    let allowed = Notification::SubscriptionAllowed {
+        publisher: sid(1),
+        track: track(1),
+        is_allowed: true,
+    };
+    assert_eq!(room.notifications(), [(sid(2), allowed)]);
+}
+
+#[test]
+fn encrypted_audio_is_not_mixed() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    let mut encrypted = audio(1);
+    encrypted.features.encryption = 1;
+    room.join(web(1), vec![encrypted]).expect("joined");
+    room.join(phone(2), vec![]).expect("joined");
+    assert_eq!(room.paths(), [MediaPath::MixToParticipant(sid(2))]);
 }

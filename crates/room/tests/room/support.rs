@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
     ClientFeatures, JoinError, MediaPath, Notification, Output, ParticipantKind, Permissions,
-    Profile, Reception, Room, Timeouts, TrackInfo, TrackKind, TrackSource,
+    Profile, Reception, Room, Timeouts, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 
 pub(crate) const TIMEOUTS: Timeouts = Timeouts {
@@ -168,6 +168,7 @@ pub(crate) fn audio(id: usize) -> TrackInfo {
         is_muted: false,
         width: 0,
         height: 0,
+        features: TrackFeatures::default(),
     }
 }
 

@@ -16,7 +16,7 @@ use super::RelayedAudio;
 use super::locate::RoomLocation;
 use super::view::RoomNode;
 use super::{ENTER_TIMEOUT, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
-use crate::{Join, JoinError, NotEntered, ParticipantHandle, RoomEvent, Rooms};
+use crate::{Data, Join, JoinError, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms};
 
 /// Nodes asked in one round, not counting redirects.
 const MAX_NODES_ASKED: usize = 3;
@@ -26,13 +26,19 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(3);
 const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// Redirects followed from one node to another.
 const MAX_REDIRECTS: usize = 2;
-/// Attribute changes that may wait to be sent; a call makes three.
-const CHANGE_BOUND: usize = 16;
+/// Attribute changes and keys that may wait to be sent.
+const CHANGE_BOUND: usize = 64;
+
+/// Input of a caller for its room.
+enum Change {
+    Attributes(Vec<(String, String)>),
+    Key(char),
+}
 
 /// A participant that is joining, or has joined, a room that may be on another node. Dropping it leaves the room.
 pub struct RemoteParticipant {
     attributes: Attributes,
-    changes: mpsc::Sender<Vec<(String, String)>>,
+    changes: mpsc::Sender<Change>,
     /// Set when the leg moves to another room, so that leaving does not remove it from its mix.
     keeps_leg: Arc<AtomicBool>,
     /// Set before `RoomEvent::Entered`.
@@ -80,9 +86,17 @@ impl RemoteParticipant {
             }
         }
         let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
-        let change = attributes.iter().map(owned).collect();
+        self.send(Change::Attributes(attributes.iter().map(owned).collect()));
+    }
+
+    /// Sends a key that the caller has pressed to the other participants.
+    pub fn send_key(&self, key: char) {
+        self.send(Change::Key(key));
+    }
+
+    fn send(&self, change: Change) {
         if self.changes.try_send(change).is_err() {
-            tracing::warn!("changed attributes did not reach the room");
+            tracing::warn!("attributes or a key of a caller did not reach the room");
         }
     }
 
@@ -148,6 +162,21 @@ struct LocalParticipant {
     keeps_leg: Arc<AtomicBool>,
 }
 
+impl LocalParticipant {
+    fn apply(&self, change: Change) {
+        match change {
+            Change::Attributes(pairs) => {
+                let pairs: Vec<_> = pairs
+                    .iter()
+                    .map(|(name, value)| (&**name, &**value))
+                    .collect();
+                self.rooms.set_attributes(&self.handle, &pairs);
+            }
+            Change::Key(key) => self.rooms.send(&self.handle, Data::key(key)),
+        }
+    }
+}
+
 impl Drop for LocalParticipant {
     fn drop(&mut self) {
         match self.keeps_leg.load(Ordering::Relaxed) {
@@ -162,7 +191,7 @@ impl Drop for LocalParticipant {
 impl JoinTask {
     /// Joins the room and stays until the task is aborted or the room removes the participant. `joining` is the span of
     /// the first part.
-    async fn run(self, mut changes: mpsc::Receiver<Vec<(String, String)>>, joining: Span) {
+    async fn run(self, mut changes: mpsc::Receiver<Change>, joining: Span) {
         let sink = Arc::clone(&self.join.sink);
         let found = self.find_room().instrument(joining).await;
         match found {
@@ -176,13 +205,7 @@ impl JoinTask {
                 };
                 sink.room_event(RoomEvent::Entered { heard });
                 while let Some(change) = changes.recv().await {
-                    let pairs: Vec<(&str, &str)> = change
-                        .iter()
-                        .map(|(name, value)| (name.as_str(), value.as_str()))
-                        .collect();
-                    participant
-                        .rooms
-                        .set_attributes(&participant.handle, &pairs);
+                    participant.apply(change);
                 }
             }
             Ok(JoinedRoom::There(stream)) => {
@@ -196,7 +219,7 @@ impl JoinTask {
     async fn run_remote(
         &self,
         mut stream: RoomStream,
-        changes: &mut mpsc::Receiver<Vec<(String, String)>>,
+        changes: &mut mpsc::Receiver<Change>,
     ) -> RoomEvent {
         let session = from_wire::session(stream.session, &stream.entered);
         let attached = session.ok().zip(self.join.leg);
@@ -214,13 +237,20 @@ impl JoinTask {
             let notice = tokio::select! {
                 notice = stream.notices.message() => notice,
                 Some(change) = changes.recv() => {
-                    self.send_attributes(&stream, change).await;
+                    self.send_change(&stream, change).await;
                     continue;
                 }
             };
             let Ok(Some(message)) = notice else {
                 return RoomEvent::Lost;
             };
+            if let Some(Notice::Key(key)) = &message.notice
+                && let Ok(key) = key.parse()
+            {
+                self.join
+                    .sink
+                    .room_update(&RoomUpdate::Data(Arc::new(Data::key(key))));
+            }
             match from_wire::event(message) {
                 Some(removed @ RoomEvent::Removed(_)) => return removed,
                 Some(event) => self.join.sink.room_event(event),
@@ -229,18 +259,36 @@ impl JoinTask {
         }
     }
 
-    async fn send_attributes(&self, stream: &RoomStream, change: Vec<(String, String)>) {
+    async fn send_change(&self, stream: &RoomStream, change: Change) {
         let Ok(mut client) = self.local.connections.client(&stream.node) else {
             return;
         };
-        let message = wire::SetAttributesRequest {
-            session: stream.session,
-            attributes: change.into_iter().collect(),
+        let (session, node) = (stream.session, stream.node.id);
+        let sending = async {
+            match change {
+                Change::Attributes(pairs) => {
+                    let message = wire::SetAttributesRequest {
+                        session,
+                        attributes: pairs.into_iter().collect(),
+                    };
+                    client
+                        .set_attributes(self.local.request(node, message))
+                        .await
+                }
+                Change::Key(key) => {
+                    let message = wire::SendKeyRequest {
+                        session,
+                        key: key.into(),
+                    };
+                    client.send_key(self.local.request(node, message)).await
+                }
+            }
         };
-        let request = self.local.request(stream.node.id, message);
-        let set = tokio::time::timeout(REQUEST_TIMEOUT, client.set_attributes(request)).await;
-        if !matches!(set, Ok(Ok(_))) {
-            tracing::warn!("changed attributes did not reach the room");
+        if !matches!(
+            tokio::time::timeout(REQUEST_TIMEOUT, sending).await,
+            Ok(Ok(_))
+        ) {
+            tracing::warn!("attributes or a key of a caller did not reach the room");
         }
     }
 
@@ -333,7 +381,7 @@ impl JoinTask {
             }))),
             Some(Notice::Elsewhere(elsewhere)) => Ok(JoinReply::Elsewhere(elsewhere.node)),
             Some(Notice::Full(_)) => Ok(JoinReply::Full),
-            Some(Notice::Heard(_) | Notice::Removed(_)) | None => {
+            Some(Notice::Heard(_) | Notice::Removed(_) | Notice::Key(_)) | None => {
                 Err(Status::internal("the first message is not an answer"))
             }
         }

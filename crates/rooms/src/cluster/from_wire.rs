@@ -3,7 +3,9 @@
 use std::net::SocketAddr;
 
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
-use tandem_room::{ClientFeatures, Permissions, TrackInfo, TrackKind, TrackSource};
+use tandem_room::{
+    ClientFeatures, Permissions, Publishing, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+};
 use tandem_rtp_io::{RelayKeys, RelaySession};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal as wire;
@@ -67,7 +69,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
     match message.notice? {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
-        Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) => None,
+        Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) | Notice::Key(_) => None,
     }
 }
 
@@ -120,7 +122,7 @@ pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantIn
             unix_nanos: facts.joined_unix_nanos,
         },
         version: facts.version,
-        permissions: Permissions::default(),
+        permissions: facts.permissions.map(permissions).unwrap_or_default(),
         client: ClientFeatures::default(),
         tracks,
     })
@@ -134,17 +136,35 @@ fn track(facts: wire::TrackFacts) -> Result<TrackInfo, Status> {
             1 => TrackKind::Video,
             _ => TrackKind::Audio,
         },
-        source: match facts.source {
-            1 => TrackSource::Camera,
-            2 => TrackSource::Microphone,
-            3 => TrackSource::ScreenShare,
-            4 => TrackSource::ScreenShareAudio,
-            _ => TrackSource::Unknown,
-        },
+        source: source(facts.source),
         is_muted: facts.muted,
         width: facts.width,
         height: facts.height,
+        features: TrackFeatures::default(),
     })
+}
+
+fn source(number: u32) -> TrackSource {
+    match number {
+        1 => TrackSource::Camera,
+        2 => TrackSource::Microphone,
+        3 => TrackSource::ScreenShare,
+        4 => TrackSource::ScreenShareAudio,
+        _ => TrackSource::Unknown,
+    }
+}
+
+fn permissions(facts: wire::PermissionFacts) -> Permissions {
+    Permissions {
+        can_subscribe: facts.can_subscribe,
+        publishing: Publishing::new(
+            facts.can_publish,
+            facts.sources.into_iter().map(source).collect(),
+        ),
+        can_publish_data: facts.can_publish_data,
+        can_update_metadata: facts.can_update_metadata,
+        is_hidden: facts.hidden,
+    }
 }
 
 #[cfg(test)]

@@ -15,12 +15,14 @@ use tracing::Instrument as _;
 use super::locate::RoomLocation;
 use super::{LocalNode, from_wire, to_wire};
 use crate::{
-    Join, JoinError, Joined, ParticipantHandle, ParticipantKind, ParticipantSink, RemovalReason,
-    RoomEvent, Rooms,
+    Data, Join, JoinError, Joined, ParticipantHandle, ParticipantKind, ParticipantSink,
+    RemovalReason, RoomEvent, RoomUpdate, Rooms,
 };
 
-/// Messages that may wait to be sent to the caller's node; a participant causes three at most.
-const WORD_BOUND: usize = 8;
+/// Messages that may wait to be sent to the caller's node.
+const NOTICE_BOUND: usize = 64;
+/// Keys leave this many places free for the other events, of which a participant has three at most.
+const RESERVED_NOTICES: usize = 4;
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
 
@@ -42,6 +44,7 @@ struct RelayedParticipant {
 
 /// An event that concerns a relayed participant.
 enum ParticipantEvent {
+    Key(char),
     Heard,
     Removed(RemovalReason),
     /// No packets arrive from the caller's node any more.
@@ -65,6 +68,15 @@ impl ParticipantSink for EventForwarder {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
             RoomEvent::Entered { .. } | RoomEvent::NotEntered(_) | RoomEvent::Lost => {}
+        }
+    }
+
+    fn room_update(&self, update: &RoomUpdate) {
+        if let RoomUpdate::Data(data) = update
+            && let Some(key) = data.key
+            && self.0.capacity() > RESERVED_NOTICES
+        {
+            self.forward(ParticipantEvent::Key(key));
         }
     }
 }
@@ -109,6 +121,7 @@ impl RelayedParticipant {
             notice = tokio::select! {
                 () = notices.closed() => return,
                 next = events.recv() => match next {
+                    Some(ParticipantEvent::Key(key)) => Notice::Key(key.into()),
                     Some(ParticipantEvent::Heard) => Notice::Heard(wire::Heard {}),
                     Some(ParticipantEvent::Removed(why)) => Notice::Removed(to_wire::removed(why)),
                     Some(ParticipantEvent::RelayLost) | None => return,
@@ -133,7 +146,7 @@ impl Service {
         notices: mpsc::Sender<Result<wire::RoomNotice, Status>>,
     ) -> Result<Option<Notice>, Status> {
         let span = spans::room_participant(traceparent);
-        let (events, inbox) = mpsc::channel(WORD_BOUND);
+        let (events, inbox) = mpsc::channel(NOTICE_BOUND);
         let forwarder = Arc::new(EventForwarder(events));
         let session = RelaySession {
             id: request.session,
@@ -193,6 +206,11 @@ impl Service {
         Ok(None)
     }
 
+    fn participant(&self, session: u64) -> Result<ParticipantHandle, Status> {
+        let handle = self.local.remote_handles().get(&session).cloned();
+        handle.ok_or_else(|| Status::not_found("no such session"))
+    }
+
     /// A node without the role `rooms` must not create any.
     fn may_have_rooms(&self) -> Result<(), Status> {
         match self.local.view().node(self.local.id) {
@@ -215,7 +233,7 @@ impl wire::rooms_server::Rooms for Service {
         let (metadata, _, request) = request.into_parts();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
-        let (notices, stream) = mpsc::channel(WORD_BOUND);
+        let (notices, stream) = mpsc::channel(NOTICE_BOUND);
         let answer = match self.local.decide(&self.rooms, &room).await {
             RoomLocation::Elsewhere(node) => Some(Notice::Elsewhere(wire::Elsewhere { node })),
             RoomLocation::Here => {
@@ -235,13 +253,26 @@ impl wire::rooms_server::Rooms for Service {
         request: Request<wire::SetAttributesRequest>,
     ) -> Result<Response<wire::Done>, Status> {
         let request = request.into_inner();
-        let handle = self.local.remote_handles().get(&request.session).cloned();
-        let handle = handle.ok_or_else(|| Status::not_found("no such session"))?;
+        let handle = self.participant(request.session)?;
         let pairs = request.attributes.iter();
         let pairs: Vec<(&str, &str)> = pairs
             .map(|(name, value)| (name.as_str(), value.as_str()))
             .collect();
         self.rooms.set_attributes(&handle, &pairs);
+        Ok(Response::new(wire::Done {}))
+    }
+
+    async fn send_key(
+        &self,
+        request: Request<wire::SendKeyRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        let request = request.into_inner();
+        let key = request
+            .key
+            .parse()
+            .map_err(|_| Status::invalid_argument("the key is malformed"))?;
+        self.rooms
+            .send(&self.participant(request.session)?, Data::key(key));
         Ok(Response::new(wire::Done {}))
     }
 

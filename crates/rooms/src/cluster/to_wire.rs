@@ -1,7 +1,7 @@
 //! Converts this crate's types to messages for other nodes.
 
 use tandem_model::{Attributes, RoomConfig};
-use tandem_room::{TrackInfo, TrackKind, TrackSource};
+use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
 use tandem_wire::internal as wire;
 
 use crate::{Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo};
@@ -90,6 +90,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
         version: info.version,
         publishes_audio: tracks.any(|track| track.kind == TrackKind::Audio),
         tracks: info.tracks.iter().map(track).collect(),
+        permissions: Some(permissions(&info.permissions)),
     }
 }
 
@@ -101,15 +102,31 @@ fn track(info: &TrackInfo) -> wire::TrackFacts {
             TrackKind::Audio => 0,
             TrackKind::Video => 1,
         },
-        source: match info.source {
-            TrackSource::Unknown => 0,
-            TrackSource::Camera => 1,
-            TrackSource::Microphone => 2,
-            TrackSource::ScreenShare => 3,
-            TrackSource::ScreenShareAudio => 4,
-        },
+        source: source(info.source),
         muted: info.is_muted,
         width: info.width,
         height: info.height,
+    }
+}
+
+fn source(source: TrackSource) -> u32 {
+    match source {
+        TrackSource::Unknown => 0,
+        TrackSource::Camera => 1,
+        TrackSource::Microphone => 2,
+        TrackSource::ScreenShare => 3,
+        TrackSource::ScreenShareAudio => 4,
+    }
+}
+
+fn permissions(permissions: &Permissions) -> wire::PermissionFacts {
+    let sources = permissions.publishing.sources();
+    wire::PermissionFacts {
+        can_subscribe: permissions.can_subscribe,
+        can_publish: permissions.publishing != Publishing::Forbidden,
+        sources: sources.iter().copied().map(source).collect(),
+        can_publish_data: permissions.can_publish_data,
+        can_update_metadata: permissions.can_update_metadata,
+        hidden: permissions.is_hidden,
     }
 }

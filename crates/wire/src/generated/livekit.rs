@@ -64,7 +64,52 @@ pub struct Room {
     #[prost(int64, tag = "15")]
     pub creation_time_ms: i64,
 }
-/// The numbers left out are those of video: no room here has any.
+/// End-to-end encryption of a track.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Encryption {}
+/// Nested message and enum types in `Encryption`.
+pub mod encryption {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Type {
+        None = 0,
+        Gcm = 1,
+        Custom = 2,
+    }
+    impl Type {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::None => "NONE",
+                Self::Gcm => "GCM",
+                Self::Custom => "CUSTOM",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "NONE" => Some(Self::None),
+                "GCM" => Some(Self::Gcm),
+                "CUSTOM" => Some(Self::Custom),
+                _ => None,
+            }
+        }
+    }
+}
+/// The numbers left out describe layers of videos, of which Tandem forwards one.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TrackInfo {
     #[prost(string, tag = "1")]
@@ -93,6 +138,8 @@ pub struct TrackInfo {
     pub stereo: bool,
     #[prost(bool, tag = "15")]
     pub disable_red: bool,
+    #[prost(enumeration = "encryption::Type", tag = "16")]
+    pub encryption: i32,
     #[prost(string, tag = "17")]
     pub stream: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "18")]

@@ -2591,6 +2591,152 @@ impl<'de> serde::Deserialize<'de> for DisconnectReason {
         deserializer.deserialize_any(GeneratedVisitor)
     }
 }
+impl serde::Serialize for Encryption {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.Encryption", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Encryption {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Encryption;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.Encryption")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Encryption, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(Encryption {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.Encryption", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for encryption::Type {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::None => "NONE",
+            Self::Gcm => "GCM",
+            Self::Custom => "CUSTOM",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for encryption::Type {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "NONE",
+            "GCM",
+            "CUSTOM",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = encryption::Type;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(encryption::Type::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(encryption::Type::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "NONE" => Ok(encryption::Type::None),
+                    "GCM" => Ok(encryption::Type::Gcm),
+                    "CUSTOM" => Ok(encryption::Type::Custom),
+                    _ => Ok(encryption::Type::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ForwardParticipantRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -13029,6 +13175,9 @@ impl serde::Serialize for TrackInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.TrackInfo", len)?;
         if true {
             struct_ser.serialize_field("sid", &self.sid)?;
@@ -13074,6 +13223,11 @@ impl serde::Serialize for TrackInfo {
             struct_ser.serialize_field("disable_red", &self.disable_red)?;
         }
         if true {
+            let v = encryption::Type::try_from(self.encryption)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.encryption)))?;
+            struct_ser.serialize_field("encryption", &v)?;
+        }
+        if true {
             struct_ser.serialize_field("stream", &self.stream)?;
         }
         struct_ser.serialize_field("version", &self.version)?;
@@ -13110,6 +13264,7 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
             "stereo",
             "disable_red",
             "disableRed",
+            "encryption",
             "stream",
             "version",
             "audio_features",
@@ -13131,6 +13286,7 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
             Mid,
             Stereo,
             DisableRed,
+            Encryption,
             Stream,
             Version,
             AudioFeatures,
@@ -13169,6 +13325,7 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
                             "mid" => Ok(GeneratedField::Mid),
                             "stereo" => Ok(GeneratedField::Stereo),
                             "disableRed" | "disable_red" => Ok(GeneratedField::DisableRed),
+                            "encryption" => Ok(GeneratedField::Encryption),
                             "stream" => Ok(GeneratedField::Stream),
                             "version" => Ok(GeneratedField::Version),
                             "audioFeatures" | "audio_features" => Ok(GeneratedField::AudioFeatures),
@@ -13204,6 +13361,7 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
                 let mut mid__ = None;
                 let mut stereo__ = None;
                 let mut disable_red__ = None;
+                let mut encryption__ = None;
                 let mut stream__ = None;
                 let mut version__ = None;
                 let mut audio_features__ = None;
@@ -13291,6 +13449,12 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
                             }
                             disable_red__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Encryption => {
+                            if encryption__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("encryption"));
+                            }
+                            encryption__ = Some(map_.next_value::<encryption::Type>()? as i32);
+                        }
                         GeneratedField::Stream => {
                             if stream__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("stream"));
@@ -13328,6 +13492,7 @@ impl<'de> serde::Deserialize<'de> for TrackInfo {
                     mid: mid__.unwrap_or_default(),
                     stereo: stereo__.unwrap_or_default(),
                     disable_red: disable_red__.unwrap_or_default(),
+                    encryption: encryption__.unwrap_or_default(),
                     stream: stream__.unwrap_or_default(),
                     version: version__,
                     audio_features: audio_features__.unwrap_or_default(),

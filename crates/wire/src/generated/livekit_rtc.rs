@@ -3,7 +3,7 @@
 pub struct SignalRequest {
     #[prost(
         oneof = "signal_request::Message",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 12, 14, 15, 16, 17"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 11, 12, 14, 15, 16, 17"
     )]
     pub message: ::core::option::Option<signal_request::Message>,
 }
@@ -28,6 +28,8 @@ pub mod signal_request {
         TrackSetting(super::UpdateTrackSettings),
         #[prost(message, tag = "8")]
         Leave(super::LeaveRequest),
+        #[prost(message, tag = "11")]
+        SubscriptionPermission(super::SubscriptionPermission),
         #[prost(message, tag = "12")]
         SyncState(super::SyncState),
         /// Milliseconds since 1970. Older clients send it instead of ping_req.
@@ -45,7 +47,7 @@ pub mod signal_request {
 pub struct SignalResponse {
     #[prost(
         oneof = "signal_response::Message",
-        tags = "1, 2, 3, 5, 6, 8, 9, 10, 11, 16, 17, 18, 19, 20, 21, 22, 23, 25"
+        tags = "1, 2, 3, 5, 6, 8, 9, 10, 11, 12, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25"
     )]
     pub message: ::core::option::Option<signal_response::Message>,
 }
@@ -72,6 +74,10 @@ pub mod signal_response {
         SpeakersChanged(super::SpeakersChanged),
         #[prost(message, tag = "11")]
         RoomUpdate(super::RoomUpdate),
+        #[prost(message, tag = "12")]
+        ConnectionQuality(super::ConnectionQualityUpdate),
+        #[prost(message, tag = "15")]
+        SubscriptionPermissionUpdate(super::SubscriptionPermissionUpdate),
         #[prost(string, tag = "16")]
         RefreshToken(::prost::alloc::string::String),
         #[prost(message, tag = "17")]
@@ -88,6 +94,8 @@ pub mod signal_response {
         RequestResponse(super::RequestResponse),
         #[prost(message, tag = "23")]
         TrackSubscribed(super::TrackSubscribed),
+        #[prost(message, tag = "24")]
+        RoomMoved(super::RoomMovedResponse),
         #[prost(message, tag = "25")]
         MediaSectionsRequirement(super::MediaSectionsRequirement),
     }
@@ -116,6 +124,8 @@ pub struct AddTrackRequest {
     pub stereo: bool,
     #[prost(bool, tag = "13")]
     pub disable_red: bool,
+    #[prost(enumeration = "crate::livekit::encryption::Type", tag = "14")]
+    pub encryption: i32,
     #[prost(string, tag = "15")]
     pub stream: ::prost::alloc::string::String,
     #[prost(enumeration = "crate::livekit::AudioTrackFeature", repeated, tag = "17")]
@@ -177,6 +187,8 @@ pub struct ServerInfo {
     pub region: ::prost::alloc::string::String,
     #[prost(string, tag = "5")]
     pub node_id: ::prost::alloc::string::String,
+    #[prost(int32, tag = "7")]
+    pub agent_protocol: i32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ReconnectResponse {
@@ -337,6 +349,100 @@ pub struct SpeakersChanged {
 pub struct RoomUpdate {
     #[prost(message, optional, tag = "1")]
     pub room: ::core::option::Option<crate::livekit::Room>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RoomMovedResponse {
+    #[prost(message, optional, tag = "1")]
+    pub room: ::core::option::Option<crate::livekit::Room>,
+    #[prost(string, tag = "2")]
+    pub token: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub participant: ::core::option::Option<crate::livekit::ParticipantInfo>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ConnectionQualityInfo {
+    #[prost(string, tag = "1")]
+    pub participant_sid: ::prost::alloc::string::String,
+    #[prost(enumeration = "connection_quality_info::Quality", tag = "2")]
+    pub quality: i32,
+    /// A mean opinion score, 1 to 5.
+    #[prost(float, tag = "3")]
+    pub score: f32,
+}
+/// Nested message and enum types in `ConnectionQualityInfo`.
+pub mod connection_quality_info {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Quality {
+        Poor = 0,
+        Good = 1,
+        Excellent = 2,
+    }
+    impl Quality {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Poor => "POOR",
+                Self::Good => "GOOD",
+                Self::Excellent => "EXCELLENT",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "POOR" => Some(Self::Poor),
+                "GOOD" => Some(Self::Good),
+                "EXCELLENT" => Some(Self::Excellent),
+                _ => None,
+            }
+        }
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ConnectionQualityUpdate {
+    #[prost(message, repeated, tag = "1")]
+    pub updates: ::prost::alloc::vec::Vec<ConnectionQualityInfo>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrackPermission {
+    #[prost(string, tag = "1")]
+    pub participant_sid: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub all_tracks: bool,
+    #[prost(string, repeated, tag = "3")]
+    pub track_sids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "4")]
+    pub participant_identity: ::prost::alloc::string::String,
+}
+/// The participants that may receive the sender's tracks.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubscriptionPermission {
+    #[prost(bool, tag = "1")]
+    pub all_participants: bool,
+    #[prost(message, repeated, tag = "2")]
+    pub track_permissions: ::prost::alloc::vec::Vec<TrackPermission>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SubscriptionPermissionUpdate {
+    #[prost(string, tag = "1")]
+    pub participant_sid: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub track_sid: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub allowed: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SyncState {

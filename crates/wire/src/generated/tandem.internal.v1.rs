@@ -1173,7 +1173,7 @@ pub struct RoomSettings {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5")]
+    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6")]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
@@ -1192,6 +1192,9 @@ pub mod room_notice {
         Heard(super::Heard),
         #[prost(message, tag = "5")]
         Removed(super::Removed),
+        /// A DTMF key that another participant has sent to the caller.
+        #[prost(string, tag = "6")]
+        Key(::prost::alloc::string::String),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1236,6 +1239,13 @@ pub struct SetAttributesRequest {
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendKeyRequest {
+    #[prost(fixed64, tag = "1")]
+    pub session: u64,
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindRequest {
@@ -1338,6 +1348,25 @@ pub struct ParticipantFacts {
     /// A node of an earlier version leaves them out.
     #[prost(message, repeated, tag = "10")]
     pub tracks: ::prost::alloc::vec::Vec<TrackFacts>,
+    /// A node of an earlier version leaves them out. Its participants have no restrictions.
+    #[prost(message, optional, tag = "11")]
+    pub permissions: ::core::option::Option<PermissionFacts>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PermissionFacts {
+    #[prost(bool, tag = "1")]
+    pub can_subscribe: bool,
+    #[prost(bool, tag = "2")]
+    pub can_publish: bool,
+    /// LiveKit's TrackSource. Empty for all.
+    #[prost(uint32, repeated, tag = "3")]
+    pub sources: ::prost::alloc::vec::Vec<u32>,
+    #[prost(bool, tag = "4")]
+    pub can_publish_data: bool,
+    #[prost(bool, tag = "5")]
+    pub can_update_metadata: bool,
+    #[prost(bool, tag = "6")]
+    pub hidden: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TrackFacts {
@@ -1496,6 +1525,28 @@ pub mod rooms_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SetAttributes"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sends a key that a caller has pressed to the other participants.
+        pub async fn send_key(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SendKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/SendKey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SendKey"));
             self.inner.unary(req, path, codec).await
         }
         /// Returns the node that has a room, if this node knows it.
@@ -1685,6 +1736,11 @@ pub mod rooms_server {
             &self,
             request: tonic::Request<super::SetAttributesRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// Sends a key that a caller has pressed to the other participants.
+        async fn send_key(
+            &self,
+            request: tonic::Request<super::SendKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
         /// Returns the node that has a room, if this node knows it.
         async fn find(
             &self,
@@ -1869,6 +1925,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SetAttributesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/SendKey" => {
+                    #[allow(non_camel_case_types)]
+                    struct SendKeySvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::SendKeyRequest>
+                    for SendKeySvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SendKeyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::send_key(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SendKeySvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

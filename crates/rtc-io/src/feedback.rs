@@ -1,0 +1,152 @@
+//! Feedback that passes from subscribers to the publisher of a video: requests for whole pictures (RFC 4585 §6.3.1,
+//! RFC 5104 §4.3.1) and estimates of the bandwidth (REMB, draft-alvestrand-rmcat-remb).
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use rtc::interceptor::{Attribute, Interceptor, Packet, StreamInfo, TaggedPacket};
+use rtc::rtcp::payload_feedbacks::full_intra_request::FullIntraRequest;
+use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication;
+use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEstimatedMaximumBitrate;
+use rtc::sansio::Protocol;
+use rtc::shared::error::Error;
+
+/// One slow subscriber cannot limit a video to fewer bit/s for all.
+const LOWEST_BITRATE: u32 = 300_000;
+/// How long an estimate counts as a limit after it has fallen.
+const CONGESTION_TIME: Duration = Duration::from_secs(15);
+/// The bit/s that lift a limit.
+const UNLIMITED_BITRATE: u32 = 100_000_000;
+
+/// Feedback for the publisher of a video.
+#[derive(Clone, Copy)]
+pub(crate) enum Feedback {
+    PictureLost,
+    /// The highest bit/s of its whole connection; `None` lifts the limit.
+    Bitrate(Option<u32>),
+}
+
+impl Feedback {
+    pub(crate) fn packet(self, media_ssrc: u32) -> Box<dyn rtc::rtcp::Packet> {
+        match self {
+            Self::PictureLost => Box::new(PictureLossIndication {
+                sender_ssrc: 0,
+                media_ssrc,
+            }),
+            Self::Bitrate(limit) => Box::new(ReceiverEstimatedMaximumBitrate {
+                sender_ssrc: 0,
+                bitrate: limit.unwrap_or(UNLIMITED_BITRATE) as f32,
+                ssrcs: vec![media_ssrc],
+            }),
+        }
+    }
+}
+
+/// A subscriber's estimate of its bandwidth.
+///
+/// An estimate begins at the rate that arrives and rises slowly, so it counts as a limit only after it has fallen.
+#[derive(Default)]
+pub(crate) struct Bandwidth {
+    bitrate: u32,
+    limits_until: Option<Instant>,
+}
+
+impl Bandwidth {
+    pub(crate) fn update(&mut self, bitrate: u32, now: Instant) {
+        if bitrate < self.bitrate {
+            self.limits_until = Some(now + CONGESTION_TIME);
+        }
+        self.bitrate = bitrate;
+    }
+
+    /// The bit/s for each of `videos`; `None` without a limit.
+    pub(crate) fn share(&self, videos: usize, now: Instant) -> Option<u32> {
+        let share = self.bitrate.checked_div(u32::try_from(videos).ok()?)?;
+        (now < self.limits_until?).then_some(share.max(LOWEST_BITRATE))
+    }
+}
+
+/// Marks feedback for delivery. The library drops all other RTCP once it has handled it.
+#[derive(Default)]
+pub(crate) struct FeedbackFilter {
+    inbound: VecDeque<TaggedPacket>,
+    outbound: VecDeque<TaggedPacket>,
+}
+
+/// The SSRCs of which pictures are requested.
+pub(crate) fn requested_pictures(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Vec<u32> {
+    let requests = packets.iter().filter(|packet| {
+        let packet = packet.as_any();
+        packet.is::<PictureLossIndication>() || packet.is::<FullIntraRequest>()
+    });
+    requests
+        .flat_map(|packet| packet.destination_ssrc())
+        .collect()
+}
+
+/// The bit/s of a REMB message.
+pub(crate) fn estimated_bitrate(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Option<u32> {
+    packets.iter().find_map(|packet| {
+        let estimate: &ReceiverEstimatedMaximumBitrate = packet.as_any().downcast_ref()?;
+        Some(estimate.bitrate as u32)
+    })
+}
+
+impl Protocol<TaggedPacket, TaggedPacket, ()> for FeedbackFilter {
+    type Rout = TaggedPacket;
+    type Wout = TaggedPacket;
+    type Eout = ();
+    type Error = Error;
+    type Time = Instant;
+
+    fn handle_read(&mut self, mut packet: TaggedPacket) -> Result<(), Error> {
+        if let Packet::Rtcp(packets) = &packet.message.packet
+            && (!requested_pictures(packets).is_empty() || estimated_bitrate(packets).is_some())
+        {
+            let attributes = &mut packet.message.attributes;
+            attributes.push(Attribute::DeliverToApplication);
+        }
+        self.inbound.push_back(packet);
+        Ok(())
+    }
+
+    fn poll_read(&mut self) -> Option<TaggedPacket> {
+        self.inbound.pop_front()
+    }
+
+    fn handle_write(&mut self, packet: TaggedPacket) -> Result<(), Error> {
+        self.outbound.push_back(packet);
+        Ok(())
+    }
+
+    fn poll_write(&mut self) -> Option<TaggedPacket> {
+        self.outbound.pop_front()
+    }
+}
+
+impl Interceptor for FeedbackFilter {
+    fn bind_local_stream(&mut self, _: &StreamInfo) {}
+    fn unbind_local_stream(&mut self, _: &StreamInfo) {}
+    fn bind_remote_stream(&mut self, _: &StreamInfo) {}
+    fn unbind_remote_stream(&mut self, _: &StreamInfo) {}
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn estimate_limits_videos_once_it_has_fallen() {
+        let (mut bandwidth, now) = (Bandwidth::default(), Instant::now());
+        let shares = [400_000, 2_000_000, 1_000_000, 100_000, 1_200_000].map(|bitrate| {
+            let packet = Feedback::Bitrate(Some(bitrate)).packet(1);
+            bandwidth.update(estimated_bitrate(&[packet]).expect("REMB"), now);
+            bandwidth.share(2, now)
+        });
+        assert_eq!(
+            shares,
+            [None, None, Some(500_000), Some(300_000), Some(600_000)]
+        );
+        assert_eq!(bandwidth.share(2, now + CONGESTION_TIME), None);
+    }
+}

@@ -1,0 +1,201 @@
+use std::collections::HashMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ahash::RandomState;
+use tandem_model::TrackId;
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
+
+use crate::peer::{Peer, Received};
+use crate::port::{Port, Route};
+use crate::stun::{is_stun, receiver_ufrag};
+use crate::{PeerEvent, PeerEvents, PeerId};
+
+/// The most routes of one client. It has one for each of its addresses and transports.
+const MAX_ROUTES: usize = 16;
+/// How long a route must be unused before another connection may have it. A program that restarts may get its old
+/// port, but a forged source address must not take the route of a speaker.
+const ROUTE_HOLD: Duration = Duration::from_secs(1);
+
+/// All connections, and how their datagrams are recognised.
+#[derive(Default)]
+pub(crate) struct Peers {
+    entries: HashMap<PeerId, Entry, RandomState>,
+    id_by_ufrag: HashMap<String, PeerId, RandomState>,
+    /// Routes on which an authentic check has arrived, and their last use.
+    id_by_route: HashMap<Route, (PeerId, Instant), RandomState>,
+    /// Connections that may have something to send or report.
+    busy: Vec<PeerId>,
+}
+
+struct Entry {
+    /// Boxed, so that the search for due timers reads little memory.
+    peer: Box<Peer>,
+    events: Arc<dyn PeerEvents>,
+    ufrag: String,
+    /// The least recently checked first.
+    routes: Vec<Route>,
+    wakes_at: Option<Instant>,
+    is_busy: bool,
+    has_panicked: bool,
+}
+
+impl Peers {
+    pub(crate) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub(crate) fn ids(&self) -> Vec<PeerId> {
+        self.entries.keys().copied().collect()
+    }
+
+    pub(crate) fn get(&self, id: PeerId) -> Option<&Peer> {
+        Some(&self.entries.get(&id)?.peer)
+    }
+
+    pub(crate) fn insert(&mut self, id: PeerId, peer: Peer, events: Arc<dyn PeerEvents>) {
+        let entry = Entry {
+            peer: Box::new(peer),
+            events,
+            ufrag: String::new(),
+            routes: Vec::new(),
+            wakes_at: None,
+            is_busy: true,
+            has_panicked: false,
+        };
+        self.entries.insert(id, entry);
+        self.busy.push(id);
+    }
+
+    /// Changes a connection, whose output leaves with the next [`Self::flush`]. `None` if it has ended.
+    pub(crate) fn with<T>(&mut self, id: PeerId, change: impl FnOnce(&mut Peer) -> T) -> Option<T> {
+        let entry = self.entries.get_mut(&id)?;
+        if !std::mem::replace(&mut entry.is_busy, true) {
+            self.busy.push(id);
+        }
+        entry.guarded(|peer, _| change(peer))
+    }
+
+    pub(crate) fn notify(&self, id: PeerId, event: PeerEvent) {
+        if let Some(entry) = self.entries.get(&id) {
+            entry.events.peer_event(event);
+        }
+    }
+
+    /// Gives a datagram to its connection, and returns whether it has one. Checks name it; others follow their route.
+    pub(crate) fn receive(&mut self, datagram: &[u8], route: Route, now: Instant) -> bool {
+        if is_stun(datagram) {
+            return self.receive_check(datagram, route, now).is_some();
+        }
+        let Some((id, used_at)) = self.id_by_route.get_mut(&route) else {
+            return false;
+        };
+        *used_at = now;
+        let id = *id;
+        self.with(id, |peer| peer.receive(datagram, route, now))
+            .is_some()
+    }
+
+    fn receive_check(&mut self, datagram: &[u8], route: Route, now: Instant) -> Option<()> {
+        let id = *self.id_by_ufrag.get(receiver_ufrag(datagram)?)?;
+        let holder = self.id_by_route.get(&route).copied();
+        if holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD) {
+            return None;
+        }
+        self.with(id, |peer| peer.receive_check(datagram, route, now))??;
+        if let Some(holder) = holder.and_then(|(holder, _)| self.entries.get_mut(&holder)) {
+            holder.routes.retain(|other| *other != route);
+        }
+        self.id_by_route.insert(route, (id, now));
+        let routes = &mut self.entries.get_mut(&id)?.routes;
+        routes.push(route);
+        if routes.len() > MAX_ROUTES {
+            self.id_by_route.remove(&routes.remove(0));
+        }
+        Some(())
+    }
+
+    pub(crate) fn handle_timeouts(&mut self, now: Instant) {
+        let is_due = |entry: &Entry| entry.wakes_at.is_some_and(|wakes_at| wakes_at <= now);
+        let due = self.entries.iter().filter(|(_, entry)| is_due(entry));
+        for id in due.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.with(id, |peer| peer.handle_timeout(now));
+        }
+    }
+
+    /// Takes the media and feedback that clients have sent since the last flush.
+    pub(crate) fn take_received(&mut self) -> Vec<Received> {
+        let mut received = Vec::new();
+        for id in &self.busy {
+            if let Some(entry) = self.entries.get_mut(id) {
+                entry.guarded(|peer, _| peer.take_received(&mut received));
+            }
+        }
+        received
+    }
+
+    /// Sends and reports everything that is due.
+    pub(crate) fn flush(&mut self, port: &mut Port, now: Instant) {
+        for id in self.busy.drain(..) {
+            let Some(entry) = self.entries.get_mut(&id) else {
+                continue;
+            };
+            let flushed = entry.guarded(|peer, events| {
+                while let Some(event) = peer.poll_event(now) {
+                    events.peer_event(event);
+                }
+                send_datagrams(peer, port);
+                peer.poll_timeout(now)
+            });
+            entry.wakes_at = flushed.flatten();
+            entry.is_busy = false;
+            // The first description sets the fragment, and each ICE restart changes it.
+            let ufrag = &entry.peer.ice.local.ufrag;
+            if entry.ufrag != *ufrag {
+                self.id_by_ufrag.remove(&entry.ufrag);
+                self.id_by_ufrag.insert(ufrag.clone(), id);
+                entry.ufrag.clone_from(ufrag);
+            }
+        }
+    }
+
+    /// Closes a connection and tells its client. Returns the tracks that it has published or received.
+    pub(crate) fn close(&mut self, id: PeerId, port: &mut Port) -> Vec<TrackId> {
+        let Some(mut entry) = self.entries.remove(&id) else {
+            return Vec::new();
+        };
+        entry.guarded(|peer, _| {
+            peer.close();
+            send_datagrams(peer, port);
+        });
+        self.id_by_ufrag.remove(&entry.ufrag);
+        for route in &entry.routes {
+            self.id_by_route.remove(route);
+        }
+        entry.peer.tracks().cloned().collect()
+    }
+}
+
+impl Entry {
+    /// Confines a panic to its connection. The library parses six protocols, and one client must not end all calls.
+    fn guarded<T>(&mut self, work: impl FnOnce(&mut Peer, &dyn PeerEvents) -> T) -> Option<T> {
+        if self.has_panicked {
+            return None;
+        }
+        let result = catch_unwind(AssertUnwindSafe(|| work(&mut self.peer, &*self.events)));
+        if result.is_err() {
+            tracing::error!("a WebRTC connection panicked: its client must join again");
+            webrtc_limited(WebrtcLimit::Panic);
+            self.has_panicked = true;
+            self.events.peer_event(PeerEvent::Failed);
+        }
+        result.ok()
+    }
+}
+
+fn send_datagrams(peer: &mut Peer, port: &mut Port) {
+    while let Some((datagram, route)) = peer.poll_datagram() {
+        port.send(&datagram, route);
+    }
+}
