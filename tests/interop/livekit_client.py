@@ -41,10 +41,10 @@ class Client:
         self.room.on("sip_dtmf_received", lambda key: self.keys.append((key.participant.identity, key.digit)))
         self.room.on("participant_disconnected", lambda one: self.left.update({one.identity: one.disconnect_reason}))
 
-    async def join(self, url=os.environ["LIVEKIT_URL"]):
+    async def join(self, url=None):
         grants = api.VideoGrants(room_join=True, room=os.environ["ROOM"], can_update_own_metadata=True)
         token = api.AccessToken().with_identity(self.identity).with_grants(grants).to_jwt()
-        await self.room.connect(url, token, self.options)
+        await self.room.connect(url or os.environ["LIVEKIT_URL"], token, self.options)
         source = rtc.AudioSource(RATE, 1)
         self.track = rtc.LocalAudioTrack.create_audio_track("voice", source)
         options = rtc.TrackPublishOptions(source=rtc.TrackSource.SOURCE_MICROPHONE)

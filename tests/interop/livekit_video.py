@@ -11,8 +11,6 @@ from livekit_client import until
 # Brightness, blue and red (YCbCr) of both videos, and their sizes.
 CAMERA, SCREEN = (180, 60, 200), (90, 200, 70)
 SIZES = {CAMERA: (1280, 720), SCREEN: (640, 400)}
-# The smallest layer of the camera has this width. Clients begin with small pictures, until they know the bandwidth.
-QUARTER = 320
 
 
 async def join(identity):
@@ -38,7 +36,9 @@ async def show(room, name, color, simulcast):
     width, height = SIZES[color]
     source = rtc.VideoSource(width, height)
     track = rtc.LocalVideoTrack.create_video_track(name, source)
-    await room.local_participant.publish_track(track, rtc.TrackPublishOptions(simulcast=simulcast))
+    # Otherwise the pictures shrink on a busy machine.
+    options = rtc.TrackPublishOptions(simulcast=simulcast, degradation_preference=rtc.DegradationPreference.DEGRADATION_PREFERENCE_MAINTAIN_RESOLUTION)
+    await room.local_participant.publish_track(track, options)
     quarter = width * height // 4
     picture = bytes([color[0]]) * (4 * quarter) + bytes([color[1]]) * quarter + bytes([color[2]]) * quarter
     while True:
@@ -49,7 +49,7 @@ async def show(room, name, color, simulcast):
 def sees_all(seen):
     def sees(name, color):
         got, width = seen.get(name, ((0, 0, 0), 0))
-        return all(abs(a - b) < 12 for a, b in zip(got, color)) and width > QUARTER
+        return all(abs(a - b) < 12 for a, b in zip(got, color)) and width == SIZES[color][0]
     return sees("camera", CAMERA) and sees("screen", SCREEN)
 
 

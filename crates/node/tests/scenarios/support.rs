@@ -469,6 +469,8 @@ pub(crate) struct Phone {
     encoder: Encoder,
     decoder: Decoder,
     received_audio: Vec<i16>,
+    /// The code of the last telephone event that has arrived.
+    pub(crate) last_key: Option<u8>,
 }
 
 impl Phone {
@@ -498,6 +500,7 @@ impl Phone {
             encoder: Encoder::new(codec),
             decoder: Decoder::new(codec),
             received_audio: Vec::new(),
+            last_key: None,
         }
     }
 
@@ -702,6 +705,9 @@ impl Phone {
             let Ok(packet) = RtpPacket::parse(&buffer[..count]) else {
                 continue;
             };
+            if packet.header.payload_type == 101 {
+                self.last_key = packet.payload.first().copied();
+            }
             let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() else {
                 continue;
             };

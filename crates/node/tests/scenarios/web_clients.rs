@@ -6,13 +6,18 @@ use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::Codec;
 
 use crate::cluster::Cluster;
-use crate::support::{Node, Phone, talk_until, twirp_write, until};
-use crate::{direct, tool};
+use crate::support::{
+    ChildProcess, Node, Phone, free_port, free_ports, talk_until, twirp_write, until,
+};
+use crate::{direct, secure, tool};
+
+/// The time for a whole script. Each of its steps has a timeout of its own, with a better message.
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A running script of an SDK.
 struct Script {
@@ -41,7 +46,7 @@ impl Script {
         let needed = match name {
             "livekit_go.py" => vec![&*python, &*go_client],
             name if name.ends_with(".py") => vec![&*python],
-            _ => vec!["node", "chromium"],
+            _ => vec!["node", "chromium", "sipp"],
         };
         if !needed.iter().all(|name| tool(name)) {
             return None;
@@ -75,10 +80,17 @@ impl Script {
     }
 
     fn wait(mut self) {
-        until("the script ends", || {
-            let _ = self.has_printed("");
-            self.child.try_wait().expect("a child")
-        });
+        let deadline = Instant::now() + SCRIPT_TIMEOUT;
+        while self.child.try_wait().expect("a child").is_none() {
+            assert!(
+                Instant::now() < deadline,
+                "{:?}",
+                std::fs::read_to_string(&self.log)
+            );
+            std::thread::sleep(Duration::from_millis(20));
+        }
+        // Checks the exit status.
+        self.has_printed("");
     }
 }
 
@@ -142,15 +154,6 @@ fn node_clients_and_caller_talk() {
 }
 
 #[test]
-fn go_client_returns_voice_and_messages() {
-    let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "50100-50199", &[]);
-    if let Some(script) = Script::start(&node, data.path(), "livekit_go.py", "web") {
-        script.wait();
-    }
-}
-
-#[test]
 fn browser_page_and_caller() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), "49600-49699", &["--answer", "at-once"]);
@@ -171,23 +174,69 @@ fn browser_page_and_caller() {
         page.borrow_mut().has_printed("done")
     });
     caller.bye();
-    page.into_inner().wait();
+    let mut page = page.into_inner();
+    until("the test call ends", || {
+        page.has_printed("alone").then_some(())
+    });
+    let (sip, media) = (free_port(), free_ports(4));
+    let arguments = format!(
+        "-sn uac {} -i 127.0.0.1 -p {sip} -mp {media} -rtp_echo -m 1 -d 120000 -nostdin",
+        node.sip
+    );
+    let _sipp = ChildProcess::start(
+        "sipp",
+        &arguments.split(' ').collect::<Vec<_>>(),
+        data.path(),
+    );
+    page.wait();
 }
 
-#[test]
-fn room_service_manages_clients() {
+/// Runs a script that needs no caller.
+fn run_alone(name: &str) {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), "49700-49799", &[]);
-    if let Some(script) = Script::start(&node, data.path(), "livekit_room_service.py", "web") {
+    if let Some(script) = Script::start(&node, data.path(), name, "web") {
         script.wait();
     }
 }
 
 #[test]
+fn go_client_returns_voice_and_messages() {
+    run_alone("livekit_go.py");
+}
+
+#[test]
+fn room_service_from_python() {
+    run_alone("livekit_room_service.py");
+}
+
+#[test]
+fn room_service_from_node() {
+    run_alone("livekit_room_service.mjs");
+}
+
+#[test]
 fn clients_see_videos() {
-    let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "49900-49999", &[]);
-    if let Some(script) = Script::start(&node, data.path(), "livekit_video.py", "web") {
+    run_alone("livekit_video.py");
+}
+
+#[test]
+fn hostile_clients_disturb_no_others() {
+    run_alone("livekit_hostile.py");
+}
+
+#[test]
+fn browsers_connect_over_tcp_and_turn() {
+    let folder = secure::signed();
+    let file = secure::write_config(folder.path(), "49900-49999", None);
+    let turn = "[webrtc.turn]\nlisten = \"127.0.0.1:0\"\ntls_listen = \"127.0.0.1:0\"\n";
+    std::fs::write(
+        &file,
+        std::fs::read_to_string(&file).expect("readable") + turn,
+    )
+    .expect("written");
+    let node = Node::serve(&file);
+    if let Some(script) = Script::start(&node, folder.path(), "livekit_firewall.mjs", "web") {
         script.wait();
     }
 }
@@ -266,7 +315,7 @@ fn interrupted_client_returns() {
 }
 
 #[test]
-fn client_and_callers_at_three_nodes() {
+fn browser_and_callers_at_three_nodes() {
     let cluster = Cluster::start();
     let path = "/twirp/livekit.SIP/CreateSIPDispatchRule";
     twirp_write(cluster.http(0), path, &direct("web", ""));
@@ -275,7 +324,7 @@ fn client_and_callers_at_three_nodes() {
         (0..3).all(has_rule).then_some(())
     });
     // The first node has a room of this name, so the client's signalling and one caller's audio are relayed.
-    let (folder, name) = (cluster.path(), "livekit_cluster.py");
+    let (folder, name) = (cluster.path(), "livekit_browser.mjs");
     let http = cluster.http(2);
     let Some(client) = Script::start_behind(http, http, folder, name, "web") else {
         return;
@@ -293,8 +342,15 @@ fn client_and_callers_at_three_nodes() {
                 phone.louder(700.0, 1500.0) >= 20.0 && phone.louder(other, 1500.0) >= 20.0
             };
             let is_heard = hears(phones[0], 2100.0) && hears(phones[1], 440.0);
-            client.borrow_mut().has_printed("done") && is_heard
+            client.borrow_mut().has_printed("heard") && is_heard
         },
+    );
+    anna.dial("7");
+    bert.dial("8");
+    talk_until(
+        "keys arrive both ways",
+        &mut [&mut anna, &mut bert],
+        |phones| phones.iter().all(|phone| phone.last_key == Some(5)),
     );
     anna.bye();
     bert.bye();

@@ -46,14 +46,18 @@ fn certificates(folder: &Path, hosts: &[(&str, &str)]) {
 }
 
 /// Creates a folder with an authority, and with certificates for a node and a phone.
-fn signed() -> tempfile::TempDir {
+pub(crate) fn signed() -> tempfile::TempDir {
     let folder = tempfile::tempdir().expect("a folder");
     let hosts = [("sip", "sip.example.test"), ("phone", "phone.example.test")];
     certificates(folder.path(), &hosts);
     folder
 }
 
-fn write_config(folder: &Path, rtp: &str, names: Option<SocketAddr>) -> std::path::PathBuf {
+pub(crate) fn write_config(
+    folder: &Path,
+    rtp: &str,
+    names: Option<SocketAddr>,
+) -> std::path::PathBuf {
     let names = names.map(|address| format!("name_servers = \"{address}\"\n"));
     let dir = folder.display();
     let tls = format!(
