@@ -49,6 +49,9 @@ data:
     key = "/etc/tandem/secret/node.key"
     [http]
     listen = "0.0.0.0:7880"
+    # Clients outside the cluster need advertised_ip, and these ports on the host.
+    [webrtc]
+    listen = "0.0.0.0:7885"
     [grpc]
     listen = "0.0.0.0:7882"
     [storage]
@@ -100,6 +103,8 @@ spec:
             - {containerPort: 7880}
             - {containerPort: 7882}
             - {containerPort: 7883}
+            - {containerPort: 7881}
+            - {containerPort: 7885, protocol: UDP}
           livenessProbe:
             httpGet: {path: /healthz, port: 7880}
             periodSeconds: 5
