@@ -9,6 +9,7 @@ use tandem_sip_proto::RefusedNetworks;
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
 
+use crate::agents::Agents;
 use crate::auth::Grant;
 use crate::context::Context;
 use crate::forward::forwarder::Forwarder;
@@ -22,6 +23,7 @@ pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Api {
     pub(crate) plane: ControlPlane,
     pub(crate) rooms: Cluster,
+    pub(crate) agents: Agents,
     pub(crate) capture: Capture,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,

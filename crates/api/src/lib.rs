@@ -12,6 +12,7 @@
 //! `tandem-control-plane`, and rooms are managed by `tandem-rooms`. Read [`Api`] and [`serve`] first.
 
 mod admin;
+mod agents;
 mod api;
 mod auth;
 mod call;

@@ -10,7 +10,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tandem_telemetry::spans;
-use tandem_wire::internal::{SignalFrame, SignalJoin};
+use tandem_wire::internal::SignalFrame;
+use tandem_wire::internal::signal_frame::Frame;
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
@@ -19,7 +20,7 @@ use crate::context::Context;
 use crate::forward::answer::LocalMethods;
 use crate::forward::message::MethodName;
 use crate::livekit::json;
-use crate::signal::Signal;
+use crate::signal::{Signal, Transport};
 use crate::videosdk::{self, VideoSdk};
 use crate::{Answer, Api, ApiError, Code};
 
@@ -152,7 +153,13 @@ methods! {
         AnyNode "MoveParticipant" => move_participant,
         AnyNode "PerformRpc" => perform_rpc,
     }
+    "livekit.AgentDispatchService" {
+        AnyNode "CreateDispatch" => create_dispatch,
+        AnyNode "DeleteDispatch" => delete_dispatch,
+        AnyNode "ListDispatch" => list_dispatch,
+    }
     "tandem.admin.v1.Admin" {
+        AnyNode "ListAgents" => list_agents,
         AnyNode "Explain" => explain,
         AnyNode "ListCalls" => list_calls,
         AnyNode "GetCall" => get_call,
@@ -199,11 +206,23 @@ impl LocalMethods for Services {
 
     async fn serve_client(
         &self,
-        join: SignalJoin,
+        first: Option<Frame>,
         from: Streaming<SignalFrame>,
         to: mpsc::Sender<Result<SignalFrame, Status>>,
     ) -> Result<(), Status> {
-        self.signal.serve_for_node(join, from, to).await
+        let node = Transport::Node {
+            from: Box::new(from),
+            to,
+        };
+        match first {
+            Some(Frame::Join(join)) => self.signal.serve_for_node(join, node).await,
+            Some(Frame::Worker(join)) => {
+                crate::agents::serve_for_node(&self.api, &self.signal, join, node).await
+            }
+            Some(Frame::Message(_)) | None => Err(Status::invalid_argument(
+                "the first frame must be `join` or `worker`",
+            )),
+        }
     }
 }
 

@@ -14,6 +14,7 @@ use tandem_webhooks::Webhooks;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::admin::admin_server::AdminServer;
 use tandem_wire::internal::forward_server::ForwardServer;
+use tandem_wire::livekit::agent_dispatch_service_server::AgentDispatchServiceServer;
 use tandem_wire::livekit::room_service_server::RoomServiceServer;
 use tandem_wire::livekit::sip_server::SipServer;
 use tokio::net::TcpListener;
@@ -27,6 +28,7 @@ use tonic_health::pb::health_server::HealthServer;
 use crate::Api;
 use crate::admin::ready::Readiness;
 use crate::admin::watch::{WatchBounds, Watchers};
+use crate::agents::Agents;
 use crate::api::WAIT_TIMEOUT;
 use crate::auth::Keys;
 use crate::forward::forwarder::{FORWARD_TIMEOUT, Forwarder};
@@ -205,6 +207,7 @@ pub async fn serve_with(
     });
     let mut tasks = JoinSet::new();
     tasks.spawn(leader_connection.run());
+    tasks.spawn(served.api.agents.clone().run(stopped.clone()));
     notifier.map(|notifier| tasks.spawn(notifier.run(stopped.clone())));
     tasks.spawn(signal_owner.run(stopped.clone()));
     let (http_tls, grpc_tls) = (config.http_tls, config.grpc_tls);
@@ -249,6 +252,7 @@ fn new_api(
     Api {
         plane: forwarder.plane.clone(),
         forwarder,
+        agents: Agents::new(rooms.here().clone(), config.keys.clone()),
         rooms,
         reveal_secrets: config.reveal_secrets,
         capture: config.capture.clone(),
@@ -304,6 +308,7 @@ fn grpc_services(
         .add_service(
             RoomServiceServer::new(service.clone()).max_decoding_message_size(config.max_body),
         )
+        .add_service(AgentDispatchServiceServer::new(service.clone()))
         .add_service(AdminServer::new(service).max_decoding_message_size(config.max_body));
     Ok(server)
 }

@@ -142,6 +142,21 @@ identifier!(
     "SCL_"
 );
 identifier!(
+    /// Identifies a room's request for an agent.
+    DispatchId,
+    "AD_"
+);
+identifier!(
+    /// Identifies the work of one agent in one room.
+    JobId,
+    "AJ_"
+);
+identifier!(
+    /// Identifies one connection of an agent worker.
+    WorkerId,
+    "AW_"
+);
+identifier!(
     /// Identifies an envelope of the log.
     EventId,
     "EV_"

@@ -22,8 +22,8 @@ mod webhook;
 
 pub use address::{AllowedAddress, InvalidAddress};
 pub use id::{
-    CallId, DispatchRuleId, EventId, IdSuffix, InvalidId, ParticipantSid, RoomSid, TrackId,
-    TrunkId, WebhookId,
+    CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId, ParticipantSid,
+    RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use pattern::{CallerPattern, InvalidPattern};

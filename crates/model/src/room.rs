@@ -89,10 +89,10 @@ pub struct AgentDispatch {
     pub agent_name: Box<str>,
     /// Passed to the agent's job.
     pub metadata: Box<str>,
-    /// The protobuf value of the restart policy; stored for clients only.
+    /// LiveKit's `JobRestartPolicy`: 0 gives a failed job to another worker, 1 does not.
     pub restart_policy: i32,
-    /// Stored for clients only.
+    /// Only workers that registered with the same one get the job.
     pub deployment: Box<str>,
-    /// Attributes of the agent's participant.
+    /// Passed to the agent's job.
     pub attributes: Attributes,
 }

@@ -5,6 +5,7 @@
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
 
 mod audience;
+mod dispatch;
 mod info;
 mod media;
 mod output;
@@ -14,6 +15,7 @@ mod timeouts;
 mod track;
 
 pub use audience::{Audience, TrackPermission};
+pub use dispatch::{Dispatch, RoomSnapshot, TooManyDispatches};
 pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use output::{MediaPath, Notification, Output, RemovalReason};

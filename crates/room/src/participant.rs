@@ -142,6 +142,11 @@ impl Participant {
         matches!(self.profile.reception, Reception::Tracks { .. })
     }
 
+    /// Agents neither keep a room alive nor count towards its maximum.
+    pub(crate) fn is_agent(&self) -> bool {
+        self.profile.kind == ParticipantKind::Agent
+    }
+
     pub(crate) fn can_subscribe(&self) -> bool {
         self.profile.permissions.can_subscribe
     }

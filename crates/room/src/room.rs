@@ -1,3 +1,4 @@
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp};
@@ -5,7 +6,8 @@ use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Ti
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Notification, Output, ParticipantInfo, Profile, RemovalReason, RoomInfo, Timeouts, TrackInfo,
+    Dispatch, Notification, Output, ParticipantInfo, ParticipantKind, Profile, RemovalReason,
+    RoomInfo, Timeouts, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -21,7 +23,8 @@ pub struct Room {
     max_participants: u32,
     timeouts: Timeouts,
     pub(crate) participants: Vec<Participant>,
-    /// `None` while a participant is in the room.
+    pub(crate) dispatches: Vec<Arc<Dispatch>>,
+    /// `None` while a participant other than an agent is in the room.
     empty_since: Option<Instant>,
     has_been_entered: bool,
     has_ended: bool,
@@ -66,6 +69,7 @@ impl Room {
             max_participants: config.max_participants,
             timeouts: Timeouts::from_config(config, defaults),
             participants: Vec::new(),
+            dispatches: Vec::new(),
             empty_since: Some(now),
             has_been_entered: false,
             has_ended: false,
@@ -85,9 +89,11 @@ impl Room {
         let replaced = self
             .position_by_identity(&profile.identity)
             .filter(|_| !self.is_echo());
-        let others = self.participants.len() - usize::from(replaced.is_some());
+        let is_agent = profile.kind == ParticipantKind::Agent;
+        let people = self.participants.iter().enumerate();
+        let others = people.filter(|(index, one)| !one.is_agent() && Some(*index) != replaced);
         let most = usize::try_from(self.max_participants).unwrap_or(usize::MAX);
-        if most > 0 && others >= most {
+        if most > 0 && !is_agent && others.count() >= most {
             return Err(JoinError::Full {
                 most: self.max_participants,
             });
@@ -98,8 +104,10 @@ impl Room {
         let is_heard = self.is_echo() || self.participants.iter().any(Participant::can_subscribe);
         let index = self.participants.len();
         self.participants.push(Participant::new(profile, is_heard));
-        self.empty_since = None;
-        self.has_been_entered = true;
+        if !is_agent {
+            self.empty_since = None;
+            self.has_been_entered = true;
+        }
         self.start_receiving(index);
         self.publish_allowed(index, tracks);
         self.update_mix();
@@ -113,7 +121,7 @@ impl Room {
         if let Some(index) = self.position(participant) {
             let participant = self.take(index);
             self.show_left(&participant, None);
-            self.start_timeout(now);
+            self.handle_timeout(now);
         }
     }
 
@@ -130,7 +138,7 @@ impl Room {
             self.remove_at(found, RemovalReason::ParticipantRemoved);
             index = self.position_by_identity(identity);
         }
-        self.start_timeout(now);
+        self.handle_timeout(now);
         Ok(())
     }
 
@@ -198,10 +206,13 @@ impl Room {
         }
     }
 
-    /// Ends the room if its timeout has passed.
+    /// Ends the room if its timeout has passed, and removes the agents that are left.
     pub fn handle_timeout(&mut self, now: Instant) {
+        if self.participants.iter().all(Participant::is_agent) {
+            self.empty_since.get_or_insert(now);
+        }
         if self.is_over(now) {
-            self.end();
+            self.delete();
         }
     }
 
@@ -227,6 +238,12 @@ impl Room {
     #[must_use]
     pub fn sid(&self) -> &RoomSid {
         &self.sid
+    }
+
+    /// The name of the room.
+    #[must_use]
+    pub fn name(&self) -> &RoomName {
+        &self.name
     }
 
     /// A snapshot of the room.
@@ -378,14 +395,6 @@ impl Room {
         } else {
             self.timeouts.empty
         }
-    }
-
-    /// Starts the timeout if the last participant has left.
-    fn start_timeout(&mut self, now: Instant) {
-        if self.participants.is_empty() {
-            self.empty_since = Some(now);
-        }
-        self.handle_timeout(now);
     }
 
     fn end(&mut self) {

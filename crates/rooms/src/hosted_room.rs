@@ -11,7 +11,8 @@ use tandem_room::{
 
 use crate::router::MediaRouter;
 use crate::{
-    Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomUpdate, Sender,
+    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomUpdate,
+    Sender,
 };
 
 /// A room of this node. Carries out what its state machine decides.
@@ -24,13 +25,14 @@ pub(crate) struct HostedRoom {
     /// Recent messages of API clients, which may repeat a request.
     nonces: VecDeque<Box<[u8]>>,
     has_ended: bool,
+    changed: Arc<ChangedRooms>,
 }
 
 /// How many messages of API clients are remembered.
 const MAX_NONCES: usize = 100;
 
 impl HostedRoom {
-    pub(crate) fn new(state: Room, router: MediaRouter) -> Self {
+    pub(crate) fn new(state: Room, router: MediaRouter, changed: Arc<ChangedRooms>) -> Self {
         Self {
             state,
             router,
@@ -38,6 +40,7 @@ impl HostedRoom {
             listeners: HashMap::default(),
             nonces: VecDeque::new(),
             has_ended: false,
+            changed,
         }
     }
 
@@ -109,9 +112,19 @@ impl HostedRoom {
         self.leave(participant, now);
     }
 
+    /// Ends the room if its timeout has passed. Other rooms do not count as changed.
+    pub(crate) fn handle_timeout(&mut self, now: Instant) {
+        if self.state.is_over(now) {
+            self.update(|room| room.handle_timeout(now));
+        }
+    }
+
     /// Changes the state of the room and carries out what follows from it.
     pub(crate) fn update<T>(&mut self, change: impl FnOnce(&mut Room) -> T) -> T {
+        let named_agent = self.state.names_agent();
         let result = change(&mut self.state);
+        self.changed
+            .add(self.state.name(), named_agent || self.state.names_agent());
         while let Some(output) = self.state.poll_output() {
             match output {
                 Output::Connect(path) => {

@@ -5,6 +5,7 @@
 //! of other nodes. `tandem-room` decides what happens in a room, and `tandem-rtp-io` mixes the audio and is reached
 //! through [`Bridge`]; `tandem-dispatch` decides which room a call enters. Read [`Rooms`] and [`Join`] first.
 
+mod changed_rooms;
 mod cluster;
 mod hosted_room;
 mod registry;
@@ -12,6 +13,7 @@ mod router;
 mod rpc;
 mod sink;
 
+pub use changed_rooms::ChangedRooms;
 pub use cluster::{
     Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, PlainDial,
     REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
@@ -21,9 +23,10 @@ pub use router::{Bridge, Engines};
 pub use rpc::RpcError;
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions,
-    PublishError, Publishing, RemovalReason, RoomInfo, SubscribeError, TrackFeatures, TrackInfo,
-    TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
+    Audience, ClientFeatures, Dispatch, JoinError, ParticipantInfo, ParticipantKind, Permissions,
+    PublishError, Publishing, RemovalReason, RoomInfo, RoomSnapshot, SubscribeError,
+    TooManyDispatches, TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource,
+    UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,

@@ -1,3 +1,5 @@
+mod dispatches;
+
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -15,7 +17,7 @@ use tandem_rtp_io::{LegId, MixId};
 
 use crate::hosted_room::HostedRoom;
 use crate::router::MediaRouter;
-use crate::{Bridge, Data, ParticipantSink, RoomUpdate};
+use crate::{Bridge, ChangedRooms, Data, ParticipantSink, RoomUpdate};
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -32,6 +34,7 @@ struct Shared {
     next_mix: AtomicU64,
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
+    changed: Arc<ChangedRooms>,
 }
 
 #[derive(Default)]
@@ -129,6 +132,7 @@ impl Rooms {
             next_mix: AtomicU64::new(1),
             bridge,
             defaults,
+            changed: Arc::default(),
         };
         Self {
             shared: Arc::new(shared),
@@ -428,7 +432,7 @@ impl Rooms {
     pub fn reap(&self, now: Instant) {
         for shard in &self.shared.shards {
             locked(shard).rooms_by_name.retain(|_, room| {
-                room.update(|room| room.handle_timeout(now));
+                room.handle_timeout(now);
                 !room.has_ended()
             });
         }
@@ -462,7 +466,9 @@ impl Rooms {
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
-        HostedRoom::new(state, router)
+        let mut room = HostedRoom::new(state, router, Arc::clone(&self.shared.changed));
+        room.update(|room| dispatches::add_configured(room, config, at));
+        room
     }
 
     /// The timeouts of a room that a client creates.

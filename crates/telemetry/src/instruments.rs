@@ -29,6 +29,9 @@ const TRUNK_PROBES: &str = "tandem_trunk_probes_total";
 const TRUNK_REGISTRATIONS: &str = "tandem_trunk_registrations";
 const ROOMS: &str = "tandem_rooms";
 const PARTICIPANTS: &str = "tandem_participants";
+const AGENT_WORKERS: &str = "tandem_agent_workers";
+const AGENT_JOBS: &str = "tandem_agent_jobs";
+const AGENT_JOB_FAULTS: &str = "tandem_agent_job_faults_total";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
 const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
 const TURN_ALLOCATIONS: &str = "tandem_turn_allocations";
@@ -162,6 +165,17 @@ fn describe_calls() {
 }
 
 fn describe_clients() {
+    describe_gauge!(AGENT_WORKERS, Unit::Count, "Agent workers of all nodes");
+    describe_gauge!(
+        AGENT_JOBS,
+        Unit::Count,
+        "Jobs of this node's rooms, by state"
+    );
+    describe_counter!(
+        AGENT_JOB_FAULTS,
+        Unit::Count,
+        "Jobs that were delayed or interrupted, by fault"
+    );
     describe_counter!(
         WEBRTC_LIMITED,
         Unit::Count,
@@ -383,14 +397,15 @@ pub fn rooms(rooms: usize, participants: usize) {
     gauge!(PARTICIPANTS).set(as_f64(participants));
 }
 
-/// Sets the number of connected WebRTC clients.
-pub fn webrtc_clients(clients: usize) {
-    gauge!(WEBRTC_CLIENTS).set(as_f64(clients));
+/// Counts a WebRTC client in a room of this node.
+pub fn webrtc_began() {
+    gauge!(WEBRTC_CLIENTS).increment(1);
 }
 
 /// Counts a WebRTC client that is no longer connected. Causes: `left`, `lost`, `removed`, `replaced`, `moved`,
 /// `rejected`, `slow` and `shutdown`.
 pub fn webrtc_ended(cause: &'static str) {
+    gauge!(WEBRTC_CLIENTS).decrement(1);
     counter!(WEBRTC_ENDED, "cause" => cause).increment(1);
 }
 
@@ -450,6 +465,18 @@ pub fn turn_allocations(allocations: usize) {
 /// Sets the total of TURN requests that were refused for a reason.
 pub fn turn_refused(reason: &'static str, total: u64) {
     counter!(TURN_REFUSED, "reason" => reason).absolute(total);
+}
+
+/// Sets the number of agent workers, and of jobs without and with one.
+pub fn agents(workers: usize, waiting: usize, assigned: usize) {
+    gauge!(AGENT_WORKERS).set(as_f64(workers));
+    gauge!(AGENT_JOBS, "state" => "waiting").set(as_f64(waiting));
+    gauge!(AGENT_JOBS, "state" => "assigned").set(as_f64(assigned));
+}
+
+/// Counts a job without an agent. Faults: `no-worker`, `declined`, `no-answer`, `not-joined`, `worker-lost` and `failed`.
+pub fn agent_job_fault(fault: &'static str) {
+    counter!(AGENT_JOB_FAULTS, "fault" => fault).increment(1);
 }
 
 /// Records an applied revision, and the number of trunks and rules in it.

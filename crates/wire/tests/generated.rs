@@ -118,7 +118,11 @@ fn generate_internal(proto: &Path, dir: &Path) {
 
 /// Generates the messages of signalling. They have no JSON form either.
 fn generate_signalling(proto: &Path, dir: &Path) {
-    let descriptors = protox::compile(["livekit/livekit_rtc.proto"], [proto]).expect("valid");
+    let descriptors = protox::compile(
+        ["livekit/livekit_agent.proto", "livekit/livekit_rtc.proto"],
+        [proto],
+    )
+    .expect("valid");
     // The imported package is generated, too, but into a folder that is not used.
     let all = dir.join("signalling");
     fs::create_dir(&all).expect("created");

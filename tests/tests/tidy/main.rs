@@ -26,6 +26,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "audio",
             "call",
             "room",
+            "agents",
         ],
     ),
     (

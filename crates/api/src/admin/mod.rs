@@ -1,6 +1,6 @@
 //! Tandem's own service for operators: calls, traces, country routes, members, changes and readiness.
 
-mod calls;
+pub(crate) mod calls;
 mod changes_to_wire;
 mod cluster;
 pub(crate) mod ready;

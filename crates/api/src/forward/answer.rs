@@ -26,13 +26,13 @@ pub(crate) trait LocalMethods: Send + Sync {
         call: Call,
     ) -> Option<Result<Reply, ApiError>>;
 
-    /// Serves a WebRTC client that is connected to another node.
+    /// Serves a WebRTC client or an agent worker that is connected to another node.
     ///
     /// # Errors
     /// A status with the reason for the client.
     async fn serve_client(
         &self,
-        join: wire::SignalJoin,
+        first: Option<wire::signal_frame::Frame>,
         from: Streaming<wire::SignalFrame>,
         to: mpsc::Sender<Result<wire::SignalFrame, Status>>,
     ) -> Result<(), Status>;

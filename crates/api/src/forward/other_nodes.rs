@@ -22,6 +22,11 @@ impl Forwarder {
         if context.is_forwarded {
             return Vec::new();
         }
+        self.other_addresses()
+    }
+
+    /// The addresses of all members but this node.
+    pub(crate) fn other_addresses(&self) -> Vec<String> {
         let own = self.plane.node_id();
         let members = self.plane.status().members;
         let other_nodes = members.into_iter().filter(|(node, _)| *node != own);

@@ -4,7 +4,6 @@ use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_server::Forward;
-use tandem_wire::internal::signal_frame::Frame;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
@@ -39,14 +38,11 @@ impl Forward for ForwardService {
     ) -> Result<Response<Self::SignalStream>, Status> {
         let mut from = request.into_inner();
         let first = from.message().await?.and_then(|first| first.frame);
-        let Some(Frame::Join(join)) = first else {
-            return Err(Status::invalid_argument("the first frame must be `join`"));
-        };
         let Some(methods) = self.methods.upgrade() else {
             return Err(Status::unavailable("the node of the room is shutting down"));
         };
         let (to, frames) = mpsc::channel(SIGNAL_BOUND);
-        methods.serve_client(join, from, to).await?;
+        methods.serve_client(first, from, to).await?;
         Ok(Response::new(ReceiverStream::new(frames)))
     }
 

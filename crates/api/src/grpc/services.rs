@@ -178,7 +178,16 @@ service! {
 }
 
 service! {
+    wire::agent_dispatch_service_server::AgentDispatchService as "livekit.AgentDispatchService" {
+        create_dispatch as "CreateDispatch"(wire::CreateAgentDispatchRequest) -> wire::AgentDispatch;
+        delete_dispatch as "DeleteDispatch"(wire::DeleteAgentDispatchRequest) -> wire::AgentDispatch;
+        list_dispatch as "ListDispatch"(wire::ListAgentDispatchRequest) -> wire::ListAgentDispatchResponse;
+    }
+}
+
+service! {
     admin_wire::admin_server::Admin as "tandem.admin.v1.Admin" {
+        list_agents as "ListAgents"(admin_wire::ListAgentsRequest) -> admin_wire::ListAgentsResponse;
         explain as "Explain"(admin_wire::ExplainRequest) -> admin_wire::ExplainResponse;
         list_calls as "ListCalls"(admin_wire::ListCallsRequest) -> admin_wire::ListCallsResponse;
         get_call as "GetCall"(admin_wire::GetCallRequest) -> admin_wire::Call;

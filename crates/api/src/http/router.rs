@@ -12,7 +12,7 @@ use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
 use super::{backup, events, page, twirp};
-use crate::signal;
+use crate::{agents, signal};
 
 /// How long browsers may cache the response to a preflight request.
 const PREFLIGHT_AGE: Duration = Duration::from_secs(86_400);
@@ -40,6 +40,7 @@ pub(crate) fn router(http: Http) -> Router {
         .route("/readyz", get(ready))
         .route("/metrics", get(metrics))
         .merge(signal::routes())
+        .route("/agent", get(agents::connect))
         .route("/v1/watch", get(events::watch))
         .route("/v1/backup", get(backup::backup))
         .fallback(dispatch)

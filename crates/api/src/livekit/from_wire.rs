@@ -261,7 +261,7 @@ pub(crate) fn trunk_id(text: &str) -> Result<TrunkId, ApiError> {
     })
 }
 
-fn agent(agent: wire::RoomAgentDispatch) -> AgentDispatch {
+pub(crate) fn agent(agent: wire::RoomAgentDispatch) -> AgentDispatch {
     AgentDispatch {
         agent_name: agent.agent_name.into(),
         metadata: agent.metadata.into(),

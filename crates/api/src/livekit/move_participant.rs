@@ -38,7 +38,7 @@ impl Api {
         let participant = self.participant_of(&room, &request.identity).await?;
         if participant.kind != ParticipantKind::Sip {
             if !self.rooms.here().has(&room) {
-                return self.at_room(context, METHOD, &request).await;
+                return self.at_room(context, (SERVICE, METHOD), &request).await;
             }
             self.move_client(room, participant, &destination).await?;
             return Ok(Response {}.into());

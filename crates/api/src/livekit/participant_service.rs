@@ -17,6 +17,7 @@ use super::to_wire::{participant, room, track};
 use crate::auth::Grant;
 use crate::call::Call;
 use crate::context::Context;
+use crate::forward::message::MethodName;
 use crate::forward::other_nodes::unknown_call;
 use crate::{Answer, Api, ApiError, Code};
 
@@ -35,7 +36,9 @@ impl Api {
     ) -> Outcome<wire::MuteRoomTrackResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "MutePublishedTrack", &request).await;
+            return self
+                .at_room(context, (SERVICE, "MutePublishedTrack"), &request)
+                .await;
         };
         let (info, handle) = self.participant_here(&name, &request.identity)?;
         if !request.muted && info.kind != ParticipantKind::Sip {
@@ -65,7 +68,9 @@ impl Api {
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "UpdateParticipant", &request).await;
+            return self
+                .at_room(context, (SERVICE, "UpdateParticipant"), &request)
+                .await;
         };
         let (old, handle) = self.participant_here(&name, &request.identity)?;
         check_participant(
@@ -97,7 +102,9 @@ impl Api {
     ) -> Outcome<wire::UpdateSubscriptionsResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "UpdateSubscriptions", &request).await;
+            return self
+                .at_room(context, (SERVICE, "UpdateSubscriptions"), &request)
+                .await;
         };
         let (_, handle) = self.participant_here(&name, &request.identity)?;
         let others = request
@@ -128,7 +135,7 @@ impl Api {
             return Err(ApiError::invalid(text).with("argument", "nonce"));
         }
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "SendData", &request).await;
+            return self.at_room(context, (SERVICE, "SendData"), &request).await;
         };
         let to = request.destination_identities;
         let user = rtc_wire::UserPacket {
@@ -173,7 +180,9 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         check_metadata(&request.metadata)?;
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "UpdateRoomMetadata", &request).await;
+            return self
+                .at_room(context, (SERVICE, "UpdateRoomMetadata"), &request)
+                .await;
         };
         let changed = self
             .rooms
@@ -194,7 +203,9 @@ impl Api {
             return Err(ApiError::invalid(text).with("argument", "destination_identity"));
         }
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, "PerformRpc", &request).await;
+            return self
+                .at_room(context, (SERVICE, "PerformRpc"), &request)
+                .await;
         };
         let timeout = match request.response_timeout_ms {
             0 => RPC_TIMEOUT,
@@ -246,17 +257,15 @@ impl Api {
     }
 
     /// The answer of the node that has the room.
-    pub(super) async fn at_room<T: Message + Default>(
+    pub(crate) async fn at_room<T: Message + Default>(
         &self,
         context: &Context,
-        method: &'static str,
+        method: MethodName<'_>,
         request: &impl Message,
     ) -> Outcome<T> {
         let call = Call::of(context, request);
         let unknown = unknown_call(NO_ROOM);
-        let reply = self
-            .forwarder
-            .to_call_node((SERVICE, method), &call, unknown);
+        let reply = self.forwarder.to_call_node(method, &call, unknown);
         Ok(reply.await?.read::<T>()?.into())
     }
 }

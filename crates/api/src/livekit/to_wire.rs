@@ -362,7 +362,7 @@ fn numbers(numbers: &[PhoneNumber]) -> Vec<String> {
         .collect()
 }
 
-fn map(map: &BTreeMap<Box<str>, Box<str>>) -> BTreeMap<String, String> {
+pub(crate) fn map(map: &BTreeMap<Box<str>, Box<str>>) -> BTreeMap<String, String> {
     map.iter()
         .map(|(key, value)| (key.to_string(), value.to_string()))
         .collect()

@@ -34,7 +34,7 @@ pub(crate) enum Transport {
 
 impl Transport {
     /// The next message; `None` when the connection has ended.
-    async fn receive(&mut self) -> Option<Bytes> {
+    pub(crate) async fn receive(&mut self) -> Option<Bytes> {
         loop {
             match self {
                 Self::WebSocket(socket) => match socket.recv().await? {
@@ -62,7 +62,7 @@ impl Transport {
     }
 
     /// Sends a message. Returns `false` if the connection has ended.
-    async fn send(&mut self, octets: Bytes) -> bool {
+    pub(crate) async fn send(&mut self, octets: Bytes) -> bool {
         match self {
             Self::WebSocket(socket) => in_time(socket.send(Frame::Binary(octets))).await,
             Self::Node { to, .. } => {

@@ -21,9 +21,14 @@ mod to_wire;
 mod token;
 mod tracks;
 
+pub(crate) use connection::Transport;
 pub use ice_servers::IceServers;
 pub(crate) use owner::Signal;
-pub(crate) use route::{ClientAddress, routes};
+pub(crate) use request::Parameters;
+pub(crate) use requests::now_ms;
+pub(crate) use route::{ClientAddress, limited, routes};
+pub(crate) use to_wire::server_info;
+pub(crate) use token::grants;
 
 /// The version of LiveKit's server that clients see. Its SDKs choose features by it.
 const SERVER_VERSION: &str = "1.13.11";

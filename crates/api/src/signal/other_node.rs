@@ -97,8 +97,7 @@ impl Signal {
     pub(crate) async fn serve_for_node(
         &self,
         join: SignalJoin,
-        from: Streaming<SignalFrame>,
-        to: mpsc::Sender<Result<SignalFrame, Status>>,
+        node: Transport,
     ) -> Result<(), Status> {
         let malformed = |_| Status::invalid_argument("the request of the other node is malformed");
         if join.cluster != self.api.forwarder.cluster_name().unwrap_or_default() {
@@ -118,8 +117,7 @@ impl Signal {
             StatusCode::BAD_REQUEST => Status::invalid_argument(text),
             _ => Status::unavailable(text),
         })?;
-        let from = Box::new(from);
-        self.serve(accepted, Transport::Node { from, to }).await;
+        self.serve(accepted, node).await;
         Ok(())
     }
 }

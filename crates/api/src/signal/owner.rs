@@ -9,7 +9,6 @@ use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{
     Client, ClientFeatures, Join, JoinError, ParticipantInfo, ParticipantSink, PeerId, Rtc,
 };
-use tandem_telemetry::instruments;
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::mpsc::error::SendError;
@@ -27,6 +26,7 @@ use super::session::{Peers, Session, Shown};
 use super::to_wire;
 use super::token::TokenRenewal;
 use super::tracks::Tracks;
+use crate::serve::until;
 use crate::{Api, ApiConfig, Keys};
 
 /// Sessions that may wait to be started.
@@ -213,6 +213,19 @@ impl Signal {
         let _ = self.started.send(served).await;
     }
 
+    /// Runs another connection beside the sessions, until it ends or the node stops.
+    pub(crate) async fn spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+        let stopped = until(self.stopped.clone());
+        let served = Box::pin(async {
+            tokio::select! {
+                _ = served => {}
+                () = stopped => {}
+            }
+        });
+        // Fails only at shutdown.
+        let _ = self.started.send(served).await;
+    }
+
     /// Gives a new connection to the session that it belongs to. Without one, the client has to join again.
     async fn resume(&self, sid: &str, joiner: &Joiner, transport: Transport) {
         let events = {
@@ -290,17 +303,13 @@ impl SignalOwner {
         loop {
             let started = tokio::select! {
                 started = self.0.recv() => started,
-                Some(_) = sessions.join_next() => {
-                    instruments::webrtc_clients(sessions.len());
-                    continue;
-                }
+                Some(_) = sessions.join_next() => continue,
                 _ = stopped.wait_for(|stopped| *stopped) => None,
             };
             let Some(session) = started else {
                 break;
             };
             sessions.spawn(session);
-            instruments::webrtc_clients(sessions.len());
         }
         while sessions.join_next().await.is_some() {}
     }

@@ -74,17 +74,11 @@ async fn connect(
         signal.accept(claims, request, client.0, false).await
     };
     match accepted.await {
-        Ok(accepted) => {
-            let upgrade = upgrade
-                .max_message_size(LONGEST_MESSAGE)
-                .max_frame_size(LONGEST_MESSAGE)
-                .read_buffer_size(READ_BUFFER);
-            upgrade.on_upgrade(async move |socket| {
-                signal
-                    .serve(accepted, Transport::WebSocket(Box::new(socket)))
-                    .await;
-            })
-        }
+        Ok(accepted) => limited(upgrade).on_upgrade(async move |socket| {
+            signal
+                .serve(accepted, Transport::WebSocket(Box::new(socket)))
+                .await;
+        }),
         Err(refusal) => {
             webrtc_limited(match refusal.0 {
                 StatusCode::UNAUTHORIZED => WebrtcLimit::Token,
@@ -93,6 +87,14 @@ async fn connect(
             refusal.into_response()
         }
     }
+}
+
+/// Limits the messages and buffers of a WebSocket.
+pub(crate) fn limited(upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
+    upgrade
+        .max_message_size(LONGEST_MESSAGE)
+        .max_frame_size(LONGEST_MESSAGE)
+        .read_buffer_size(READ_BUFFER)
 }
 
 fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest, Refusal> {
@@ -104,7 +106,7 @@ fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest,
 
 impl Http {
     /// The claims of the client's token; none without a token.
-    fn claims(
+    pub(crate) fn claims(
         &self,
         headers: &HeaderMap,
         parameters: &Parameters,

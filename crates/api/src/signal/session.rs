@@ -127,6 +127,7 @@ impl Drop for Session {
 impl Session {
     /// Serves the client until it leaves, is removed or is lost.
     pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
+        instruments::webrtc_began();
         let mut connection = Connection::new(transport);
         let end = tokio::select! {
             Err(end) = self.serve(&mut connection) => end,

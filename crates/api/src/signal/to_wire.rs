@@ -59,10 +59,11 @@ pub(super) fn reconnect(ice_servers: Vec<wire::IceServer>, last_message_seq: u32
     })
 }
 
-fn server_info() -> wire::ServerInfo {
+pub(crate) fn server_info() -> wire::ServerInfo {
     wire::ServerInfo {
         version: SERVER_VERSION.to_owned(),
         protocol: PROTOCOL,
+        agent_protocol: 1,
         ..wire::ServerInfo::default()
     }
 }

@@ -1,7 +1,7 @@
 use jsonwebtoken::get_current_timestamp;
 use serde_json::{Map, Value, json};
 use tandem_model::RoomName;
-use tandem_rooms::{ParticipantInfo, Publishing, TrackSource};
+use tandem_rooms::{ParticipantInfo, Permissions, Publishing, TrackSource};
 
 use crate::Keys;
 
@@ -43,28 +43,39 @@ impl TokenRenewal {
             if video.get("room") != Some(&json!(room.as_str())) {
                 // The participant was moved, and does not administer its new room.
                 video.remove("roomAdmin");
-                video.insert("room".to_owned(), json!(room.as_str()));
             }
-            let permissions = &info.permissions;
-            let sources = permissions.publishing.sources();
-            let sources: Vec<&str> = sources.iter().map(|source| source_name(*source)).collect();
-            let can_publish = permissions.publishing != Publishing::Forbidden;
-            for (name, value) in [
-                ("canPublish", json!(can_publish)),
-                ("canPublishSources", json!(sources)),
-                ("canSubscribe", json!(permissions.can_subscribe)),
-                ("canPublishData", json!(permissions.can_publish_data)),
-                (
-                    "canUpdateOwnMetadata",
-                    json!(permissions.can_update_metadata),
-                ),
-                ("hidden", json!(permissions.is_hidden)),
-            ] {
-                video.insert(name.to_owned(), value);
-            }
+            video.extend(grants(room, &info.permissions));
         }
         self.keys.sign(&claims)
     }
+}
+
+/// The claim `video` of a token that joins a room with these permissions.
+pub(crate) fn grants(room: &RoomName, permissions: &Permissions) -> Map<String, Value> {
+    let sources = permissions.publishing.sources().iter();
+    let grants = [
+        ("roomJoin", json!(true)),
+        ("room", json!(room.as_str())),
+        (
+            "canPublish",
+            json!(permissions.publishing != Publishing::Forbidden),
+        ),
+        (
+            "canPublishSources",
+            sources.copied().map(source_name).collect(),
+        ),
+        ("canSubscribe", json!(permissions.can_subscribe)),
+        ("canPublishData", json!(permissions.can_publish_data)),
+        (
+            "canUpdateOwnMetadata",
+            json!(permissions.can_update_metadata),
+        ),
+        ("hidden", json!(permissions.is_hidden)),
+    ];
+    grants
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value))
+        .collect()
 }
 
 /// The name of a source in `canPublishSources`.

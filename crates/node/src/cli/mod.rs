@@ -3,6 +3,7 @@
 //! [`Cli`] defines the arguments. [`run`] carries out every command except `dev` and `serve`, as a client of a running
 //! node. Results go to standard output and errors to standard error; [`Exit`] has the exit codes.
 
+mod agent;
 mod args;
 mod backup;
 mod call;
@@ -129,6 +130,9 @@ pub enum ClientCommand {
     /// Check or show a configuration
     #[command(subcommand)]
     Config(ConfigCommand),
+    /// Show the workers of AI agents and their jobs
+    #[command(subcommand)]
+    Agent(agent::AgentCommand),
     /// Create, list, show, change and delete trunks
     #[command(subcommand)]
     Trunk(args::TrunkCommand),
@@ -162,6 +166,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Explain(args) => explain::run(&args, out),
         ClientCommand::Call(command) => call::run(&command, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
+        ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Region(command) => region::run(&command, out),
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),

@@ -202,3 +202,20 @@ fn encrypted_audio_is_not_mixed() {
     room.join(phone(2), vec![]).expect("joined");
     assert_eq!(room.paths(), [MediaPath::MixToParticipant(sid(2))]);
 }
+
+#[test]
+fn agents_neither_fill_nor_keep_a_room() {
+    let config = RoomConfig {
+        max_participants: 1,
+        ..RoomConfig::default()
+    };
+    let mut room = Observed::new("r", &config);
+    let mut agent = web(1);
+    agent.kind = tandem_room::ParticipantKind::Agent;
+    room.join(agent, vec![audio(1)]).expect("joined");
+    room.join(phone(2), vec![audio(2)]).expect("joined");
+    room.leave(&sid(2));
+    room.wait(support::TIMEOUTS.departure);
+    assert!(room.has_ended);
+    assert_eq!(room.room.participant_count(), 0);
+}

@@ -2,7 +2,9 @@
 
 use std::net::SocketAddr;
 
-use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
+use tandem_model::{
+    AgentDispatch, Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
+};
 use tandem_room::{
     ClientFeatures, Permissions, Publishing, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
@@ -31,11 +33,19 @@ pub(crate) fn attributes(pairs: std::collections::BTreeMap<String, String>) -> A
 }
 
 pub(crate) fn config(settings: wire::RoomSettings) -> RoomConfig {
+    let agents = settings.agents.into_iter().map(|agent| AgentDispatch {
+        agent_name: agent.agent_name.into(),
+        metadata: agent.metadata.into(),
+        restart_policy: agent.restart_policy,
+        deployment: agent.deployment.into(),
+        attributes: attributes(agent.attributes),
+    });
     RoomConfig {
         empty_timeout_s: settings.empty_timeout_s,
         departure_timeout_s: settings.departure_timeout_s,
         max_participants: settings.max_participants,
         metadata: settings.metadata.into(),
+        agents: agents.collect(),
         ..RoomConfig::default()
     }
 }

@@ -24,11 +24,19 @@ fn all(attributes_by_name: &Attributes) -> std::collections::BTreeMap<String, St
 }
 
 pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
+    let agents = config.agents.iter().map(|agent| wire::AgentSettings {
+        agent_name: agent.agent_name.to_string(),
+        metadata: agent.metadata.to_string(),
+        restart_policy: agent.restart_policy,
+        deployment: agent.deployment.to_string(),
+        attributes: all(&agent.attributes),
+    });
     wire::RoomSettings {
         empty_timeout_s: config.empty_timeout_s,
         departure_timeout_s: config.departure_timeout_s,
         max_participants: config.max_participants,
         metadata: config.metadata.to_string(),
+        agents: agents.collect(),
     }
 }
 

@@ -800,3 +800,190 @@ pub struct SipDtmf {
     #[prost(string, tag = "4")]
     pub digit: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WorkerMessage {
+    #[prost(oneof = "worker_message::Message", tags = "1, 2, 3, 4, 5, 7")]
+    pub message: ::core::option::Option<worker_message::Message>,
+}
+/// Nested message and enum types in `WorkerMessage`.
+pub mod worker_message {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Message {
+        #[prost(message, tag = "1")]
+        Register(super::RegisterWorkerRequest),
+        #[prost(message, tag = "2")]
+        Availability(super::AvailabilityResponse),
+        #[prost(message, tag = "3")]
+        UpdateWorker(super::UpdateWorkerStatus),
+        #[prost(message, tag = "4")]
+        UpdateJob(super::UpdateJobStatus),
+        #[prost(message, tag = "5")]
+        Ping(super::WorkerPing),
+        #[prost(message, tag = "7")]
+        MigrateJob(super::MigrateJobRequest),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ServerMessage {
+    #[prost(oneof = "server_message::Message", tags = "1, 2, 3, 4, 5")]
+    pub message: ::core::option::Option<server_message::Message>,
+}
+/// Nested message and enum types in `ServerMessage`.
+pub mod server_message {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Message {
+        #[prost(message, tag = "1")]
+        Register(super::RegisterWorkerResponse),
+        #[prost(message, tag = "2")]
+        Availability(super::AvailabilityRequest),
+        #[prost(message, tag = "3")]
+        Assignment(super::JobAssignment),
+        #[prost(message, tag = "4")]
+        Pong(super::WorkerPong),
+        #[prost(message, tag = "5")]
+        Termination(super::JobTermination),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RegisterWorkerRequest {
+    #[prost(enumeration = "crate::livekit::JobType", tag = "1")]
+    pub r#type: i32,
+    #[prost(string, tag = "3")]
+    pub version: ::prost::alloc::string::String,
+    /// The grants of its agents. Without them, agents may do everything.
+    #[prost(message, optional, tag = "7")]
+    pub allowed_permissions: ::core::option::Option<
+        crate::livekit::ParticipantPermission,
+    >,
+    #[prost(string, tag = "8")]
+    pub agent_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub deployment: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RegisterWorkerResponse {
+    #[prost(string, tag = "1")]
+    pub worker_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub server_info: ::core::option::Option<ServerInfo>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AvailabilityRequest {
+    #[prost(message, optional, tag = "1")]
+    pub job: ::core::option::Option<crate::livekit::Job>,
+    /// Another worker has had the job.
+    #[prost(bool, tag = "2")]
+    pub resuming: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AvailabilityResponse {
+    #[prost(string, tag = "1")]
+    pub job_id: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub available: bool,
+    #[prost(string, tag = "4")]
+    pub participant_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub participant_identity: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub participant_metadata: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "7")]
+    pub participant_attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// No other worker is to be asked.
+    #[prost(bool, tag = "8")]
+    pub terminate: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct JobAssignment {
+    #[prost(message, optional, tag = "1")]
+    pub job: ::core::option::Option<crate::livekit::Job>,
+    #[prost(string, tag = "3")]
+    pub token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JobTermination {
+    #[prost(string, tag = "1")]
+    pub job_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct UpdateWorkerStatus {
+    #[prost(enumeration = "update_worker_status::Status", tag = "1")]
+    pub status: i32,
+    /// 0 to 1.
+    #[prost(float, tag = "3")]
+    pub load: f32,
+    #[prost(uint32, tag = "4")]
+    pub job_count: u32,
+    #[prost(bool, tag = "5")]
+    pub draining: bool,
+}
+/// Nested message and enum types in `UpdateWorkerStatus`.
+pub mod update_worker_status {
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Status {
+        WsAvailable = 0,
+        WsFull = 1,
+    }
+    impl Status {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::WsAvailable => "WS_AVAILABLE",
+                Self::WsFull => "WS_FULL",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "WS_AVAILABLE" => Some(Self::WsAvailable),
+                "WS_FULL" => Some(Self::WsFull),
+                _ => None,
+            }
+        }
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateJobStatus {
+    #[prost(string, tag = "1")]
+    pub job_id: ::prost::alloc::string::String,
+    #[prost(enumeration = "crate::livekit::JobStatus", tag = "2")]
+    pub status: i32,
+    #[prost(string, tag = "3")]
+    pub error: ::prost::alloc::string::String,
+}
+/// The jobs that a worker still runs after it has connected again.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MigrateJobRequest {
+    #[prost(string, repeated, tag = "2")]
+    pub job_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Times are milliseconds since 1970.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WorkerPing {
+    #[prost(int64, tag = "1")]
+    pub timestamp: i64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WorkerPong {
+    #[prost(int64, tag = "1")]
+    pub last_timestamp: i64,
+    #[prost(int64, tag = "2")]
+    pub timestamp: i64,
+}

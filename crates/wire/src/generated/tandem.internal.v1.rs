@@ -532,7 +532,7 @@ pub mod calls_server {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SignalFrame {
-    #[prost(oneof = "signal_frame::Frame", tags = "1, 2")]
+    #[prost(oneof = "signal_frame::Frame", tags = "1, 2, 3")]
     pub frame: ::core::option::Option<signal_frame::Frame>,
 }
 /// Nested message and enum types in `SignalFrame`.
@@ -545,7 +545,24 @@ pub mod signal_frame {
         /// A message of LiveKit's signalling.
         #[prost(bytes, tag = "2")]
         Message(::prost::bytes::Bytes),
+        /// The first frame of a worker's stream.
+        #[prost(message, tag = "3")]
+        Worker(super::WorkerJoin),
     }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WorkerJoin {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The API key of the worker's token, which the forwarding node has verified.
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
+    /// A livekit.RegisterWorkerRequest.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub request: ::prost::bytes::Bytes,
+    /// The name of the cluster.
+    #[prost(string, tag = "4")]
+    pub cluster: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SignalJoin {
@@ -806,7 +823,7 @@ pub mod forward_client {
             self.inner.streaming(req, path, codec).await
         }
         /// Connects a WebRTC client to its room on this node. The client's media comes here directly. A refusal is a status:
-        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE.
+        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE. Also connects an agent worker to the jobs of this node.
         pub async fn signal(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::SignalFrame>,
@@ -869,7 +886,7 @@ pub mod forward_server {
             + std::marker::Send
             + 'static;
         /// Connects a WebRTC client to its room on this node. The client's media comes here directly. A refusal is a status:
-        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE.
+        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE. Also connects an agent worker to the jobs of this node.
         async fn signal(
             &self,
             request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
@@ -1160,7 +1177,7 @@ pub struct EnterRequest {
     #[prost(bool, tag = "12")]
     pub suppresses_noise: bool,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomSettings {
     #[prost(uint32, tag = "1")]
     pub empty_timeout_s: u32,
@@ -1170,6 +1187,25 @@ pub struct RoomSettings {
     pub max_participants: u32,
     #[prost(string, tag = "4")]
     pub metadata: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "5")]
+    pub agents: ::prost::alloc::vec::Vec<AgentSettings>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AgentSettings {
+    #[prost(string, tag = "1")]
+    pub agent_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub metadata: ::prost::alloc::string::String,
+    /// LiveKit's JobRestartPolicy.
+    #[prost(int32, tag = "3")]
+    pub restart_policy: i32,
+    #[prost(string, tag = "4")]
+    pub deployment: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "5")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RoomNotice {
@@ -1267,7 +1303,7 @@ pub struct HeldRequest {
     #[prost(string, repeated, tag = "2")]
     pub rooms: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateRoomRequest {
     #[prost(string, tag = "1")]
     pub room: ::prost::alloc::string::String,

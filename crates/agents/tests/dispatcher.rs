@@ -1,0 +1,302 @@
+//! Jobs of rooms, with workers that come late, decline, fail and vanish.
+
+use std::time::{Duration, Instant};
+
+use tandem_agents::{Availability, Dispatcher, JobKind, JobState, Output, Worker, WorkerStatus};
+use tandem_model::{
+    AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, RoomConfig, RoomName, RoomSid,
+    Timestamp, WorkerId,
+};
+use tandem_room::{
+    ClientFeatures, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room, Timeouts,
+};
+
+const AT: Timestamp = Timestamp { unix_nanos: 0 };
+
+/// One room. Its jobs are named 1, 2 and so on.
+struct Bench {
+    dispatcher: Dispatcher,
+    room: Room,
+    last_job: u32,
+    now: Instant,
+}
+
+fn id(worker: &str) -> WorkerId {
+    WorkerId::try_new(worker).expect("short")
+}
+
+impl Bench {
+    fn new(workers: &[&str]) -> Self {
+        let (now, name) = (Instant::now(), RoomName::try_new("r").expect("short"));
+        let timeouts = Timeouts {
+            empty: Duration::MAX,
+            departure: Duration::MAX,
+        };
+        let room = Room::new(
+            RoomSid::from_random(1),
+            name,
+            &RoomConfig::default(),
+            timeouts,
+            AT,
+            now,
+        );
+        let mut bench = Self {
+            dispatcher: Dispatcher::default(),
+            room,
+            last_job: 0,
+            now,
+        };
+        for worker in workers {
+            bench.add_worker(worker, "helper", JobKind::Room);
+        }
+        bench
+    }
+
+    /// The first worker runs job 1.
+    fn running(workers: &[&str], restart_policy: i32) -> Self {
+        let mut bench = Self::new(workers);
+        bench.dispatch("helper", restart_policy);
+        assert!(bench.accept(workers[0]));
+        bench.join("agent", ParticipantKind::Agent);
+        bench.expect(&["offer 1 to a"], JobState::Running);
+        bench
+    }
+
+    fn update(&mut self) {
+        let room = self.room.snapshot();
+        let new_id = || {
+            self.last_job += 1;
+            JobId::try_new(self.last_job.to_string()).expect("short")
+        };
+        self.dispatcher
+            .update_room(&room.info.name, Some(&room), new_id, self.now);
+    }
+
+    fn add_worker(&mut self, name: &str, agent_name: &str, kind: JobKind) {
+        let worker = Worker {
+            agent_name: agent_name.into(),
+            deployment: "".into(),
+            kind,
+            status: WorkerStatus::default(),
+        };
+        self.dispatcher.add_worker(id(name), worker, self.now);
+        self.update();
+    }
+
+    fn dispatch(&mut self, agent_name: &str, restart_policy: i32) {
+        let agent = AgentDispatch {
+            agent_name: agent_name.into(),
+            restart_policy,
+            ..AgentDispatch::default()
+        };
+        let id = DispatchId::from_random(self.last_job.into());
+        self.room
+            .add_dispatch(Dispatch {
+                id,
+                agent,
+                created_at: AT,
+            })
+            .expect("few");
+        self.update();
+    }
+
+    fn join(&mut self, identity: &str, kind: ParticipantKind) {
+        let profile = Profile {
+            sid: ParticipantSid::try_new(identity).expect("short"),
+            identity: identity.into(),
+            name: "".into(),
+            metadata: "".into(),
+            attributes: Attributes::new(),
+            kind,
+            joined_at: AT,
+            permissions: Permissions::default(),
+            reception: Reception::Mix,
+            client: ClientFeatures::default(),
+        };
+        self.room.join(profile, Vec::new()).expect("joined");
+        self.update();
+    }
+
+    fn leave(&mut self, identity: &str) {
+        self.room.remove(identity, self.now).expect("present");
+        self.update();
+    }
+
+    fn accept(&mut self, worker: &str) -> bool {
+        self.dispatcher
+            .answer(
+                &id(worker),
+                "1",
+                Availability::Accepted("agent".into()),
+                self.now,
+            )
+            .is_some()
+    }
+
+    fn wait(&mut self, seconds: u64) {
+        self.now += Duration::from_secs(seconds);
+        self.dispatcher.handle_timeout(self.now);
+    }
+
+    fn outputs(&mut self) -> Vec<String> {
+        let outputs = std::iter::from_fn(|| self.dispatcher.poll_output());
+        let texts = outputs.map(|output| match output {
+            Output::Offer(worker, job) => format!("offer {job} to {worker}"),
+            Output::Terminate(worker, job) => format!("end {job} at {worker}"),
+            Output::Remove(_, identity) => format!("remove {identity}"),
+            Output::Report(_, fault) => fault.label().to_owned(),
+        });
+        texts.collect()
+    }
+
+    #[track_caller]
+    fn expect(&mut self, outputs: &[&str], state: JobState) {
+        assert_eq!(self.outputs(), outputs);
+        assert_eq!(self.dispatcher.job("1").map(|job| job.state), Some(state));
+    }
+}
+
+#[test]
+fn job_waits_for_a_worker_of_its_name() {
+    let mut bench = Bench::new(&["a"]);
+    bench.dispatch("other", 0);
+    bench.wait(600);
+    bench.expect(&["no-worker"], JobState::Pending);
+    bench.add_worker("b", "other", JobKind::Room);
+    bench.expect(&["offer 1 to b"], JobState::Offered);
+    assert!(!bench.accept("a"), "it was not asked");
+}
+
+#[test]
+fn automatic_dispatch_has_no_job_without_a_worker() {
+    let mut bench = Bench::new(&["a"]);
+    bench.dispatch("", 0);
+    assert_eq!(bench.dispatcher.jobs().count(), 0);
+    bench.add_worker("b", "", JobKind::Room);
+    bench.expect(&["offer 1 to b"], JobState::Offered);
+}
+
+#[test]
+fn jobs_are_spread_by_load() {
+    let mut bench = Bench::new(&["a", "b", "c", "d"]);
+    for (worker, is_full, load) in [("a", true, 0.0), ("b", false, 0.6)] {
+        bench.dispatcher.update_worker(
+            &id(worker),
+            WorkerStatus {
+                is_full,
+                load,
+                jobs: 0,
+            },
+            bench.now,
+        );
+    }
+    (0..3).for_each(|_| bench.dispatch("helper", 0));
+    assert_eq!(
+        bench.outputs(),
+        ["offer 1 to c", "offer 2 to d", "offer 3 to c"]
+    );
+}
+
+#[test]
+fn declining_and_silent_workers_are_asked_again() {
+    let mut bench = Bench::new(&["a", "b"]);
+    bench.dispatch("helper", 0);
+    bench
+        .dispatcher
+        .answer(&id("a"), "1", Availability::Declined, bench.now);
+    bench.wait(2);
+    bench.expect(
+        &["offer 1 to a", "declined", "offer 1 to b", "no-answer"],
+        JobState::Pending,
+    );
+    bench.wait(5);
+    bench.wait(2);
+    bench.expect(&["offer 1 to a", "offer 1 to b"], JobState::Offered);
+    assert_eq!([bench.accept("a"), bench.accept("b")], [true, false]);
+}
+
+#[test]
+fn agent_that_never_joins_is_replaced() {
+    let mut bench = Bench::new(&["a", "b"]);
+    bench.dispatch("helper", 0);
+    bench.accept("a");
+    bench.wait(20);
+    bench.expect(
+        &["offer 1 to a", "end 1 at a", "not-joined", "offer 1 to b"],
+        JobState::Offered,
+    );
+}
+
+#[test]
+fn lost_worker_is_replaced() {
+    let mut bench = Bench::running(&["a", "b"], 0);
+    bench.dispatcher.remove_worker(&id("a"), bench.now);
+    bench.wait(1);
+    bench.expect(&["worker-lost", "offer 1 to b"], JobState::Offered);
+    bench.accept("b");
+    bench.expect(&["remove agent"], JobState::Assigned);
+}
+
+#[test]
+fn returning_worker_keeps_its_agent() {
+    let mut bench = Bench::running(&["a"], 0);
+    bench.dispatcher.remove_worker(&id("a"), bench.now);
+    bench.wait(10);
+    bench.add_worker("b", "helper", JobKind::Room);
+    bench.dispatcher.reclaim(&id("b"), "1", bench.now);
+    assert!(!bench.accept("b"));
+    bench.expect(&["worker-lost", "offer 1 to b"], JobState::Running);
+}
+
+#[test]
+fn restarts_are_limited() {
+    for (restart_policy, assignments) in [(0, 5), (1, 1)] {
+        let mut bench = Bench::running(&["a"], restart_policy);
+        for _ in 0..10 {
+            bench
+                .dispatcher
+                .end_job(&id("a"), "1", Some("crashed".into()), bench.now);
+            bench.wait(5);
+            bench.accept("a");
+        }
+        let job = bench.dispatcher.job("1").expect("listed");
+        assert_eq!(
+            (job.state, job.assignments),
+            (JobState::Failed, assignments)
+        );
+    }
+}
+
+#[test]
+fn agent_that_leaves_is_done() {
+    let mut bench = Bench::running(&["a", "b"], 0);
+    bench.leave("agent");
+    bench.wait(5);
+    bench.update();
+    bench.expect(&["end 1 at a"], JobState::Succeeded);
+}
+
+#[test]
+fn participant_jobs_follow_people() {
+    let mut bench = Bench::new(&[]);
+    bench.add_worker("a", "helper", JobKind::Participant);
+    bench.dispatch("helper", 0);
+    bench.join("anna", ParticipantKind::Sip);
+    bench.accept("a");
+    bench.join("agent", ParticipantKind::Agent);
+    bench.leave("anna");
+    assert_eq!(
+        bench.outputs(),
+        ["offer 1 to a", "end 1 at a", "remove agent"]
+    );
+}
+
+#[test]
+fn jobs_end_with_their_room() {
+    let mut bench = Bench::running(&["a"], 0);
+    bench
+        .dispatcher
+        .update_room(&bench.room.info().name, None, || unreachable!(), bench.now);
+    assert_eq!(bench.outputs(), ["end 1 at a"]);
+    assert_eq!(bench.dispatcher.jobs().count(), 0);
+}

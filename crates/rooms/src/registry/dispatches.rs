@@ -1,0 +1,65 @@
+//! The requests of rooms for agents.
+
+use tandem_model::{AgentDispatch, DispatchId, RoomConfig, RoomName, Timestamp};
+use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
+
+use super::{Rooms, locked};
+use crate::ChangedRooms;
+
+impl Rooms {
+    /// Requests an agent for a room; `None` if the room does not exist.
+    #[must_use]
+    pub fn add_dispatch(
+        &self,
+        name: &RoomName,
+        dispatch: Dispatch,
+    ) -> Option<Result<(), TooManyDispatches>> {
+        self.change(name, |room| room.update(|room| room.add_dispatch(dispatch)))
+    }
+
+    /// Withdraws a request for an agent.
+    pub fn remove_dispatch(&self, name: &RoomName, id: &str) {
+        self.change(name, |room| room.update(|room| room.remove_dispatch(id)));
+    }
+
+    /// A room of this node with its participants and dispatches.
+    #[must_use]
+    pub fn snapshot(&self, name: &RoomName) -> Option<RoomSnapshot> {
+        self.change(name, |room| room.state().snapshot())
+    }
+
+    /// The rooms whose agents may need to change.
+    #[must_use]
+    pub fn changed(&self) -> &ChangedRooms {
+        &self.shared.changed
+    }
+
+    /// Counts all rooms as changed, as after a new worker has registered.
+    pub fn mark_all_changed(&self) {
+        for shard in &self.shared.shards {
+            for (name, room) in &locked(shard).rooms_by_name {
+                self.changed().add(name, room.state().names_agent());
+            }
+        }
+    }
+}
+
+/// Adds the dispatches of a new room. One that names no agent is served by workers without a name, as in LiveKit.
+pub(super) fn add_configured(room: &mut Room, config: &RoomConfig, created_at: Timestamp) {
+    let is_automatic = config.agents.is_empty() && room.name().as_str() != Room::ECHO;
+    let agents = config
+        .agents
+        .iter()
+        .cloned()
+        .chain(is_automatic.then(AgentDispatch::default));
+    for agent in agents {
+        let id = DispatchId::from_random(rand::random());
+        if let Err(error) = room.add_dispatch(Dispatch {
+            id,
+            agent,
+            created_at,
+        }) {
+            return tracing::warn!(%error, "some agents of a new room were not requested");
+        }
+    }
+}
