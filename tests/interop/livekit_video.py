@@ -37,7 +37,7 @@ async def show(room, name, color, simulcast):
     source = rtc.VideoSource(width, height)
     track = rtc.LocalVideoTrack.create_video_track(name, source)
     # Otherwise the pictures shrink on a busy machine.
-    options = rtc.TrackPublishOptions(simulcast=simulcast, degradation_preference=rtc.DegradationPreference.DEGRADATION_PREFERENCE_MAINTAIN_RESOLUTION)
+    options = rtc.TrackPublishOptions(simulcast=simulcast, degradation_preference=rtc.DegradationPreference.MAINTAIN_RESOLUTION)
     await room.local_participant.publish_track(track, options)
     quarter = width * height // 4
     picture = bytes([color[0]]) * (4 * quarter) + bytes([color[1]]) * quarter + bytes([color[2]]) * quarter

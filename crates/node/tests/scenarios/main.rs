@@ -3,6 +3,7 @@
 #![expect(clippy::print_stdout, reason = "a skipped test says so")]
 
 mod addresses;
+mod agents;
 mod backup;
 mod baresip;
 mod cluster;

@@ -1,0 +1,209 @@
+//! Workers of `livekit-agents` that answer calls.
+
+use std::net::SocketAddr;
+use std::os::unix::process::CommandExt as _;
+use std::path::Path;
+use std::process::{Child, Command};
+use std::time::Instant;
+
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::Pid;
+use serde_json::{Value, json};
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Method;
+use tempfile::NamedTempFile;
+
+use crate::cluster::Cluster;
+use crate::support::{Node, Phone, post, talk_until, twirp_write, until};
+use crate::{direct, tool};
+
+const ECHO: &str = "tests/interop/echo_agent.py";
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+/// A worker and its agents, which are killed when it is dropped.
+struct Worker {
+    child: Child,
+    log: NamedTempFile,
+}
+
+impl Worker {
+    /// `None` if `livekit-agents` is not installed.
+    fn start(node: SocketAddr, script: &str, agent_name: &str) -> Option<Self> {
+        let python = format!("{ROOT}/target/tools/agents/bin/python");
+        if !tool(&python) {
+            return None;
+        }
+        let log = NamedTempFile::new().expect("a file");
+        let output = || log.as_file().try_clone().expect("one more");
+        let child = Command::new(python)
+            .args([script, "start"])
+            .current_dir(ROOT)
+            .env("LIVEKIT_URL", format!("ws://{node}"))
+            .env("LIVEKIT_API_KEY", "devkey")
+            .env("LIVEKIT_API_SECRET", "secret")
+            .env("AGENT_NAME", agent_name)
+            .stdout(output())
+            .stderr(output())
+            .process_group(0)
+            .spawn();
+        Some(Self {
+            child: child.expect("it runs"),
+            log,
+        })
+    }
+}
+
+impl Drop for Worker {
+    fn drop(&mut self) {
+        // The processes may have ended already.
+        let _ = killpg(
+            Pid::from_raw(self.child.id().cast_signed()),
+            Signal::SIGKILL,
+        );
+        let _ = self.child.wait();
+        if std::thread::panicking() {
+            println!("{}", std::fs::read_to_string(&self.log).unwrap_or_default());
+        }
+    }
+}
+
+/// Waits until a node lists this many `workers` or `jobs`.
+fn listed(node: SocketAddr, kind: &str, count: usize) -> Vec<Value> {
+    until(kind, || {
+        let (_, all) = post(node, "/twirp/tandem.admin.v1.Admin/ListAgents", &json!({})).ok()?;
+        all[kind]
+            .as_array()
+            .filter(|list| list.len() == count)
+            .cloned()
+    })
+}
+
+fn expect_echo(caller: &mut Phone) {
+    talk_until("the agent returns the tone", &mut [caller], |phones| {
+        phones[0].loudest() > 1000 && phones[0].louder(440.0, 1500.0) >= 20.0
+    });
+}
+
+#[test]
+fn late_and_killed_workers_at_other_nodes() {
+    let cluster = Cluster::start();
+    // The first node has a room of this name.
+    let rule = json!({"dispatch_rule": {"rule": {"dispatchRuleDirect": {"roomName": "web"}}, "roomConfig": {"agents": [{"agentName": "parrot", "metadata": "hello"}]}}});
+    twirp_write(
+        cluster.http(1),
+        "/twirp/livekit.SIP/CreateSIPDispatchRule",
+        &rule,
+    );
+    until("the gateway has the rule", || {
+        cluster
+            .tandem(1, &["rule", "list"])
+            .contains("web")
+            .then_some(())
+    });
+    let mut caller = Phone::new(cluster.sip(1), "anna", "100", Codec::Pcmu, 440.0);
+    caller.call();
+    assert_eq!(listed(cluster.http(2), "jobs", 1)[0]["metadata"], "hello");
+    assert!(
+        cluster
+            .tandem(2, &["agent", "jobs"])
+            .contains("no worker is available")
+    );
+    let Some(first) = Worker::start(cluster.http(2), ECHO, "parrot") else {
+        return;
+    };
+    expect_echo(&mut caller);
+
+    let _second = Worker::start(cluster.http(1), ECHO, "parrot");
+    talk_until("both have registered", &mut [&mut caller], |_| {
+        cluster
+            .tandem(0, &["agent", "list"])
+            .matches("parrot")
+            .count()
+            == 2
+    });
+    drop(first);
+    let killed_at = Instant::now();
+    let second = listed(cluster.http(0), "workers", 1).remove(0);
+    talk_until("the second agent joins", &mut [&mut caller], |_| {
+        let state = &listed(cluster.http(0), "jobs", 1)[0]["state"];
+        state["worker_id"] == second["id"] && state["error"] == ""
+    });
+    println!("replaced within {:?}", killed_at.elapsed());
+    expect_echo(&mut caller);
+    caller.bye();
+    listed(cluster.http(0), "jobs", 0);
+}
+
+#[test]
+fn automatic_and_explicit_dispatches() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), "50100-50199", &[]);
+    let Some(_worker) = Worker::start(node.http, ECHO, "") else {
+        return;
+    };
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    listed(node.http, "workers", 1);
+    let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    let called_at = Instant::now();
+    caller.invite(1, "");
+    until("the worker has the job", || {
+        (listed(node.http, "jobs", 1)[0]["state"]["status"] == "JS_RUNNING").then_some(())
+    });
+    println!("assigned within {:?}", called_at.elapsed());
+    caller.answered(1);
+    expect_echo(&mut caller);
+
+    let call = |method: &str, body: Value| {
+        node.post(
+            &format!("/twirp/livekit.AgentDispatchService/{method}"),
+            &body,
+        )
+    };
+    let (_, all) = call("ListDispatch", json!({"room": "meeting"}));
+    let dispatch = json!({"room": "meeting", "dispatch_id": all["agent_dispatches"][0]["id"]});
+    assert_eq!(call("DeleteDispatch", dispatch.clone()).0, 200);
+    assert_eq!(call("DeleteDispatch", dispatch).0, 404);
+    talk_until("the agent is gone", &mut [&mut caller], |phones| {
+        phones[0].loudest() < 100
+    });
+    assert_eq!(call("CreateDispatch", json!({"room": "other"})).0, 401);
+    assert_eq!(
+        call(
+            "CreateDispatch",
+            json!({"room": "meeting", "deployment": "a_b"})
+        )
+        .0,
+        400
+    );
+    assert_eq!(call("CreateDispatch", json!({"room": "meeting"})).0, 200);
+    expect_echo(&mut caller);
+    caller.bye();
+    node.wait_until_rooms_close();
+}
+
+#[test]
+fn example_speaks_and_hangs_up() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), "50200-50299", &[]);
+    let worker = Worker::start(node.http, "examples/voice-agent/agent.py", "");
+    if worker.is_none() || !tool("espeak-ng") {
+        return;
+    }
+    let rule =
+        std::fs::read(Path::new(ROOT).join("examples/voice-agent/rule.json")).expect("readable");
+    node.sip_api(
+        "CreateSIPDispatchRule",
+        &serde_json::from_slice(&rule).expect("JSON"),
+    );
+    listed(node.http, "workers", 1);
+    let mut caller = Phone::new(node.sip, "anna", "100", Codec::G722, 440.0);
+    caller.call();
+    talk_until("the agent speaks", &mut [&mut caller], |phones| {
+        phones[0].loudest() > 5000
+    });
+    caller.dial("#");
+    talk_until("the agent ends the room", &mut [&mut caller], |_| {
+        node.rooms().is_empty()
+    });
+    caller.expect("BYE", |message| message.method() == Method::Bye);
+}

@@ -1,0 +1,24 @@
+"""A worker of the unmodified livekit-agents, whose agents return the voice of their caller. AGENT_NAME may be empty."""
+import os
+
+from livekit import agents, rtc
+
+RATE = 16000
+
+# The default load is that of the whole machine, which other tests keep busy.
+server = agents.AgentServer(port=0, host="127.0.0.1", num_idle_processes=1, load_fnc=lambda: 0, initialize_process_timeout=60)
+
+
+@server.rtc_session(agent_name=os.environ["AGENT_NAME"])
+async def echo(job: agents.JobContext):
+    await job.connect()
+    source = rtc.AudioSource(RATE, 1)
+    await job.agent.publish_track(rtc.LocalAudioTrack.create_audio_track("echo", source))
+    caller = await job.wait_for_participant()
+    voice = rtc.AudioStream.from_participant(participant=caller, track_source=rtc.TrackSource.SOURCE_MICROPHONE, sample_rate=RATE)
+    async for event in voice:
+        await source.capture_frame(event.frame)
+
+
+if __name__ == "__main__":
+    agents.cli.run_app(server)
