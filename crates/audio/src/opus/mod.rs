@@ -1,7 +1,16 @@
-use opus_rs::{Application, OpusDecoder, OpusEncoder};
+#[cfg(not(feature = "libopus"))]
+mod builtin;
+#[cfg(feature = "libopus")]
+mod libopus;
+
+use opus_rs::OpusDecoder;
 use tandem_rtp_proto::sdp::OpusPreferences;
 use tandem_rtp_proto::{Codec, OpusFrames, Part, opus_ms};
 
+#[cfg(not(feature = "libopus"))]
+use self::builtin::FrameEncoder;
+#[cfg(feature = "libopus")]
+use self::libopus::FrameEncoder;
 use crate::{ROOM_FRAME, ROOM_RATE};
 
 /// Samples in 10 ms at 48 kHz.
@@ -14,6 +23,8 @@ const SAMPLES_PER_MS: usize = PART / 10;
 const COMPLEXITY: i32 = 5;
 /// Packet loss in percent that the encoder prepares for, if the peer requests forward error correction.
 const EXPECTED_LOSS: i32 = 10;
+/// The lowest bitrate of Opus in bit/s (RFC 7587 §6.1).
+const MIN_BITRATE: i32 = 6_000;
 
 /// An Opus decoder for one channel at 48 kHz.
 pub(crate) struct PacketDecoder {
@@ -93,14 +104,15 @@ pub fn encoder_rate(codec: Codec, wish: OpusPreferences) -> u32 {
 
 /// Encodes packets of 20 ms. They contain two frames of 10 ms if the peer's packet time is an odd multiple of 10 ms.
 pub(crate) struct PacketEncoder {
-    encoder: OpusEncoder,
+    encoder: FrameEncoder,
     halves: Option<OpusFrames>,
 }
 
 impl PacketEncoder {
     pub(crate) fn new(wish: OpusPreferences) -> Self {
         Self {
-            encoder: encoder(wish),
+            encoder: FrameEncoder::new(EncoderSettings::new(wish))
+                .expect("the settings are in the ranges of Opus"),
             halves: wish.has_short_frames.then(OpusFrames::default),
         }
     }
@@ -108,16 +120,12 @@ impl PacketEncoder {
     /// Encodes 20 ms and returns the length of the packet in octets.
     pub(crate) fn encode(&mut self, samples: &[i16], packet: &mut [u8]) -> usize {
         let Some(halves) = &mut self.halves else {
-            let encoded = self.encoder.encode_i16(samples, samples.len(), packet);
-            return encoded.unwrap_or(0);
+            return self.encoder.encode(samples, packet);
         };
         halves.clear();
         let most = packet.len() / 2 - 2;
         for half in samples.chunks_exact(samples.len() / 2) {
-            let encoded = self
-                .encoder
-                .encode_i16(half, half.len(), &mut packet[..most]);
-            let length = encoded.unwrap_or(0);
+            let length = self.encoder.encode(half, &mut packet[..most]);
             if !halves.add(&packet[..length]) {
                 // The encoder may change its mode between the halves, mostly at the start. Frames of two modes cannot
                 // share a packet, so the later one is sent alone.
@@ -129,29 +137,35 @@ impl PacketEncoder {
     }
 }
 
-/// A mono encoder with the peer's parameters.
-fn encoder(wish: OpusPreferences) -> OpusEncoder {
-    let rate = encoder_rate(Codec::Opus, wish);
-    let usual = match rate {
-        8_000 => 16_000,
-        16_000 => 24_000,
-        _ => 32_000,
-    };
-    let most = wish
-        .max_average_bitrate_100
-        .map(|hundreds| 100 * i32::from(hundreds));
-    let rate = i32::try_from(rate).unwrap_or(48_000);
-    let mut encoder =
-        OpusEncoder::new(rate, 1, Application::Voip).expect("the rate is one of Opus");
-    encoder.bitrate_bps = most.unwrap_or(usual).min(usual);
-    encoder.complexity = COMPLEXITY;
-    encoder.use_inband_fec = wish.has_inband_fec;
-    encoder.packet_loss_perc = if wish.has_inband_fec {
-        EXPECTED_LOSS
-    } else {
-        0
-    };
-    encoder
+/// The settings of a mono encoder, for either library.
+#[derive(Clone, Copy)]
+struct EncoderSettings {
+    sample_rate: u32,
+    bits_per_second: i32,
+    /// The packet loss that in-band FEC prepares for. `None` turns FEC off.
+    fec_loss_percent: Option<i32>,
+}
+
+impl EncoderSettings {
+    fn new(wish: OpusPreferences) -> Self {
+        let sample_rate = encoder_rate(Codec::Opus, wish);
+        // At the lower bitrates, encoders omit the requested FEC or narrow the audio bandwidth for it.
+        let usual = match (sample_rate, wish.has_inband_fec) {
+            (8_000, false) => 16_000,
+            (8_000, true) => 20_000,
+            (16_000, false) => 24_000,
+            (16_000, true) => 28_000,
+            _ => 32_000,
+        };
+        let most = wish
+            .max_average_bitrate_100
+            .map_or(usual, |hundreds| 100 * i32::from(hundreds));
+        Self {
+            sample_rate,
+            bits_per_second: most.clamp(MIN_BITRATE, usual),
+            fec_loss_percent: wish.has_inband_fec.then_some(EXPECTED_LOSS),
+        }
+    }
 }
 
 /// Copies as much as fits and fills the rest with silence.
