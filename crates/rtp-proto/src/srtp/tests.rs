@@ -298,3 +298,40 @@ fn protect_without_room() {
         "sources beyond the packet"
     );
 }
+
+/// A context of WebRTC's implementation, with the key of [`Ends`].
+fn webrtc_context(suite: Suite) -> rtc_srtp::context::Context {
+    use rtc_srtp::crypto::providers::RingCrypto;
+    use rtc_srtp::protection_profile::ProtectionProfile;
+
+    let profile = match suite {
+        Suite::AesCm128HmacSha1_80 => ProtectionProfile::Aes128CmHmacSha1_80,
+        Suite::AesCm128HmacSha1_32 => ProtectionProfile::Aes128CmHmacSha1_32,
+        Suite::AesCm256HmacSha1_80 => ProtectionProfile::Aes256CmHmacSha1_80,
+        Suite::AesCm256HmacSha1_32 => ProtectionProfile::Aes256CmHmacSha1_32,
+        Suite::AeadAes128Gcm => ProtectionProfile::AeadAes128Gcm,
+        Suite::AeadAes256Gcm => ProtectionProfile::AeadAes256Gcm,
+    };
+    let master = Seed([5; 32]).master(suite);
+    let (key, salt) = master.octets(suite).split_at(suite.key_octets());
+    rtc_srtp::context::Context::new(key, salt, profile, None, None, &RingCrypto)
+        .expect("a key of the suite")
+}
+
+#[test]
+fn agrees_with_the_srtp_of_webrtc() {
+    let report = crate::report(77, None, None, "name");
+    for suite in Suite::ALL {
+        let (mut ours, mut theirs) = (Ends::new(suite), webrtc_context(suite));
+        for sequence in [65_533, 65_535, 0, 65_534, 1] {
+            let sealed = theirs.encrypt_rtp(&plain(sequence, 1)).expect("RTP");
+            assert_eq!(ours.sealed(sequence, 1), sealed, "{suite:?}: {sequence}");
+            assert_eq!(ours.opened(&sealed), Ok(plain(sequence, 1)));
+        }
+        let sealed = ours.from.protect_rtcp(&report).expect("RTCP");
+        assert_eq!(theirs.decrypt_rtcp(&sealed).expect("SRTCP"), report);
+        let mut sealed = theirs.encrypt_rtcp(&report).expect("RTCP");
+        let length = ours.to.unprotect_rtcp(&mut sealed).expect("SRTCP");
+        assert_eq!(sealed[..length], report, "{suite:?}");
+    }
+}
