@@ -1,0 +1,210 @@
+//! A load generator for rooms with LiveKit's signalling. `docs/performance.md` describes the method.
+
+mod callers;
+mod connection;
+mod participant;
+mod reception;
+mod signalling;
+mod speech;
+
+use std::net::SocketAddr;
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+use anyhow::Result;
+use clap::{Parser, Subcommand, value_parser};
+use futures::future::try_join_all;
+use serde_json::{Value, json};
+use tandem_loadtest::cpu::Meter;
+use tokio::time::sleep;
+
+use crate::callers::Callers;
+use crate::participant::{Others, Participant};
+use crate::reception::Reception;
+use crate::signalling::Server;
+
+/// The longest wait for a connection, or for the first speech.
+const TIMEOUT: Duration = Duration::from_secs(15);
+/// Time for the work that a server defers after participants have joined or left.
+const SETTLE_TIME: Duration = Duration::from_secs(1);
+
+/// Fills rooms with talking participants, and prints the server's cost as JSON
+#[derive(Parser)]
+struct Load {
+    #[command(flatten)]
+    server: Server,
+    /// Processes whose processor time and memory are added up, separated by commas
+    #[arg(long, value_delimiter = ',', required = true)]
+    server_pid: Vec<u32>,
+    /// Number of rooms
+    #[arg(long, default_value_t = 10, value_parser = value_parser!(u16).range(1..))]
+    rooms: u16,
+    /// Participants that join per second
+    #[arg(long, default_value_t = 40, value_parser = value_parser!(u32).range(1..))]
+    rate: u32,
+    /// Duration of the measurement for `forward` and `audio`
+    #[arg(long, default_value_t = 8, value_parser = value_parser!(u64).range(1..))]
+    seconds: u64,
+    #[command(subcommand)]
+    scenario: Scenario,
+}
+
+#[derive(Subcommand)]
+enum Scenario {
+    /// WebRTC participants talk with one another
+    Forward {
+        /// Participants per room
+        #[arg(default_value_t = 2, value_parser = value_parser!(u16).range(2..))]
+        size: u16,
+    },
+    /// A WebRTC participant and a phone caller talk in each room
+    Audio {
+        /// SIP server that puts a caller into the room named by the called number
+        sip: SocketAddr,
+    },
+    /// A WebRTC participant and a phone caller join, hear each other and leave, in one room after another
+    Setup {
+        /// SIP server that puts a caller into the room named by the called number
+        sip: SocketAddr,
+    },
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<()> {
+    let load = Load::parse();
+    LazyLock::force(&speech::FRAMES);
+    let report = match load.scenario {
+        Scenario::Forward { size } => load.forward(size.into()).await?,
+        Scenario::Audio { sip } => load.audio(sip).await?,
+        Scenario::Setup { sip } => load.setup(sip).await?,
+    };
+    println!("{report:#}");
+    Ok(())
+}
+
+impl Load {
+    async fn forward(&self, size: usize) -> Result<Value> {
+        let (reception, others) = (Reception::default(), Others::Participants(size - 1));
+        let empty_mb = self.resident_mb()?;
+        let participants = self.join(&room_prefix(), size, others, &reception).await?;
+        let streams = participants.len() * (size - 1);
+        let mut report = self.measure(&reception, streams, empty_mb).await?;
+        let join_times = participants.iter().map(|one| ms(one.join_time));
+        report["join_p50_ms"] = median(join_times.clone().collect()).into();
+        report["join_max_ms"] = join_times.fold(0.0, f64::max).into();
+        try_join_all(participants.into_iter().map(Participant::leave)).await?;
+        Ok(report)
+    }
+
+    async fn audio(&self, sip: SocketAddr) -> Result<Value> {
+        self.warm_up(sip).await?;
+        let (prefix, reception) = (room_prefix(), Reception::default());
+        let empty_mb = self.resident_mb()?;
+        let participants = self.join(&prefix, 1, Others::Caller, &reception).await?;
+        let calls = participants.len();
+        let callers = Callers::call(sip, &prefix, calls, &reception).await?;
+        let report = self.measure(&reception, 2 * calls, empty_mb).await;
+        callers.hang_up().await?;
+        try_join_all(participants.into_iter().map(Participant::leave)).await?;
+        report
+    }
+
+    async fn setup(&self, sip: SocketAddr) -> Result<Value> {
+        self.warm_up(sip).await?;
+        let before = self.cpu()?;
+        sleep(SETTLE_TIME).await;
+        let idle_share = self.cpu_since(before)?.div_duration_f64(SETTLE_TIME);
+        let (start, before) = (Instant::now(), self.cpu()?);
+        let mut times = Vec::new();
+        for _ in 0..self.rooms {
+            times.push(self.short_call(sip).await?);
+        }
+        sleep(SETTLE_TIME).await;
+        let cpu_ms = ms(self.cpu_since(before)?) - idle_share * ms(start.elapsed());
+        let (joins, answers) = times.into_iter().unzip();
+        Ok(json!({
+            "cpu_ms_per_room": cpu_ms / f64::from(self.rooms),
+            "join_p50_ms": median(joins),
+            "answer_p50_ms": median(answers),
+        }))
+    }
+
+    /// Keeps the server's one-time initialisation out of the measurement.
+    async fn warm_up(&self, sip: SocketAddr) -> Result<()> {
+        self.short_call(sip).await?;
+        sleep(SETTLE_TIME).await;
+        Ok(())
+    }
+
+    /// Returns the participant's join time and the time from INVITE to 200, in milliseconds.
+    async fn short_call(&self, sip: SocketAddr) -> Result<(f64, f64)> {
+        let (prefix, reception) = (room_prefix(), Reception::default());
+        let room = format!("{prefix}0");
+        let participant =
+            Participant::join(&self.server, &room, Others::Caller, &reception).await?;
+        let caller = Callers::call(sip, &prefix, 1, &reception).await?;
+        reception.wait_for_speech(2).await?;
+        let times = (ms(participant.join_time), caller.answer_ms());
+        tokio::try_join!(participant.leave(), caller.hang_up())?;
+        Ok(times)
+    }
+
+    /// Adds `size` participants to each room.
+    async fn join(
+        &self,
+        prefix: &str,
+        size: usize,
+        others: Others,
+        reception: &Reception,
+    ) -> Result<Vec<Participant>> {
+        let rooms = (0..size).flat_map(|_| 0..self.rooms);
+        let joins = rooms.zip(0..).map(async |(room, index)| {
+            sleep(Duration::from_secs(index) / self.rate).await;
+            Participant::join(&self.server, &format!("{prefix}{room}"), others, reception).await
+        });
+        try_join_all(joins).await
+    }
+
+    /// Measures the steady state, once all streams carry speech.
+    async fn measure(&self, reception: &Reception, streams: usize, empty_mb: f64) -> Result<Value> {
+        reception.wait_for_speech(streams).await?;
+        sleep(SETTLE_TIME).await;
+        reception.reset();
+        let (start, before) = (Instant::now(), self.cpu()?);
+        sleep(Duration::from_secs(self.seconds)).await;
+        let (elapsed, cpu) = (start.elapsed(), self.cpu_since(before)?);
+        let rooms = f64::from(self.rooms);
+        let mut report = reception.report(streams, elapsed, cpu)?;
+        report["cpu_percent_per_room"] = (100.0 * cpu.div_duration_f64(elapsed) / rooms).into();
+        report["mb_per_room"] = ((self.resident_mb()? - empty_mb) / rooms).into();
+        Ok(report)
+    }
+
+    fn cpu(&self) -> Result<Duration> {
+        let read = |pid: &u32| Ok(Duration::from_nanos(Meter::new(*pid).read()?.process_ns));
+        self.server_pid.iter().map(read).sum()
+    }
+
+    fn cpu_since(&self, before: Duration) -> Result<Duration> {
+        Ok(self.cpu()?.saturating_sub(before))
+    }
+
+    fn resident_mb(&self) -> Result<f64> {
+        let read = |pid: &u32| Ok(Meter::new(*pid).resident_kb()? as f64 / 1024.0);
+        self.server_pid.iter().map(read).sum()
+    }
+}
+
+/// Room names are phone numbers, so that callers can dial them.
+fn room_prefix() -> String {
+    format!("+1{:09}", rand::random_range(0..1_000_000_000))
+}
+
+fn ms(time: Duration) -> f64 {
+    time.as_secs_f64() * 1000.0
+}
+
+fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_by(f64::total_cmp);
+    values.get(values.len() / 2).copied()
+}
