@@ -76,7 +76,7 @@ pub struct ApiConfig {
     /// SIP traces of calls.
     pub capture: Capture,
     /// Delivers webhooks.
-    pub hooks: Webhooks,
+    pub webhooks: Webhooks,
     /// The media of WebRTC clients; `None` if this node has no rooms.
     pub rtc: Option<Rtc>,
     /// The TURN server of this node, if it has one.
@@ -169,7 +169,7 @@ pub async fn serve_with(
     let own_ports = [http, grpc].map(OwnPort::not_sip);
     let (stop, stopped) = watch::channel(false);
     let (leader_client, leader_connection) = LeaderConnection::new(plane.clone());
-    let notifier = WebhookNotifier::new(plane.clone(), config.hooks.clone());
+    let notifier = WebhookNotifier::new(plane.clone(), config.webhooks.clone());
     let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
     let forwarder = Forwarder {
         plane: plane.clone(),

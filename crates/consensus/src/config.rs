@@ -98,10 +98,10 @@ impl Default for Retention {
 pub enum OpenError {
     /// The disk failed, or its content is corrupt or was written by another release. A corrupt snapshot or log cannot
     /// be repaired on this node: restore a backup, or join the cluster as a new node.
-    #[error("{what} cannot be opened: {source}")]
+    #[error("{part} cannot be opened: {source}")]
     Disk {
         /// The part of the storage.
-        what: &'static str,
+        part: &'static str,
         /// The error of the operating system or the decoder.
         source: io::Error,
     },

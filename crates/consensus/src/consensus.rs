@@ -580,8 +580,8 @@ async fn lead(raft: &Raft, node_id: NodeId) -> Result<(), OpenError> {
     read.map(|_| ()).map_err(raft_error)
 }
 
-fn disk(what: &'static str) -> impl FnOnce(io::Error) -> OpenError {
-    move |source| OpenError::Disk { what, source }
+fn disk(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {
+    move |source| OpenError::Disk { part, source }
 }
 
 fn raft_error(error: impl fmt::Display) -> OpenError {

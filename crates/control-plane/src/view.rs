@@ -38,7 +38,7 @@ impl CallPlaced {
         // A region that only the request prefers may not exist, which is no reason to alert operators.
         let steps = placed.steps.iter();
         let regions = steps
-            .filter(|step| step.why != PlacementReason::Preferred)
+            .filter(|step| step.reason != PlacementReason::Preferred)
             .count();
         match (&placed.outcome, regions) {
             (Err(_), _) => Self::Nowhere,

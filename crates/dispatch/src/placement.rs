@@ -79,7 +79,7 @@ pub struct Placement {
     /// The gateway's region.
     pub region: Option<Region>,
     /// Why this region was tried.
-    pub why: PlacementReason,
+    pub reason: PlacementReason,
 }
 
 /// The reason for trying a region.
@@ -113,7 +113,7 @@ pub struct Step {
     /// The region; `None` stands for all other regions.
     pub region: Option<Region>,
     /// Why the region was tried.
-    pub why: PlacementReason,
+    pub reason: PlacementReason,
     /// The region's gateways by number, with the result for each. Empty if no gateway is known there.
     pub gateways: Vec<(u64, Outcome)>,
 }
@@ -159,7 +159,7 @@ pub fn place(
     here: &DecidingNode,
 ) -> Placed {
     let mut steps = Vec::new();
-    for (within, why) in plan(catalog, wanted.country, wanted.region, here) {
+    for (within, reason) in plan(catalog, wanted.country, wanted.region, here) {
         let there: Vec<&GatewayView> = gateways.iter().filter(|one| within.has(one)).collect();
         let chosen = best(&there, wanted, here);
         let outcome = |one: &&GatewayView| {
@@ -172,14 +172,14 @@ pub fn place(
         outcomes.sort_unstable();
         steps.push(Step {
             region: within.region(),
-            why,
+            reason,
             gateways: outcomes,
         });
         if let Some(best) = chosen {
             let placement = Placement {
                 node: best.node,
                 region: best.region.clone(),
-                why,
+                reason,
             };
             return Placed {
                 outcome: Ok(placement),
@@ -268,7 +268,7 @@ fn plan(
 ) -> Vec<(RegionFilter, PlacementReason)> {
     let own = country.and_then(|country| catalog.country_route(Destination::Country(country)));
     let default = catalog.country_route(Destination::Default);
-    let (first, why) = match (own, default) {
+    let (first, reason) = match (own, default) {
         (Some(own), _) => (own, PlacementReason::Entry),
         (None, Some(default)) => (default, PlacementReason::DefaultEntry),
         (None, None) => {
@@ -279,17 +279,17 @@ fn plan(
             let but = named.iter().map(|(region, _)| (*region).clone()).collect();
             let named = named
                 .into_iter()
-                .map(|(region, why)| (RegionFilter::Region(region.clone()), why));
+                .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason));
             return named
                 .chain([(RegionFilter::Elsewhere(but), PlacementReason::Unrestricted)])
                 .collect();
         }
     };
     let behind = default
-        .filter(|_| why == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
+        .filter(|_| reason == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
     let behind = behind.into_iter().flat_map(|default| &default.spec.regions);
     let behind = behind.filter(|region| !first.spec.regions.contains(region));
-    let first = first.spec.regions.iter().map(|region| (region, why));
+    let first = first.spec.regions.iter().map(|region| (region, reason));
     let all = first.chain(behind.map(|region| (region, PlacementReason::FellBack)));
     let mut all: Vec<(&Region, PlacementReason)> = all.collect();
     if let Some(at) = all
@@ -300,7 +300,7 @@ fn plan(
         all.insert(0, (region, PlacementReason::Preferred));
     }
     all.into_iter()
-        .map(|(region, why)| (RegionFilter::Region(region.clone()), why))
+        .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason))
         .collect()
 }
 

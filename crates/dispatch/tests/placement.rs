@@ -72,7 +72,7 @@ fn to(text: &str) -> PlacementRequest<'_> {
 
 fn chosen(placed: &Placed) -> (u64, PlacementReason) {
     let placement = placed.outcome.as_ref().expect("a gateway");
-    (placement.node, placement.why)
+    (placement.node, placement.reason)
 }
 
 #[test]

@@ -190,10 +190,10 @@ impl Gateway {
             }
             Side::Outbound(_) => true,
         };
-        if !call.machine.is_answered() && invite.method() == Method::Update {
+        if !call.state_machine.is_answered() && invite.method() == Method::Update {
             return self.handle_early_update(slot, tx, invite, endpoint, now);
         }
-        if !call.machine.is_answered() || !is_settled {
+        if !call.state_machine.is_answered() || !is_settled {
             return Self::refuse_early(call, tx, endpoint, now);
         }
         if call.asking.is_inviting() {

@@ -25,7 +25,7 @@ impl Gateway {
     /// Passes an event to a call, and carries out the outputs.
     pub(crate) fn feed(&mut self, slot: Slot, input: Input, endpoint: &mut Endpoint, now: Instant) {
         if let Some(call) = self.calls.get_mut(slot) {
-            call.machine.handle_input(input, now);
+            call.state_machine.handle_input(input, now);
             self.drive(slot, endpoint, now);
         }
     }
@@ -36,11 +36,11 @@ impl Gateway {
             while let Some(output) = self
                 .calls
                 .get_mut(slot)
-                .and_then(|call| call.machine.poll_output())
+                .and_then(|call| call.state_machine.poll_output())
             {
                 let answer = self.carry_out(slot, output, endpoint, now);
                 if let (Some(input), Some(call)) = (answer, self.calls.get_mut(slot)) {
-                    call.machine.handle_input(input, now);
+                    call.state_machine.handle_input(input, now);
                 }
             }
             let Some(inputs) = self.next_invite_inputs(slot, endpoint, now) else {
@@ -48,7 +48,7 @@ impl Gateway {
             };
             if let Some(call) = self.calls.get_mut(slot) {
                 for input in inputs {
-                    call.machine.handle_input(input, now);
+                    call.state_machine.handle_input(input, now);
                 }
             }
         }
@@ -62,7 +62,7 @@ impl Gateway {
                 }
                 Side::Outbound(outbound) => outbound.poll_timeout(),
             };
-            let of_call = call.machine.poll_timeout();
+            let of_call = call.state_machine.poll_timeout();
             let transfer = call.transfer.as_ref();
             let of_transfer = transfer.and_then(|transfer| transfer.poll_timeout());
             let of_session = call.session.poll_timeout();

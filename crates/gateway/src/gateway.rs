@@ -408,7 +408,7 @@ impl TransactionUser for Gateway {
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
             if let Some(call) = self.calls.get_mut(slot) {
                 call.deadline = None;
-                call.machine.handle_timeout(now);
+                call.state_machine.handle_timeout(now);
                 if let Side::Outbound(outbound) = &mut call.side {
                     outbound.handle_timeout(endpoint, now);
                 }

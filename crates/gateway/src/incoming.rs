@@ -44,7 +44,7 @@ impl Gateway {
         match reliable.handle_timeout(now) {
             None => {}
             Some(ReliableDue::Repeat) => call.respond_ringing(Some(number), endpoint, now),
-            Some(ReliableDue::GaveUp) => call.machine.handle_input(Input::AckTimedOut, now),
+            Some(ReliableDue::GaveUp) => call.state_machine.handle_input(Input::AckTimedOut, now),
         }
     }
 

@@ -340,7 +340,7 @@ impl Gateway {
         let tag = intake.id.as_str().into();
         let new_call = |slot| LiveCall {
             id: intake.id,
-            machine: Call::Inbound(InboundCall::new(config, now)),
+            state_machine: Call::Inbound(InboundCall::new(config, now)),
             side: Side::Inbound(Box::new(Inbound {
                 dialog: dialog.with_refused_networks(endpoint.refused_networks()),
                 invite: Some(intake.tx),

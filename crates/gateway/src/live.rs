@@ -29,7 +29,7 @@ use crate::transfer::LiveTransfer;
 /// One call of this gateway.
 pub(crate) struct LiveCall {
     pub(crate) id: CallId,
-    pub(crate) machine: Call,
+    pub(crate) state_machine: Call,
     pub(crate) side: Side,
     /// Our requests in the dialog.
     pub(crate) asking: DialogClient,

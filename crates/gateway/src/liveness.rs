@@ -64,7 +64,7 @@ impl Gateway {
         if let Some(call) = self.calls.get_mut(slot)
             && call.media.liveness.handle_timeout(now)
         {
-            call.machine.handle_input(Input::MediaTimedOut, now);
+            call.state_machine.handle_input(Input::MediaTimedOut, now);
         }
     }
 }
@@ -74,7 +74,7 @@ impl LiveCall {
     /// does not know the call.
     pub(crate) fn handle_options_response(&mut self, answer: &Message, now: Instant) {
         if matches!(answer.status(), 408 | 481) {
-            self.machine.handle_input(Input::MediaTimedOut, now);
+            self.state_machine.handle_input(Input::MediaTimedOut, now);
         }
     }
 }

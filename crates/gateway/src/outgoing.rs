@@ -311,7 +311,7 @@ impl Gateway {
         let new_call = |slot| LiveCall {
             spans: CallSpans::new(&id, "outbound", &requester),
             id,
-            machine: Call::Outbound(OutboundCall::new(config, now)),
+            state_machine: Call::Outbound(OutboundCall::new(config, now)),
             side: Side::Outbound(Box::new(outbound)),
             asking: DialogClient::new(owner(slot), None, rand::random()),
             flow,
@@ -340,7 +340,7 @@ impl Gateway {
         let slot = self.slot_by_tag.get(headers::tag(call)).copied();
         if let Some(slot) = slot
             && let Some(call) = self.calls.get_mut(slot)
-            && !call.machine.is_answered()
+            && !call.state_machine.is_answered()
         {
             self.feed(
                 slot,

@@ -36,7 +36,7 @@ const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
 /// A pending or finished REFER.
 pub(crate) struct LiveReferral {
-    machine: Referral,
+    state_machine: Referral,
     /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
     id: Option<u32>,
 }
@@ -139,7 +139,7 @@ impl Gateway {
         let sequence = refer.cseq().map(|cseq| cseq.sequence).ok();
         let had_one = call.referral.is_some();
         call.referral = Some(Box::new(LiveReferral {
-            machine: Referral::new(wanted.wants_notify),
+            state_machine: Referral::new(wanted.wants_notify),
             id: sequence.filter(|_| had_one),
         }));
         self.notify_referrer(slot, 100, endpoint, now);
@@ -164,14 +164,14 @@ impl Gateway {
             .get_mut(slot)
             .ok_or((481, ReasonCode::NoDialog))?;
         let trunk = call.refer_trunk().and_then(|id| catalog.outbound_trunk(id));
-        let trunk = trunk.filter(|_| call.machine.is_answered());
+        let trunk = trunk.filter(|_| call.state_machine.is_answered());
         let trunk = trunk.ok_or(refused)?;
         if !self.services.may_call(&catalog, trunk) {
             return Err((603, ReasonCode::NoGateway));
         }
         let resolver = self.resolver.clone().ok_or(refused)?;
         let running = call.referral.as_ref();
-        if running.is_some_and(|running| !running.machine.is_over()) {
+        if running.is_some_and(|running| !running.state_machine.is_over()) {
             return Err((491, ReasonCode::RequestPending));
         }
         if self.is_draining {
@@ -292,7 +292,7 @@ impl Gateway {
     ) {
         let call = self.calls.get_mut(slot);
         let referral = call.and_then(|call| call.referral.as_mut());
-        let step = referral.and_then(|referral| referral.machine.handle_status(status));
+        let step = referral.and_then(|referral| referral.state_machine.handle_status(status));
         self.take_referral_step(slot, step, endpoint, now);
     }
 
@@ -306,7 +306,8 @@ impl Gateway {
     ) {
         let call = self.calls.get_mut(slot);
         let referral = call.and_then(|call| call.referral.as_mut());
-        let step = referral.and_then(|referral| referral.machine.handle_notify_response(status));
+        let step =
+            referral.and_then(|referral| referral.state_machine.handle_notify_response(status));
         self.take_referral_step(slot, step, endpoint, now);
     }
 

@@ -41,7 +41,7 @@ impl Gateway {
         let participant = call
             .participant
             .as_ref()
-            .filter(|_| call.machine.is_answered());
+            .filter(|_| call.state_machine.is_answered());
         let attributes = match participant.ok_or(MoveError::NotEstablished)? {
             RoomParticipant::Local(handle) => self
                 .services

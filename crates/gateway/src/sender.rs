@@ -24,7 +24,7 @@ impl Gateway {
         let (Some(call), Some(resolver)) = (self.calls.get_mut(slot), &self.resolver) else {
             return;
         };
-        if call.has_sought_peer || !call.machine.is_answered() {
+        if call.has_sought_peer || !call.state_machine.is_answered() {
             return;
         }
         call.has_sought_peer = true;

@@ -165,7 +165,7 @@ impl LiveCall {
     fn session_is_over(&mut self, now: Instant) {
         self.session.timer = None;
         let expired = Input::HangupRequested(ReasonCode::SessionExpired);
-        self.machine.handle_input(expired, now);
+        self.state_machine.handle_input(expired, now);
     }
 }
 

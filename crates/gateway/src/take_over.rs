@@ -105,7 +105,7 @@ impl Gateway {
                 .is_none_or(|first| !self.slot_by_invite.contains_key(&first)),
             Side::Outbound(_) => true,
         };
-        let target = match (&call.side, call.machine.is_answered()) {
+        let target = match (&call.side, call.state_machine.is_answered()) {
             (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
             (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
             (_, true) if !is_settled => ReplacesTarget::Unconfirmed,
@@ -220,7 +220,7 @@ impl Gateway {
         };
         self.services.capture.end(call.sip_call_id());
         self.services.end_transfer(call);
-        let was_answered = call.machine.is_answered();
+        let was_answered = call.state_machine.is_answered();
         call.asking = DialogClient::new(owner(slot), None, rand::random());
         call.referral = None;
         call.flow = intake.flow;
@@ -255,7 +255,7 @@ impl Gateway {
         endpoint.respond(intake.tx, &reply, now);
         if !was_answered {
             call.final_status = 200;
-            call.machine.handle_input(Input::Answered, now);
+            call.state_machine.handle_input(Input::Answered, now);
         }
         self.drive(slot, endpoint, now);
     }

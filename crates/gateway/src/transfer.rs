@@ -27,7 +27,7 @@ const MAX_PHRASE: usize = 200;
 
 /// A transfer, and the requesters that wait for it.
 pub(crate) struct LiveTransfer {
-    machine: Transfer,
+    state_machine: Transfer,
     request: TransferRequest,
     was_accepted: bool,
     /// The last reported step. Peers repeat their NOTIFYs, but each step is reported once.
@@ -39,13 +39,13 @@ pub(crate) struct LiveTransfer {
 
 impl LiveTransfer {
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.machine.poll_timeout()
+        self.state_machine.poll_timeout()
     }
 
     /// Ends the transfer because the call is over. Returns the outcome, if there was none before.
     fn call_is_over(&mut self) -> Option<TransferOutcome> {
         let step = self
-            .machine
+            .state_machine
             .handle_input(TransferInput::CallOver, Instant::now());
         let Some(TransferStep::Outcome(outcome)) = step else {
             return None;
@@ -101,18 +101,21 @@ impl Gateway {
             let _ = requester.send(Err(TransferError::UnknownCall));
             return;
         };
-        let running = call.transfer.as_mut().filter(|one| !one.machine.is_over());
+        let running = call
+            .transfer
+            .as_mut()
+            .filter(|one| !one.state_machine.is_over());
         let error = match running {
             Some(one) if one.request.to == request.to && one.requesters.len() < MAX_REQUESTERS => {
                 one.requesters.push(requester);
                 return;
             }
             Some(_) => TransferError::Elsewhere,
-            None if !call.machine.is_answered() => TransferError::NotEstablished,
+            None if !call.state_machine.is_answered() => TransferError::NotEstablished,
             None => match call.ask(refer(&request), endpoint, now) {
                 true => {
                     call.transfer = Some(Box::new(LiveTransfer {
-                        machine: Transfer::new(request.timeout, now),
+                        state_machine: Transfer::new(request.timeout, now),
                         request,
                         was_accepted: false,
                         last_step: Step::Initiated,
@@ -266,7 +269,7 @@ impl Gateway {
     pub(crate) fn transfer_due(&mut self, slot: Slot, now: Instant) {
         let call = self.calls.get_mut(slot);
         let transfer = call.and_then(|call| call.transfer.as_mut());
-        if let Some(step) = transfer.and_then(|one| one.machine.handle_timeout(now)) {
+        if let Some(step) = transfer.and_then(|one| one.state_machine.handle_timeout(now)) {
             self.take_step(slot, step, now);
         }
     }
@@ -274,7 +277,7 @@ impl Gateway {
     fn step(&mut self, slot: Slot, input: TransferInput, now: Instant) {
         let call = self.calls.get_mut(slot);
         let transfer = call.and_then(|call| call.transfer.as_mut());
-        if let Some(step) = transfer.and_then(|one| one.machine.handle_input(input, now)) {
+        if let Some(step) = transfer.and_then(|one| one.state_machine.handle_input(input, now)) {
             self.take_step(slot, step, now);
         }
     }
@@ -286,7 +289,7 @@ impl Gateway {
         };
         let transfer = call.transfer.as_mut();
         if let Some(transfer) =
-            transfer.filter(|one| !one.machine.is_settled() && one.last_step != step)
+            transfer.filter(|one| !one.state_machine.is_settled() && one.last_step != step)
         {
             transfer.last_step = step;
             let calls = self.services.plane.calls();
@@ -309,7 +312,7 @@ impl Gateway {
                     .calls()
                     .tell(&call.id, event_of(outcome));
             }
-            TransferStep::Hangup => call.machine.handle_input(Input::Transferred, now),
+            TransferStep::Hangup => call.state_machine.handle_input(Input::Transferred, now),
         }
     }
 

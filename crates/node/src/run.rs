@@ -61,7 +61,7 @@ struct Node {
     trunk_monitor: Option<TrunkPlanner>,
     /// `None` if nothing is sent to Homer.
     hep_owner: Option<HepOwner>,
-    hooks_owner: WebhooksOwner,
+    webhooks_owner: WebhooksOwner,
     media: Media,
     media_owner: MediaOwner,
     /// `None` without the role `rooms`.
@@ -154,8 +154,9 @@ async fn build(config: &Config) -> Result<Node> {
     let rooms_here = open_rooms(config, &media, webrtc.as_ref());
     let (rooms, relay_owner) = all_rooms(config, &credentials, &rooms_here, &media)?;
     let (capture, hep_owner) = start_capture(config).context("the capture")?;
-    let (hooks, hooks_owner) = Webhooks::start(hooks_config(config).context("webhooks.ca")?);
-    let mut api = api_config(config, tls.as_ref(), &capture, hooks, webrtc.as_ref())?;
+    let (webhooks, webhooks_owner) =
+        Webhooks::start(webhooks_config(config).context("webhooks.ca")?);
+    let mut api = api_config(config, tls.as_ref(), &capture, webhooks, webrtc.as_ref())?;
     let test_phone = start_test_phone(config, &media, &mut api)?;
     let api = tandem_api::serve(api, plane.clone(), rooms.clone(), metrics.clone()).await?;
     let refused =
@@ -196,7 +197,7 @@ async fn build(config: &Config) -> Result<Node> {
         resolver_owner,
         trunk_monitor,
         hep_owner,
-        hooks_owner,
+        webhooks_owner,
         media,
         media_owner,
         webrtc,
@@ -417,7 +418,7 @@ fn sip_config(
     }
 }
 
-fn hooks_config(config: &Config) -> Result<WebhooksConfig, CaError> {
+fn webhooks_config(config: &Config) -> Result<WebhooksConfig, CaError> {
     let allowed = config.webhooks.allowed_networks.iter();
     let allowed = allowed.map(|network| network.0.network()).collect();
     let networks = Networks::public_and(allowed);
@@ -428,7 +429,7 @@ fn api_config(
     config: &Config,
     tls: Option<&Tls>,
     capture: &Capture,
-    hooks: Webhooks,
+    webhooks: Webhooks,
     webrtc: Option<&WebRtc>,
 ) -> Result<ApiConfig> {
     let server = |has_tls: bool, protocols: &[&[u8]]| {
@@ -448,7 +449,7 @@ fn api_config(
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
         capture: capture.clone(),
-        hooks,
+        webhooks,
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
         test_phone: None,

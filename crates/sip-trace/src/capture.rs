@@ -109,9 +109,9 @@ impl Capture {
         // A stable sort, so that a media event stays after the message that caused it.
         all.sort_by_key(|(at, _)| *at);
         let clock = Clock::read();
-        let entry = |(at, what)| Entry {
+        let entry = |(at, event)| Entry {
             at: clock.wall(self.0.began + Duration::from_nanos(at)),
-            what,
+            event,
         };
         Some(Captured {
             entries: all.into_iter().map(entry).collect(),

@@ -16,7 +16,7 @@ pub struct Captured {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
     pub at: SystemTime,
-    pub what: TraceEvent,
+    pub event: TraceEvent,
 }
 
 /// A message or media event.

@@ -33,7 +33,7 @@ fn messages(captured: &Captured) -> Vec<&SipMessage> {
     let messages = captured
         .entries
         .iter()
-        .filter_map(|entry| match &entry.what {
+        .filter_map(|entry| match &entry.event {
             TraceEvent::Message(message) => Some(message),
             TraceEvent::Media(_) => None,
         });
@@ -66,7 +66,7 @@ fn order_and_retransmissions() {
 
     let captured = capture.read(b"a").expect("kept");
     assert!(captured.entries.is_sorted_by_key(|entry| entry.at));
-    let seen = captured.entries.iter().map(|entry| match &entry.what {
+    let seen = captured.entries.iter().map(|entry| match &entry.event {
         TraceEvent::Message(one) => (Some((one.direction, one.is_retransmission)), None),
         TraceEvent::Media(fact) => (None, Some(*fact)),
     });

@@ -126,7 +126,7 @@ impl Api {
     fn considered(&self, step: &Step) -> Vec<wire::PlacementStep> {
         let line = |node: Option<u64>, outcome: String| wire::PlacementStep {
             region: name(step.region.as_ref()),
-            why: step.why.to_string(),
+            why: step.reason.to_string(),
             node_id: node,
             outcome,
             load: node.and_then(|node| self.load_of(node)),

@@ -113,7 +113,7 @@ fn began(trace: &wire::CallTrace) -> u64 {
 
 fn entry(entry: tandem_sip_trace::Entry) -> wire::TraceEntry {
     use wire::trace_entry::What as Wire;
-    let what = match entry.what {
+    let what = match entry.event {
         TraceEvent::Message(message) => Wire::Message(sip_message(message)),
         TraceEvent::Media(fact) => Wire::Media(media_fact(&fact)),
     };

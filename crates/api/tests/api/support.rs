@@ -39,7 +39,7 @@ static METRICS: LazyLock<MetricsPage> =
 pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
-    hooks_owner: WebhooksOwner,
+    webhooks_owner: WebhooksOwner,
     pub(crate) plane: ControlPlane,
     pub(crate) rooms: Rooms,
     client: Client<HttpConnector, Full<Bytes>>,
@@ -102,8 +102,8 @@ impl Servers {
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let loopback = vec!["127.0.0.0/8".parse().expect("a network")];
         let networks = Networks::public_and(loopback);
-        let hooks = WebhooksConfig::new(networks, None).expect("the web's authorities");
-        let (hooks, hooks_owner) = Webhooks::start(hooks);
+        let webhooks = WebhooksConfig::new(networks, None).expect("the web's authorities");
+        let (webhooks, webhooks_owner) = Webhooks::start(webhooks);
         let config = ApiConfig {
             http: any,
             grpc: any,
@@ -113,7 +113,7 @@ impl Servers {
             timeout: TIMEOUT,
             reveal_secrets,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
-            hooks,
+            webhooks,
             refused: RefusedNetworks::default(),
             rtc: None,
             http_tls: None,
@@ -135,7 +135,7 @@ impl Servers {
             owner,
             plane,
             rooms,
-            hooks_owner,
+            webhooks_owner,
             client: Client::builder(TokioExecutor::new()).build_http(),
             dir,
         }
@@ -165,7 +165,7 @@ impl Servers {
 
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
-        self.hooks_owner.shutdown(TIMEOUT).await;
+        self.webhooks_owner.shutdown(TIMEOUT).await;
         drop((self.plane, self.client));
         self.owner.shutdown().await;
     }

@@ -60,7 +60,7 @@ pub enum MoveStep {
 #[derive(Clone, PartialEq, Debug)]
 pub struct CallNotification {
     /// The event.
-    pub what: CallEvent,
+    pub event: CallEvent,
     /// When the event happened.
     pub at: Timestamp,
     /// The record at that time.
@@ -106,7 +106,7 @@ impl EventSender {
             return;
         };
         permit.send(CallNotification {
-            what: event,
+            event,
             at: clock::now(),
             call: Box::new(call.clone()),
         });

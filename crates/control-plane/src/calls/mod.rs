@@ -612,7 +612,7 @@ mod tests {
     #[test]
     fn events_are_sent_while_enabled() {
         let calls = CallLog::default();
-        let mut news = calls.follow(6).expect("the first receiver");
+        let mut notifications = calls.follow(6).expect("the first receiver");
         assert!(calls.follow(6).is_none(), "there is one receiver");
         let id = record(1).id;
         calls.begin(record(1));
@@ -626,9 +626,9 @@ mod tests {
         calls.tell(&id, transferred);
         calls.end(&id, LATER, |record| record.final_status = Some(200));
         let mut heard = Vec::new();
-        while let Ok(one) = news.try_recv() {
+        while let Ok(one) = notifications.try_recv() {
             assert_eq!(one.call.id, id);
-            heard.push((one.what, one.call.state));
+            heard.push((one.event, one.call.state));
         }
         assert_eq!(
             heard,

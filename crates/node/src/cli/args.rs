@@ -316,8 +316,8 @@ pub enum CallCommand {
     /// List calls, latest first
     List {
         /// Select calls by state
-        #[arg(long, value_enum, default_value = "all")]
-        which: CallFilter,
+        #[arg(long = "which", value_enum, default_value = "all")]
+        filter: CallFilter,
         /// Maximum number of calls
         #[arg(long, default_value_t = 100)]
         limit: u32,

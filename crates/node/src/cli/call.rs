@@ -23,11 +23,11 @@ const COLUMNS: &[Column] = &[
 pub(super) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         CallCommand::List {
-            which,
+            filter,
             limit,
             common,
         } => {
-            let which = match which {
+            let which = match filter {
                 CallFilter::Live => "live",
                 CallFilter::Ended => "ended",
                 CallFilter::All => "all",

@@ -32,13 +32,13 @@ pub(crate) static HOST: LazyLock<IpAddr> = LazyLock::new(|| {
 #[derive(Default)]
 pub(crate) struct Events {
     seen: Mutex<Vec<(u64, MediaEvent)>>,
-    news: Condvar,
+    changed: Condvar,
 }
 
 impl MediaEvents for Events {
     fn media_event(&self, cookie: u64, event: MediaEvent) {
         self.seen.lock().expect("no panics").push((cookie, event));
-        self.news.notify_all();
+        self.changed.notify_all();
     }
 }
 
@@ -53,7 +53,7 @@ impl Events {
     pub(crate) fn wait(&self, what: impl Fn(&(u64, MediaEvent)) -> bool) -> (u64, MediaEvent) {
         let seen = self.seen.lock().expect("no panics");
         let (seen, timeout) = self
-            .news
+            .changed
             .wait_timeout_while(seen, TIMEOUT, |seen| !seen.iter().any(&what))
             .expect("no panics");
         assert!(!timeout.timed_out(), "no such event; seen: {seen:?}");

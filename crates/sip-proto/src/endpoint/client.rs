@@ -40,7 +40,7 @@ impl Failure {
 
 /// A client transaction and its keys.
 pub(super) struct Client {
-    pub(super) machine: StateMachine,
+    pub(super) state_machine: StateMachine,
     flow: Flow,
     key: Key,
     branch: Box<str>,
@@ -91,45 +91,45 @@ impl Client {
     /// Whether the request fails if its connection is lost. An INVITE that has a provisional response does not: the
     /// final response may arrive on a new connection.
     fn is_waiting(&self) -> bool {
-        match &self.machine {
-            StateMachine::Invite(machine, _) => machine.is_calling(),
-            StateMachine::NonInvite(machine) => machine.is_waiting(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine, _) => state_machine.is_calling(),
+            StateMachine::NonInvite(state_machine) => state_machine.is_waiting(),
         }
     }
 
     fn poll_timeout(&self) -> Option<Instant> {
-        match &self.machine {
-            StateMachine::Invite(machine, _) => machine.poll_timeout(),
-            StateMachine::NonInvite(machine) => machine.poll_timeout(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine, _) => state_machine.poll_timeout(),
+            StateMachine::NonInvite(state_machine) => state_machine.poll_timeout(),
         }
     }
 
     fn is_terminated(&self) -> bool {
-        match &self.machine {
-            StateMachine::Invite(machine, _) => machine.is_terminated(),
-            StateMachine::NonInvite(machine) => machine.is_terminated(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine, _) => state_machine.is_terminated(),
+            StateMachine::NonInvite(state_machine) => state_machine.is_terminated(),
         }
     }
 
     fn kept_octets(&self) -> usize {
         let fallback = self.fallback.as_ref().map_or(0, |(_, bytes)| bytes.len());
-        let machine = match &self.machine {
-            StateMachine::NonInvite(machine) => machine.octets(),
-            StateMachine::Invite(machine, invite) => {
+        let state_machine = match &self.state_machine {
+            StateMachine::NonInvite(state_machine) => state_machine.octets(),
+            StateMachine::Invite(state_machine, invite) => {
                 let forks = invite.forks.iter().map(|fork| match &fork.state {
                     ForkState::Reported(message, _) => message.bytes().len(),
                     ForkState::Acknowledged(ack, _) => ack.len(),
                 });
-                machine.octets() + invite.request.octets() + forks.sum::<usize>()
+                state_machine.octets() + invite.request.octets() + forks.sum::<usize>()
             }
         };
-        machine + fallback
+        state_machine + fallback
     }
 
     fn handle_timeout(&mut self, timing: &Timing, now: Instant) -> ClientDue {
-        match &mut self.machine {
-            StateMachine::Invite(machine, _) => machine.handle_timeout(now),
-            StateMachine::NonInvite(machine) => machine.handle_timeout(timing, now),
+        match &mut self.state_machine {
+            StateMachine::Invite(state_machine, _) => state_machine.handle_timeout(now),
+            StateMachine::NonInvite(state_machine) => state_machine.handle_timeout(timing, now),
         }
     }
 }
@@ -145,7 +145,7 @@ impl Endpoint {
         let plan = self.send_plan(request, &branch, flow);
         let timing = &self.config.timing;
         let is_reliable = plan.flow.transport.is_reliable();
-        let machine = if request.method == Method::Invite {
+        let state_machine = if request.method == Method::Invite {
             let kept = OutgoingRequest {
                 body: None,
                 ..request.clone()
@@ -156,8 +156,8 @@ impl Endpoint {
                 is_cancel_wanted: false,
                 forks: Vec::new(),
             };
-            let machine = ClientInvite::new(plan.bytes.clone(), is_reliable, timing, now);
-            StateMachine::Invite(machine, Box::new(invite))
+            let state_machine = ClientInvite::new(plan.bytes.clone(), is_reliable, timing, now);
+            StateMachine::Invite(state_machine, Box::new(invite))
         } else {
             StateMachine::NonInvite(ClientNonInvite::new(
                 plan.bytes.clone(),
@@ -166,14 +166,14 @@ impl Endpoint {
                 now,
             ))
         };
-        self.begin_client(id, machine, request, &branch, plan);
+        self.begin_client(id, state_machine, request, &branch, plan);
         ClientTx(id)
     }
 
     fn begin_client(
         &mut self,
         id: u64,
-        machine: StateMachine,
+        state_machine: StateMachine,
         request: &OutgoingRequest,
         branch: &str,
         plan: SendPlan,
@@ -184,7 +184,7 @@ impl Endpoint {
         self.client_by_key.insert(key, id);
         self.watch_client(plan.flow, id);
         let client = Client {
-            machine,
+            state_machine,
             flow: plan.flow,
             key,
             branch: branch.into(),
@@ -218,7 +218,7 @@ impl Endpoint {
         let branch = format!("z9hG4bK{:x}-{own:x}", self.config.seed);
         let plan = self.send_plan(ack, &branch, flow);
         if let Some(Client {
-            machine: StateMachine::Invite(_, invite),
+            state_machine: StateMachine::Invite(_, invite),
             ..
         }) = self.clients.get_mut(&tx.0).map(Box::as_mut)
         {
@@ -241,15 +241,15 @@ impl Endpoint {
     /// 3261 §9.1). The final response is reported as usual, and may still be a 2xx.
     pub fn cancel(&mut self, tx: ClientTx, now: Instant) {
         let Some(Client {
-            machine: StateMachine::Invite(machine, invite),
+            state_machine: StateMachine::Invite(state_machine, invite),
             ..
         }) = self.clients.get_mut(&tx.0).map(Box::as_mut)
         else {
             return;
         };
-        if machine.is_calling() {
+        if state_machine.is_calling() {
             invite.is_cancel_wanted = true;
-        } else if machine.is_proceeding() {
+        } else if state_machine.is_proceeding() {
             self.send_cancel(tx.0, now);
         }
     }
@@ -261,7 +261,7 @@ impl Endpoint {
             return;
         };
         client.reports_events = false;
-        if let StateMachine::Invite(_, invite) = &mut client.machine {
+        if let StateMachine::Invite(_, invite) = &mut client.state_machine {
             let open: Vec<(Message, Flow)> = invite
                 .forks
                 .iter()
@@ -282,10 +282,10 @@ impl Endpoint {
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
-        let StateMachine::Invite(machine, invite) = &mut client.machine else {
+        let StateMachine::Invite(state_machine, invite) = &mut client.state_machine else {
             return;
         };
-        machine.cancelled(&timing, now);
+        state_machine.cancelled(&timing, now);
         invite.is_cancel_wanted = false;
         let (flow, branch) = (client.flow, client.branch.clone());
         let bytes = invite
@@ -297,7 +297,7 @@ impl Endpoint {
             return;
         }
         let is_reliable = flow.transport.is_reliable();
-        let machine = ClientNonInvite::new(bytes.clone(), is_reliable, &timing, now);
+        let state_machine = ClientNonInvite::new(bytes.clone(), is_reliable, &timing, now);
         let cancel = OutgoingRequest::new(Method::Cancel, String::new(), Vec::new());
         let plan = SendPlan {
             flow,
@@ -307,7 +307,7 @@ impl Endpoint {
         let own = self.fresh_id();
         self.begin_client(
             own,
-            StateMachine::NonInvite(machine),
+            StateMachine::NonInvite(state_machine),
             &cancel,
             &branch,
             plan,
@@ -330,17 +330,17 @@ impl Endpoint {
             return;
         };
         client.fallback = None;
-        match &mut client.machine {
-            StateMachine::NonInvite(machine) => {
-                let is_new = machine.handle_response(status, &timing, now);
+        match &mut client.state_machine {
+            StateMachine::NonInvite(state_machine) => {
+                let is_new = state_machine.handle_response(status, &timing, now);
                 match client.unwanted.take_if(|_| matches!(status, 401 | 407)) {
                     Some(unwanted) => self.answer_challenge(*unwanted, &message, now),
                     None if is_new => self.report_response(id, message, flow),
                     None => {}
                 }
             }
-            StateMachine::Invite(machine, _) => {
-                let response = machine.handle_response(status, &timing, now);
+            StateMachine::Invite(state_machine, _) => {
+                let response = state_machine.handle_response(status, &timing, now);
                 self.handle_invite_response(id, response, message, flow, now);
             }
         }
@@ -358,7 +358,7 @@ impl Endpoint {
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
-        let StateMachine::Invite(machine, invite) = &mut client.machine else {
+        let StateMachine::Invite(state_machine, invite) = &mut client.state_machine else {
             return;
         };
         match response {
@@ -378,7 +378,7 @@ impl Endpoint {
                     client.flow,
                     Some(&message),
                 );
-                machine.completed(ack.clone(), &self.config.timing, now);
+                state_machine.completed(ack.clone(), &self.config.timing, now);
                 self.transmits.push_back(Transmit {
                     flow: client.flow,
                     bytes: ack,
@@ -398,7 +398,7 @@ impl Endpoint {
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
-        let StateMachine::Invite(_, invite) = &mut client.machine else {
+        let StateMachine::Invite(_, invite) = &mut client.state_machine else {
             return;
         };
         let tag = message.to().ok().and_then(|to| to.tag());
@@ -467,12 +467,12 @@ impl Endpoint {
         };
         let (timing, old) = (self.config.timing, client.flow);
         client.flow = flow;
-        match &mut client.machine {
-            StateMachine::Invite(machine, _) => {
-                *machine = ClientInvite::new(bytes.clone(), false, &timing, now);
+        match &mut client.state_machine {
+            StateMachine::Invite(state_machine, _) => {
+                *state_machine = ClientInvite::new(bytes.clone(), false, &timing, now);
             }
-            StateMachine::NonInvite(machine) => {
-                *machine = ClientNonInvite::new(bytes.clone(), false, &timing, now);
+            StateMachine::NonInvite(state_machine) => {
+                *state_machine = ClientNonInvite::new(bytes.clone(), false, &timing, now);
             }
         }
         self.no_tcp.insert(flow.peer);

@@ -12,7 +12,7 @@ const RETRY_AFTER_S: &str = "10";
 
 /// A server transaction and its keys.
 pub(super) struct Server {
-    machine: StateMachine,
+    state_machine: StateMachine,
     /// Kept until the final response, which copies its fields. Boxed, because the transaction exists for another 32 s.
     request: Option<Box<Message>>,
     flow: Flow,
@@ -41,34 +41,34 @@ impl Server {
 
     /// Whether it is an INVITE without final response whose responses use this flow.
     pub(super) fn fails_with(&self, unreachable: &Flow) -> bool {
-        let is_proceeding = match &self.machine {
-            StateMachine::Invite(machine) => machine.is_proceeding(),
+        let is_proceeding = match &self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.is_proceeding(),
             StateMachine::NonInvite(_) => false,
         };
         is_proceeding && self.reply_flow() == *unreachable
     }
 
     pub(super) fn handle_timeout(&mut self, timing: &Timing, now: Instant) -> ServerDue {
-        match &mut self.machine {
-            StateMachine::Invite(machine) => machine.handle_timeout(timing, now),
-            StateMachine::NonInvite(machine) => {
-                machine.handle_timeout(now);
+        match &mut self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.handle_timeout(timing, now),
+            StateMachine::NonInvite(state_machine) => {
+                state_machine.handle_timeout(now);
                 ServerDue::Nothing
             }
         }
     }
 
     fn repeated(&self) -> Option<Bytes> {
-        match &self.machine {
-            StateMachine::Invite(machine) => machine.repeated(),
-            StateMachine::NonInvite(machine) => machine.repeated(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.repeated(),
+            StateMachine::NonInvite(state_machine) => state_machine.repeated(),
         }
     }
 
     fn last_response(&self) -> Option<&Bytes> {
-        match &self.machine {
-            StateMachine::Invite(machine) => machine.last_response(),
-            StateMachine::NonInvite(machine) => machine.last_response(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.last_response(),
+            StateMachine::NonInvite(state_machine) => state_machine.last_response(),
         }
     }
 
@@ -88,16 +88,16 @@ impl Server {
     }
 
     fn poll_timeout(&self) -> Option<Instant> {
-        match &self.machine {
-            StateMachine::Invite(machine) => machine.poll_timeout(),
-            StateMachine::NonInvite(machine) => machine.poll_timeout(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.poll_timeout(),
+            StateMachine::NonInvite(state_machine) => state_machine.poll_timeout(),
         }
     }
 
     fn is_terminated(&self) -> bool {
-        match &self.machine {
-            StateMachine::Invite(machine) => machine.is_terminated(),
-            StateMachine::NonInvite(machine) => machine.is_terminated(),
+        match &self.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.is_terminated(),
+            StateMachine::NonInvite(state_machine) => state_machine.is_terminated(),
         }
     }
 }
@@ -147,8 +147,8 @@ impl Endpoint {
             return;
         };
         if request.method() == Method::Ack {
-            if let StateMachine::Invite(machine) = &mut server.machine {
-                machine.acknowledge(&timing, now);
+            if let StateMachine::Invite(state_machine) = &mut server.state_machine {
+                state_machine.acknowledge(&timing, now);
             }
             self.update_server(id);
             // Old clients acknowledge a 2xx with the INVITE's branch. The user must receive that ACK too (RFC 6026
@@ -192,8 +192,8 @@ impl Endpoint {
     /// Stops retransmitting a 2xx. The first ACK is reported to the user.
     fn confirm(&mut self, id: u64, ack: Message, flow: Flow) {
         if let Some(server) = self.servers.get_mut(&id)
-            && let StateMachine::Invite(machine) = &mut server.machine
-            && machine.confirm()
+            && let StateMachine::Invite(state_machine) = &mut server.state_machine
+            && state_machine.confirm()
         {
             self.events.push_back(Event::Accepted {
                 tx: ServerTx(id),
@@ -217,8 +217,8 @@ impl Endpoint {
         let Some((id, server)) = found else {
             return self.answer_statelessly(&cancel, flow, &Reply::new(481));
         };
-        let is_proceeding = match &server.machine {
-            StateMachine::Invite(machine) => machine.is_proceeding(),
+        let is_proceeding = match &server.state_machine {
+            StateMachine::Invite(state_machine) => state_machine.is_proceeding(),
             StateMachine::NonInvite(_) => false,
         };
         let is_first = is_proceeding && !std::mem::replace(&mut server.is_cancelled, true);
@@ -284,7 +284,7 @@ impl Endpoint {
         now: Instant,
     ) -> ServerTx {
         let is_reliable = flow.transport.is_reliable();
-        let machine = if request.method() == Method::Invite {
+        let state_machine = if request.method() == Method::Invite {
             StateMachine::Invite(ServerInvite::new(is_reliable, &self.config.timing, now))
         } else {
             StateMachine::NonInvite(ServerNonInvite::new(is_reliable))
@@ -295,7 +295,7 @@ impl Endpoint {
         }
         self.server_by_key.insert(key, id);
         let server = Server {
-            machine,
+            state_machine,
             reply_port: reply_port(&request, flow),
             sequence: request.cseq().map_or(0, |cseq| cseq.sequence),
             request: Some(Box::new(request)),
@@ -324,19 +324,20 @@ impl Endpoint {
         };
         let status = reply.status();
         let bytes = reply.write(request, server.flow.peer);
-        let is_sent = match &mut server.machine {
-            StateMachine::Invite(machine) => {
+        let is_sent = match &mut server.state_machine {
+            StateMachine::Invite(state_machine) => {
                 if (200..300).contains(&status) {
                     server.ack_key = self.keys.ack(request, reply.local_tag(request));
                 }
-                let is_sent = machine.respond(status, bytes.clone(), &self.config.timing, now);
+                let is_sent =
+                    state_machine.respond(status, bytes.clone(), &self.config.timing, now);
                 if reply.is_rare() {
-                    machine.repeat_rarely();
+                    state_machine.repeat_rarely();
                 }
                 is_sent
             }
-            StateMachine::NonInvite(machine) => {
-                machine.respond(status, bytes.clone(), &self.config.timing, now)
+            StateMachine::NonInvite(state_machine) => {
+                state_machine.respond(status, bytes.clone(), &self.config.timing, now)
             }
         };
         if is_sent {

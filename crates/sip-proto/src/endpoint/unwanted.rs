@@ -25,7 +25,7 @@ impl Endpoint {
         now: Instant,
     ) {
         if let Some(client) = self.clients.get_mut(&tx.0)
-            && let StateMachine::Invite(_, invite) = &mut client.machine
+            && let StateMachine::Invite(_, invite) = &mut client.state_machine
         {
             invite.digest = digest.cloned();
         }
@@ -35,7 +35,7 @@ impl Endpoint {
     /// Sends ACK and BYE for an unwanted dialog.
     pub(super) fn decline_fork(&mut self, id: u64, success: &Message, flow: Flow, now: Instant) {
         let Some(Client {
-            machine: StateMachine::Invite(_, invite),
+            state_machine: StateMachine::Invite(_, invite),
             owner,
             ..
         }) = self.clients.get(&id).map(Box::as_ref)

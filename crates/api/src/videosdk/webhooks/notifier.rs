@@ -16,7 +16,7 @@ use super::payload::{body, event_of};
 use super::signer::Signer;
 
 /// The most events that wait for their signature; further ones are dropped and counted.
-const MOST_NEWS: usize = 8_192;
+const NOTIFICATION_BOUND: usize = 8_192;
 
 /// VideoSDK's signature, over the body.
 const SIGNATURE: HeaderName = HeaderName::from_static("videosdk-signature");
@@ -28,20 +28,20 @@ const TIMED_SIGNATURE: HeaderName = HeaderName::from_static("tandem-signature");
 /// Sends call events to webhooks.
 pub(crate) struct WebhookNotifier {
     plane: ControlPlane,
-    hooks: Webhooks,
-    news: mpsc::Receiver<CallNotification>,
+    sender: Webhooks,
+    notifications: mpsc::Receiver<CallNotification>,
     /// The sealed key, and the signer that was opened from it.
     signer: Option<(Arc<WebhookKey>, Arc<Signer>)>,
 }
 
 impl WebhookNotifier {
     /// Follows the calls of this node; `None` if they already have a follower.
-    pub(crate) fn new(plane: ControlPlane, hooks: Webhooks) -> Option<Self> {
-        let news = plane.calls().follow(MOST_NEWS)?;
+    pub(crate) fn new(plane: ControlPlane, sender: Webhooks) -> Option<Self> {
+        let notifications = plane.calls().follow(NOTIFICATION_BOUND)?;
         Some(Self {
             plane,
-            hooks,
-            news,
+            sender,
+            notifications,
             signer: None,
         })
     }
@@ -49,27 +49,29 @@ impl WebhookNotifier {
     /// Runs until `stop` is set, and then sends the waiting events.
     pub(crate) async fn run(mut self, mut stop: watch::Receiver<bool>) {
         loop {
-            let news = tokio::select! {
-                news = self.news.recv() => news,
+            let notification = tokio::select! {
+                notification = self.notifications.recv() => notification,
                 _ = stop.wait_for(|is_over| *is_over) => break,
             };
-            match news {
-                Some(news) => self.notify(news).await,
+            match notification {
+                Some(notification) => self.notify(notification).await,
                 None => return,
             }
         }
-        self.news.close();
-        while let Some(news) = self.news.recv().await {
-            self.notify(news).await;
+        self.notifications.close();
+        while let Some(notification) = self.notifications.recv().await {
+            self.notify(notification).await;
         }
     }
 
-    async fn notify(&mut self, news: CallNotification) {
+    async fn notify(&mut self, notification: CallNotification) {
         let lost = self.plane.calls().take_lost_notifications();
         if lost > 0 {
             instruments::webhooks(WebhookOutcome::Dropped, lost);
         }
-        let Some(name) = event_of(&news) else { return };
+        let Some(name) = event_of(&notification) else {
+            return;
+        };
         let catalog = self.plane.catalog();
         let wants = |webhook: &&Arc<Webhook>| webhook.spec.events.contains(&name.0);
         let webhooks: Vec<Arc<Webhook>> = catalog.webhooks().filter(wants).cloned().collect();
@@ -77,7 +79,7 @@ impl WebhookNotifier {
             return;
         }
         let region = self.plane.cluster().map(|cluster| &*cluster.own.region);
-        let body = Bytes::from(body(&news, name, &catalog, region).to_string());
+        let body = Bytes::from(body(&notification, name, &catalog, region).to_string());
         let Some(headers) = self.signed(catalog.webhook_key(), &body).await else {
             let lost = u64::try_from(webhooks.len()).unwrap_or(u64::MAX);
             return instruments::webhooks(WebhookOutcome::Failed, lost);
@@ -87,9 +89,9 @@ impl WebhookNotifier {
                 instruments::webhooks(WebhookOutcome::Failed, 1);
                 continue;
             };
-            self.hooks.send(Delivery {
+            self.sender.send(Delivery {
                 webhook: webhook.id.clone(),
-                call: news.call.id.clone(),
+                call: notification.call.id.clone(),
                 to,
                 headers: headers.clone(),
                 body: body.clone(),

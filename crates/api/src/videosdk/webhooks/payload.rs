@@ -10,13 +10,13 @@ use super::super::answer::time;
 use super::super::call_to_wire::{call, status};
 
 /// The event's name, and the matching status of the call; `None` if the call matched no trunk and no rule.
-pub(super) fn event_of(news: &CallNotification) -> Option<(WebhookEvent, &'static str)> {
+pub(super) fn event_of(notification: &CallNotification) -> Option<(WebhookEvent, &'static str)> {
     use WebhookEvent as Event;
-    if !is_matched(&news.call) {
+    if !is_matched(&notification.call) {
         return None;
     }
-    let status = status(&news.call);
-    Some(match news.what {
+    let status = status(&notification.call);
+    Some(match notification.event {
         CallEvent::Began => match status {
             "incoming" => (Event::CallStarted, "incoming"),
             _ => (Event::CallStarted, "initiated"),
@@ -52,16 +52,16 @@ fn is_matched(record: &CallRecord) -> bool {
 
 /// The event's name, and the call as it was at that time.
 pub(super) fn body(
-    news: &CallNotification,
+    notification: &CallNotification,
     (event, status): (WebhookEvent, &str),
     catalog: &Catalog,
     region: Option<&str>,
 ) -> Value {
-    let mut data = call(&news.call, catalog, region);
+    let mut data = call(&notification.call, catalog, region);
     data["status"] = status.into();
     json!({
         "webhookType": event.as_str(),
-        "timestamp": time(news.at),
+        "timestamp": time(notification.at),
         "data": data,
     })
 }
