@@ -42,6 +42,16 @@ async def publish(room):
     return await room.local_participant.publish_track(track, options)
 
 
+class BusyCallee(asyncio.DatagramProtocol):
+    def connection_made(self, transport):
+        self.transport = transport
+
+    def datagram_received(self, data, source):
+        if data.startswith(b"INVITE"):
+            kept = [line for line in data.splitlines() if line.startswith((b"Via", b"From", b"To", b"Call-ID", b"CSeq"))]
+            self.transport.sendto(b"\r\n".join([b"SIP/2.0 486 Busy Here", *kept, b"", b""]), source)
+
+
 async def main():
     lk = api.LiveKitAPI()
     service = lk.room
@@ -112,6 +122,13 @@ async def main():
     silent = api.ParticipantPermission(can_subscribe=True, can_publish=False, can_publish_data=False)
     await service.update_participant(api.UpdateParticipantRequest(room=ROOM, identity="anna", permission=silent))
     await until(lambda: track.sid not in seen.track_publications)
+
+    left = []
+    ben.on("participant_disconnected", lambda one: left.append(one.disconnect_reason))
+    callee, _ = await asyncio.get_running_loop().create_datagram_endpoint(BusyCallee, ("127.0.0.1", 0))
+    await lk.sip.create_sip_participant(api.CreateSIPParticipantRequest(
+        trunk={"hostname": "%s:%d" % callee.get_extra_info("sockname")}, sip_number="1", sip_call_to="2", room_name=ROOM))
+    await until(lambda: left == [rtc.DisconnectReason.USER_REJECTED])
 
     reasons = []
     for client in [anna, ben]:

@@ -96,7 +96,7 @@ impl Dispatcher {
     pub fn reclaim(&mut self, worker: &WorkerId, job: &str, now: Instant) {
         if let Some(job) = self.jobs.get_mut(job)
             && job.identity.is_some()
-            && (job.is_waiting() || matches!(job.state, JobState::Orphaned | JobState::Running))
+            && (job.is_waiting() || job.state == JobState::Orphaned || job.has_first_agent())
         {
             job.worker = Some(worker.clone());
             job.fault = None;

@@ -107,6 +107,11 @@ impl Job {
         self.worker.as_ref() == Some(worker)
     }
 
+    /// Whether the agent of the first worker runs. That worker may return before its old connection has timed out.
+    pub(crate) fn has_first_agent(&self) -> bool {
+        self.state == JobState::Running && self.assignments == 1
+    }
+
     pub(crate) fn may_restart(&self) -> bool {
         self.dispatch.agent.restart_policy != RESTART_NEVER && self.assignments < MAX_ASSIGNMENTS
     }

@@ -235,6 +235,12 @@ fn lost_worker_is_replaced() {
     bench.expect(&["worker-lost", "offer 1 to b"], JobState::Offered);
     bench.accept("b");
     bench.expect(&["remove agent"], JobState::Assigned);
+    bench.update();
+    bench.dispatcher.reclaim(&id("a again"), "1", bench.now);
+    bench
+        .dispatcher
+        .end_job(&id("a again"), "1", None, bench.now);
+    bench.expect(&[], JobState::Running);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use tandem_sip_trace::MediaFact;
 
 use tandem_control_plane::calls::{CallEvent, CallState};
 use tandem_model::ReasonCode;
-use tandem_rooms::{Entering, Join, ParticipantKind};
+use tandem_rooms::{Departure, Entering, Join, ParticipantKind};
 use tandem_rtp_io::{LegConfig, LegId, LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reliable};
@@ -263,7 +263,7 @@ impl Gateway {
             }
         }
         if let Some(RoomParticipant::Local(handle)) = call.participant.take() {
-            self.services.rooms.leave(&handle);
+            self.services.rooms.depart(&handle, departure(reason));
         }
         call.media.reservation = None;
         call.closing = Some(reason);
@@ -379,5 +379,26 @@ impl crate::Services {
             record.times.answered = Some(tandem_control_plane::now());
             record.final_status = Some(200);
         });
+    }
+}
+
+/// The end of a call as other participants learn it.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "LiveKit has no value for the other reasons"
+)]
+fn departure(reason: ReasonCode) -> Departure {
+    match reason {
+        ReasonCode::Busy | ReasonCode::Declined | ReasonCode::TrunkAuthFailed => {
+            Departure::Rejected
+        }
+        ReasonCode::NoAnswer | ReasonCode::CalleeUnknown | ReasonCode::TrunkSilent => {
+            Departure::Unavailable
+        }
+        ReasonCode::TrunkFailed
+        | ReasonCode::TrunkUnresolved
+        | ReasonCode::TrunkUntrusted
+        | ReasonCode::TrunkTlsFailed => Departure::TrunkFailed,
+        _ => Departure::Left,
     }
 }

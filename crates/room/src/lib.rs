@@ -18,7 +18,7 @@ pub use audience::{Audience, TrackPermission};
 pub use dispatch::{Dispatch, RoomSnapshot, TooManyDispatches};
 pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
-pub use output::{MediaPath, Notification, Output, RemovalReason};
+pub use output::{Departure, MediaPath, Notification, Output, RemovalReason};
 pub use participant::{ClientFeatures, Permissions, Profile, Publishing, Reception};
 pub use room::{JoinError, Room, UnknownParticipant};
 pub use timeouts::Timeouts;

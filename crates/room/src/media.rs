@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use tandem_model::{ParticipantSid, TrackId};
 
+use crate::participant::Participant;
 use crate::track::Track;
 use crate::{
-    Audience, MediaPath, Notification, Output, Permissions, Reception, Room, TrackInfo, TrackKind,
-    UnknownParticipant,
+    Audience, Departure, MediaPath, Notification, Output, Permissions, Reception, Room, TrackInfo,
+    TrackKind, UnknownParticipant,
 };
 
 /// The most tracks of one participant. A client with a camera, a microphone and a shared screen has four.
@@ -251,6 +252,18 @@ impl Room {
             self.stop_receiving(index);
         }
         self.update_mix();
+        let changed = &self.participants[index];
+        let mut others = self
+            .participants
+            .iter()
+            .filter(|one| one.profile.sid != *participant);
+        if changed.profile.permissions.is_hidden
+            && !old.is_hidden
+            && others.any(Participant::sees_room)
+        {
+            self.outputs
+                .push(Output::Left(Box::new(changed.info()), Departure::Left));
+        }
         self.show(index);
         Ok(())
     }

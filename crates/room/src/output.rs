@@ -16,9 +16,9 @@ pub enum Output {
     /// Show this state of a participant to all who see the room, and to the participant itself. Not sent if nobody
     /// does, as in a room of phones.
     Changed(Box<ParticipantInfo>),
-    /// Show to all who see the room that a participant has left; `None` if it did so by itself. A participant that is
+    /// Show to all who see the room that a participant has left. A participant that is
     /// replaced by another with the same identity is not mentioned.
-    Left(Box<ParticipantInfo>, Option<RemovalReason>),
+    Left(Box<ParticipantInfo>, Departure),
     /// Show new facts of the room to all who see it.
     RoomChanged,
     /// Notify a participant.
@@ -59,6 +59,22 @@ pub enum Notification {
         /// The participant's attributes when it was removed.
         attributes: Attributes,
     },
+}
+
+/// Why a participant is gone, as the others learn it. Agents end their session or call again by it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Departure {
+    /// The participant has left or hung up.
+    Left,
+    Removed(RemovalReason),
+    /// The connection of a client has failed.
+    Lost,
+    /// The callee was busy or declined.
+    Rejected,
+    /// The callee is unknown or did not answer.
+    Unavailable,
+    /// The trunk could not place the call.
+    TrunkFailed,
 }
 
 /// Why a participant was removed. Values on the wire are those of LiveKit's `DisconnectReason`.

@@ -6,8 +6,8 @@ use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Ti
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Dispatch, Notification, Output, ParticipantInfo, ParticipantKind, Profile, RemovalReason,
-    RoomInfo, Timeouts, TrackInfo,
+    Departure, Dispatch, Notification, Output, ParticipantInfo, ParticipantKind, Profile,
+    RemovalReason, RoomInfo, Timeouts, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -117,10 +117,10 @@ impl Room {
     }
 
     /// Removes a participant that leaves by itself. Does nothing if it is not in the room.
-    pub fn leave(&mut self, participant: &ParticipantSid, now: Instant) {
+    pub fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
         if let Some(index) = self.position(participant) {
             let participant = self.take(index);
-            self.show_left(&participant, None);
+            self.show_left(&participant, reason);
             self.handle_timeout(now);
         }
     }
@@ -357,7 +357,7 @@ impl Room {
         }
     }
 
-    fn show_left(&mut self, participant: &Participant, reason: Option<RemovalReason>) {
+    fn show_left(&mut self, participant: &Participant, reason: Departure) {
         let is_hidden = participant.profile.permissions.is_hidden;
         if !is_hidden && self.participants.iter().any(Participant::sees_room) {
             let info = Box::new(participant.info());
@@ -368,7 +368,7 @@ impl Room {
     fn remove_at(&mut self, index: usize, reason: RemovalReason) {
         let participant = self.take(index);
         if reason != RemovalReason::DuplicateIdentity {
-            self.show_left(&participant, Some(reason));
+            self.show_left(&participant, Departure::Removed(reason));
         }
         self.notify_removed(participant, reason);
     }

@@ -5,14 +5,13 @@ use std::time::Instant;
 use ahash::RandomState;
 use tandem_model::{InvalidId, ParticipantSid, TrackId};
 use tandem_room::{
-    ClientFeatures, JoinError, MediaPath, Notification, Output, Permissions, Profile, PublishError,
-    Reception, Room, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, Permissions, Profile,
+    PublishError, Reception, Room, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 
 use crate::router::MediaRouter;
 use crate::{
     ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomUpdate,
-    Sender,
 };
 
 /// A room of this node. Carries out what its state machine decides.
@@ -101,15 +100,15 @@ impl HostedRoom {
         })
     }
 
-    pub(crate) fn leave(&mut self, participant: &ParticipantSid, now: Instant) {
-        self.update(|room| room.leave(participant, now));
+    pub(crate) fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
+        self.update(|room| room.leave(participant, reason, now));
         self.forget(participant);
     }
 
     /// Leaves without a command for the leg, which is already in the mix of another room.
     pub(crate) fn leave_with_leg(&mut self, participant: &ParticipantSid, now: Instant) {
         self.router.remove(participant);
-        self.leave(participant, now);
+        self.leave(participant, Departure::Left, now);
     }
 
     /// Ends the room if its timeout has passed. Other rooms do not count as changed.
@@ -201,6 +200,32 @@ impl HostedRoom {
         }
     }
 
+    /// Replaces the permissions of a participant. A caller cannot publish again by itself, so that is done for it.
+    pub(crate) fn set_permissions(
+        &mut self,
+        participant: &ParticipantSid,
+        permissions: Permissions,
+    ) {
+        let changed = self.update(|room| room.set_permissions(participant, permissions));
+        let info = changed
+            .ok()
+            .and_then(|()| self.state.participant_by_sid(participant));
+        let Some(info) = info.filter(|_| self.router.has_leg(participant)) else {
+            return;
+        };
+        let is_muted = match info.tracks.first() {
+            Some(track) => track.is_muted,
+            None => {
+                let mut track =
+                    caller_track(participant, &info.identity).expect("a generated id is short");
+                track.id = TrackId::from_random(rand::random());
+                self.publish(participant, track).is_err()
+            }
+        };
+        self.router
+            .restrict(participant, is_muted, !info.permissions.can_subscribe);
+    }
+
     /// Publishes a track of a client.
     pub(crate) fn publish(
         &mut self,
@@ -229,10 +254,8 @@ impl HostedRoom {
     /// Sends a message of a participant, or of an API client, to others.
     pub(crate) fn send(&self, from: Option<&ParticipantSid>, mut data: Data) {
         if let Some((sid, identity)) = from.and_then(|sid| Some((sid, self.state.identity(sid)?))) {
-            data.from = Sender {
-                sid: sid.as_str().into(),
-                identity: identity.into(),
-            };
+            data.from.sid = sid.as_str().into();
+            data.from.identity = identity.into();
         }
         let update = RoomUpdate::Data(Arc::new(data));
         let RoomUpdate::Data(data) = &update else {

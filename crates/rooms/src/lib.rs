@@ -23,8 +23,8 @@ pub use router::{Bridge, Engines};
 pub use rpc::RpcError;
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, Dispatch, JoinError, ParticipantInfo, ParticipantKind, Permissions,
-    PublishError, Publishing, RemovalReason, RoomInfo, RoomSnapshot, SubscribeError,
+    Audience, ClientFeatures, Departure, Dispatch, JoinError, ParticipantInfo, ParticipantKind,
+    Permissions, PublishError, Publishing, RemovalReason, RoomInfo, RoomSnapshot, SubscribeError,
     TooManyDispatches, TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource,
     UnknownParticipant, UnknownTrack,
 };

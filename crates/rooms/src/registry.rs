@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
-    Audience, ClientFeatures, JoinError, ParticipantInfo, ParticipantKind, Permissions,
+    Audience, ClientFeatures, Departure, JoinError, ParticipantInfo, ParticipantKind, Permissions,
     PublishError, Room, RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant,
     UnknownTrack,
 };
@@ -167,8 +167,15 @@ impl Rooms {
 
     /// Leaves a room. Does nothing if the participant was already removed.
     pub fn leave(&self, handle: &ParticipantHandle) {
+        self.depart(handle, Departure::Left);
+    }
+
+    /// [`Self::leave`] with the reason that the other participants learn.
+    pub fn depart(&self, handle: &ParticipantHandle, reason: Departure) {
         let now = Instant::now();
-        self.change(&handle.room, |room| room.leave(&handle.participant, now));
+        self.change(&handle.room, |room| {
+            room.leave(&handle.participant, reason, now)
+        });
     }
 
     /// Leaves a room but keeps the leg, which has moved to another room.
@@ -258,7 +265,7 @@ impl Rooms {
     /// Replaces the permissions of a participant. Tracks that they no longer allow are unpublished.
     pub fn set_permissions(&self, handle: &ParticipantHandle, permissions: Permissions) {
         self.change(&handle.room, |room| {
-            room.update(|room| room.set_permissions(&handle.participant, permissions))
+            room.set_permissions(&handle.participant, permissions)
         });
     }
 

@@ -19,6 +19,8 @@ pub trait Bridge: Send + Sync + 'static {
 
     /// Stops or resumes the audio that comes from a leg.
     fn mute(&self, _leg: LegId, _is_muted: bool) {}
+    /// Stops or resumes the mix for a leg.
+    fn deafen(&self, _leg: LegId, _is_deaf: bool) {}
     /// Makes the audio of a leg available as a track; `None` ends that.
     fn set_track(&self, _leg: LegId, _track: Option<&TrackId>) {}
     /// Adds a client's track to a mix; `None` removes it.
@@ -50,6 +52,10 @@ impl Bridge for Media {
     fn mute(&self, leg: LegId, is_muted: bool) {
         Media::mute(self, leg, is_muted);
     }
+
+    fn deafen(&self, leg: LegId, is_deaf: bool) {
+        Media::deafen(self, leg, is_deaf);
+    }
 }
 
 /// The engines for calls and for WebRTC clients.
@@ -74,6 +80,10 @@ impl Bridge for Engines {
 
     fn mute(&self, leg: LegId, is_muted: bool) {
         self.media.mute(leg, is_muted);
+    }
+
+    fn deafen(&self, leg: LegId, is_deaf: bool) {
+        self.media.deafen(leg, is_deaf);
     }
 
     fn set_track(&self, leg: LegId, track: Option<&TrackId>) {
@@ -126,6 +136,8 @@ struct RoutedLeg {
     subscribers: usize,
     /// Whether there has been one, so that its engine knows the track.
     has_been_track: bool,
+    /// Whether it has been muted or deafened, which must end when it moves to another room.
+    is_restricted: bool,
 }
 
 impl MediaRouter {
@@ -146,6 +158,7 @@ impl MediaRouter {
             connected_paths: 0,
             subscribers: 0,
             has_been_track: false,
+            is_restricted: false,
         };
         self.publisher_by_track.insert(track, participant.clone());
         self.leg_by_participant.insert(participant, leg);
@@ -170,6 +183,13 @@ impl MediaRouter {
 
     /// Forgets a participant. Its leg stays where it is.
     pub(crate) fn remove(&mut self, participant: &ParticipantSid) {
+        if self
+            .leg_by_participant
+            .get(participant)
+            .is_some_and(|leg| leg.is_restricted)
+        {
+            self.restrict(participant, false, false);
+        }
         let leg = self.leg_by_participant.remove(participant);
         let is_known = leg.is_none_or(|leg| leg.has_been_track);
         self.peer_by_participant.remove(participant);
@@ -183,16 +203,32 @@ impl MediaRouter {
         }
     }
 
+    pub(crate) fn has_leg(&self, participant: &ParticipantSid) -> bool {
+        self.leg_by_participant.contains_key(participant)
+    }
+
+    /// Stops either direction of a caller's leg, which stays in the mix for the other.
+    pub(crate) fn restrict(&mut self, participant: &ParticipantSid, is_muted: bool, is_deaf: bool) {
+        if let Some(leg) = self.leg_by_participant.get_mut(participant) {
+            leg.is_restricted = true;
+            self.bridge.mute(leg.id, is_muted);
+            self.bridge.deafen(leg.id, is_deaf);
+        }
+    }
+
     /// The participant that publishes a track.
     pub(crate) fn publisher(&self, track: &TrackId) -> Option<&ParticipantSid> {
         self.publisher_by_track.get(track)
     }
 
     /// Stops or resumes the media of a track where it enters.
-    pub(crate) fn set_muted(&self, track: &TrackId, is_muted: bool) {
+    pub(crate) fn set_muted(&mut self, track: &TrackId, is_muted: bool) {
         let publisher = self.publisher_by_track.get(track);
-        match publisher.and_then(|sid| self.leg_by_participant.get(sid)) {
-            Some(leg) => self.bridge.mute(leg.id, is_muted),
+        match publisher.and_then(|sid| self.leg_by_participant.get_mut(sid)) {
+            Some(leg) => {
+                leg.is_restricted = true;
+                self.bridge.mute(leg.id, is_muted);
+            }
             None => self.bridge.set_muted(track, is_muted),
         }
     }
@@ -260,9 +296,22 @@ impl MediaRouter {
         }
         if let Some(leg) = self.leg_by_participant.get_mut(publisher) {
             // The caller's audio is encoded once for all clients, and only while there are any.
+            // The mix encodes it, so the clients together count as one path of the leg.
             match (is_subscribed, leg.subscribers) {
-                (true, 0) => self.bridge.set_track(leg.id, Some(track)),
-                (false, 1) => self.bridge.set_track(leg.id, None),
+                (true, 0) => {
+                    self.bridge.set_track(leg.id, Some(track));
+                    if leg.connected_paths == 0 {
+                        self.bridge.join(leg.id, self.mix);
+                    }
+                    leg.connected_paths += 1;
+                }
+                (false, 1) => {
+                    self.bridge.set_track(leg.id, None);
+                    leg.connected_paths -= 1;
+                    if leg.connected_paths == 0 {
+                        self.bridge.leave(leg.id);
+                    }
+                }
                 _ => {}
             }
             leg.has_been_track = true;

@@ -91,6 +91,7 @@ impl Rooms {
             version: VERSION,
         };
         let sender = Sender {
+            peer: None,
             sid: "".into(),
             identity: id.as_str().into(),
         };

@@ -2,7 +2,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use tandem_model::{Attributes, ParticipantSid, TrackId};
-use tandem_room::{ParticipantInfo, RemovalReason, RoomInfo};
+use tandem_room::{Departure, ParticipantInfo, RemovalReason, RoomInfo};
+use tandem_rtc_io::PeerId;
 
 /// Receives the events of a participant. Called from any thread, while the room is locked: it must not block or call
 /// back into [`Rooms`](crate::Rooms).
@@ -22,8 +23,8 @@ pub trait ParticipantSink: Send + Sync {
 pub enum RoomUpdate {
     /// A participant has joined or changed; it may be the receiver of this update itself.
     Changed(Arc<ParticipantInfo>),
-    /// A participant has left, or was removed for a reason.
-    Left(Arc<ParticipantInfo>, Option<RemovalReason>),
+    /// A participant has left, or has become hidden.
+    Left(Arc<ParticipantInfo>, Departure),
     Room(Arc<RoomInfo>),
     /// An API client has muted or unmuted the receiver's track.
     Muted(TrackId, bool),
@@ -62,6 +63,8 @@ pub struct Data {
 pub struct Sender {
     pub sid: Box<str>,
     pub identity: Box<str>,
+    /// Its connection, which is slowed down if a receiver cannot keep up.
+    pub peer: Option<PeerId>,
 }
 
 impl Data {

@@ -53,7 +53,7 @@ impl Peer {
         let offer = RTCSessionDescription::offer(sdp.to_owned())?;
         self.connection.set_remote_description(now, offer)?;
         // Sections whose track has ended rest until the next offer, so that clients notice the end.
-        let mut resting = HashSet::new();
+        let (mut resting, ending) = (HashSet::new(), self.ending_tracks());
         for ended in self.subscriptions.extract_if(.., |one| one.is_ended) {
             if let Some(sent) = ended.sent {
                 self.connection.remove_track(sent.sender)?;
@@ -69,7 +69,10 @@ impl Peer {
             let free = sections.iter();
             let free = free.filter(|one| one.receives(kind) && !resting.contains(&one.mid));
             let mut free: HashSet<String> = free.map(|section| section.mid.clone()).collect();
-            let waiting = self.subscriptions.iter_mut();
+            let waiting = self
+                .subscriptions
+                .iter_mut()
+                .filter(|one| !ending.contains(&one.track));
             for subscription in waiting.filter(|one| one.sent.is_none() && one.kind == kind) {
                 if free.is_empty() {
                     break;
@@ -90,7 +93,7 @@ impl Peer {
     }
 
     /// Makes sections without a track inactive. Otherwise they would announce one without a name.
-    fn rest_unused_sections(&mut self) {
+    pub(crate) fn rest_unused_sections(&mut self) {
         let all: Vec<_> = self.connection.get_transceivers().collect();
         for id in all {
             if let Some(mut section) = self.connection.rtp_transceiver(id)

@@ -13,7 +13,13 @@ use crate::{Budget, Channel};
 pub(crate) const LABELS: [(&str, Channel); 2] =
     [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
 /// The most octets of messages that wait for a slow client.
-const MAX_BUFFERED: usize = 4 << 20;
+const MAX_BUFFERED: usize = 8 << 20;
+/// From this many waiting octets on, their senders are slowed down.
+const CONGESTED: usize = 512 << 10;
+/// The octets of a slowed sender count this many times, for this long. It is never stopped, because one receiver must
+/// not block the messages for all others.
+const SLOW_FACTOR: usize = 32;
+const SLOW_TIME: Duration = Duration::from_secs(1);
 /// The most octets of messages that wait for a client to open its channel.
 const MAX_EARLY: usize = 256 << 10;
 /// The octets of messages that a client may send in a second, and the time for which it may send them at once.
@@ -29,6 +35,7 @@ pub(crate) struct Channels {
     early: Vec<Bytes>,
     early_octets: usize,
     budget: Budget,
+    slow_until: Instant,
     /// The last poll found a message, so SCTP may hold more.
     may_have_backlog: bool,
 }
@@ -40,6 +47,7 @@ impl Channels {
             early: Vec::new(),
             early_octets: 0,
             may_have_backlog: false,
+            slow_until: now,
             budget: Budget::new(OCTETS_PER_SECOND, BURST, now),
         }
     }
@@ -105,7 +113,13 @@ impl Channels {
             let RTCMessage::DataChannelMessage(id, message) = read?.message else {
                 continue;
             };
-            self.budget.spend(message.data.len().max(LEAST_COST), now);
+            let factor = if now < self.slow_until {
+                SLOW_FACTOR
+            } else {
+                1
+            };
+            self.budget
+                .spend((message.data.len() * factor).max(LEAST_COST), now);
             if self.paused_until(now).is_some() {
                 webrtc_limited(WebrtcLimit::DataRate);
             }
@@ -114,6 +128,20 @@ impl Channels {
             }
         }
         None
+    }
+
+    /// Whether messages reach the client more slowly than they are sent.
+    pub(crate) fn is_congested(&self, connection: &mut RTCPeerConnection) -> bool {
+        self.open.iter().any(|(id, _)| {
+            connection
+                .data_channel(*id)
+                .is_some_and(|channel| channel.outstanding_bytes() > CONGESTED)
+        })
+    }
+
+    /// Reads the client's messages more slowly for a while.
+    pub(crate) fn slow_down(&mut self, now: Instant) {
+        self.slow_until = now + SLOW_TIME;
     }
 
     pub(crate) fn paused_until(&self, now: Instant) -> Option<Instant> {

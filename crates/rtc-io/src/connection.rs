@@ -1,13 +1,17 @@
 //! The settings of every connection: codecs, feedback and candidates.
 
 use std::net::{IpAddr, SocketAddr};
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
+use rtc::crypto::{SignatureScheme, default_provider};
 use rtc::ice::mdns::MulticastDnsMode;
 use rtc::ice::tcp_type::TcpType;
 use rtc::interceptor::{
     NackGeneratorBuilder, NackResponderBuilder, Registry, Slot, TwccReceiverBuilder,
 };
+use rtc::peer_connection::certificate::{CertificateParams, RTCCertificate};
+use rtc::peer_connection::configuration::RTCConfigurationBuilder;
 use rtc::peer_connection::configuration::interceptor_registry::configure_rtcp_reports;
 use rtc::peer_connection::configuration::media_engine::{
     MIME_TYPE_OPUS, MIME_TYPE_VP8, MediaEngine,
@@ -59,6 +63,17 @@ const FEEDBACK: [(&str, &str, RtpCodecKind); 5] = [
     ("transport-cc", "", RtpCodecKind::Video),
 ];
 
+/// The DTLS certificate of all connections. Clients trust its fingerprint in the description, so it never expires.
+static CERTIFICATE: LazyLock<RTCCertificate> = LazyLock::new(|| {
+    let provider = default_provider().expect("the library is built with ring");
+    let generated = RTCCertificate::generate(
+        provider.crypto(),
+        SignatureScheme::EcdsaP256Sha256,
+        CertificateParams::default(),
+    );
+    generated.expect("ring supports P-256")
+});
+
 /// The addresses at which a client reaches this node.
 #[derive(Clone, Copy)]
 pub(crate) struct Candidates {
@@ -81,7 +96,9 @@ pub(crate) fn connection(candidates: Candidates, now: Instant) -> Result<RTCPeer
         .with_multicast_dns_mode(MulticastDnsMode::Disabled)
         .with_ice_timeouts(Some(DISCONNECTED_TIMEOUT), Some(FAILED_TIMEOUT), None)
         .build();
+    let configuration = RTCConfigurationBuilder::new().with_certificates(vec![CERTIFICATE.clone()]);
     let mut connection = RTCPeerConnectionBuilder::new()
+        .with_configuration(configuration.build())
         .with_media_engine(media_engine()?)
         .with_interceptor_registry(registry)
         .with_setting_engine(settings)

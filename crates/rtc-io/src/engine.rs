@@ -3,6 +3,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use bytes::Bytes;
 use crossbeam_channel::Receiver;
 use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use rtc::shared::error::Error;
@@ -16,9 +17,12 @@ use crate::peers::Peers;
 use crate::port::Port;
 use crate::rtc_handle::Command;
 use crate::track::{MediaPacket, Track};
-use crate::{MAX_PEERS, PeerEvent, PeerEvents, PeerId, Quality, Speaker};
+use crate::waker::Waker;
+use crate::{Channel, MAX_PEERS, PeerEvent, PeerEvents, PeerId, Quality, Speaker};
 
-/// How often the thread reads the port and takes commands.
+/// With more than this many connections, the thread collects their datagrams for a tick, as waking for each costs more.
+const FEW_PEERS: usize = 2;
+/// The shortest interval between two rounds of a thread with more connections.
 const TICK: Duration = Duration::from_millis(5);
 /// The interval of speaker updates and of bitrate limits.
 const SPEAKER_INTERVAL: Duration = Duration::from_millis(400);
@@ -31,6 +35,7 @@ const COMMAND_TIME: Duration = Duration::from_millis(10);
 pub(crate) struct Engine {
     port: Port,
     commands: Receiver<Command>,
+    waker: Arc<Waker>,
     peers: Peers,
     tracks: HashMap<TrackId, Track, RandomState>,
     speakers_due: Instant,
@@ -39,11 +44,12 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    pub(crate) fn new(port: Port, commands: Receiver<Command>) -> Self {
+    pub(crate) fn new(port: Port, commands: Receiver<Command>, waker: Arc<Waker>) -> Self {
         let now = Instant::now();
         Self {
             port,
             commands,
+            waker,
             peers: Peers::default(),
             tracks: HashMap::default(),
             speakers_due: now,
@@ -52,13 +58,10 @@ impl Engine {
         }
     }
 
-    /// Handles commands, datagrams and timers every 5 ms. Sleeps while there are no connections.
+    /// Handles commands, datagrams and timers until it is stopped.
     pub(crate) fn run(mut self) {
         while !self.is_stopped {
-            if self.peers.len() == 0 && !self.port.tcp.has_streams() {
-                let command = self.commands.recv().unwrap_or(Command::Stop);
-                self.handle(command, Instant::now());
-            }
+            self.wait();
             let begun = Instant::now();
             while begun.elapsed() < COMMAND_TIME
                 && let Ok(command) = self.commands.try_recv()
@@ -66,11 +69,26 @@ impl Engine {
                 self.handle(command, begun);
             }
             self.tick(Instant::now());
-            std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
+            if self.peers.len() > FEW_PEERS {
+                std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
+            }
         }
         for id in self.peers.ids() {
             self.close(id);
         }
+    }
+
+    /// Returns once there is work.
+    fn wait(&self) {
+        let due = self
+            .peers
+            .next_timeout()
+            .map_or(self.quality_due, |due| due.min(self.speakers_due));
+        // A timer that the library leaves in the past must not keep the thread busy.
+        let timeout = due.saturating_duration_since(Instant::now()).max(TICK);
+        self.waker.wait(self.port.descriptors(), timeout, || {
+            !self.commands.is_empty()
+        });
     }
 
     fn tick(&mut self, now: Instant) {
@@ -149,9 +167,8 @@ impl Engine {
                 }
             }
             Command::Packet(track, packet) => self.forward(&track, &packet.into(), now),
-            Command::Send(id, channel, octets) => {
-                self.peers
-                    .with(id, |peer| peer.send_data(channel, octets, now));
+            Command::Send(id, channel, octets, from) => {
+                self.send_data(id, channel, octets, from, now)
             }
             Command::End(track) => self.end_track(&track),
             Command::Close(id) => self.close(id),
@@ -220,6 +237,22 @@ impl Engine {
         }
     }
 
+    fn send_data(
+        &mut self,
+        id: PeerId,
+        channel: Channel,
+        octets: Bytes,
+        from: Option<PeerId>,
+        now: Instant,
+    ) {
+        let is_congested = self
+            .peers
+            .with(id, |peer| peer.send_data(channel, octets, now));
+        if let (Some(true), Some(sender)) = (is_congested, from) {
+            self.peers.with(sender, |peer| peer.channels.slow_down(now));
+        }
+    }
+
     /// The track, which begins with the first command that names it.
     fn track(&mut self, track: TrackId, publisher: ParticipantSid) -> &mut Track {
         let entry = self.tracks.entry(track);
@@ -233,7 +266,7 @@ impl Engine {
         };
         track.receive(packet);
         for subscriber in &track.subscribers {
-            self.peers.with(*subscriber, |peer| {
+            self.peers.send_media(*subscriber, &mut self.port, |peer| {
                 peer.send_media(id, packet, track.is_muted, now)
             });
         }

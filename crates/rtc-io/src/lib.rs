@@ -24,6 +24,7 @@ mod stun;
 mod subscription;
 mod tcp;
 mod track;
+mod waker;
 
 pub use budget::Budget;
 pub use description::{Description, DescriptionError, LONGEST_DESCRIPTION};

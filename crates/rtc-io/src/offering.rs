@@ -51,9 +51,9 @@ impl Peer {
 
     /// Offers all tracks that the client shall receive.
     pub(crate) fn offer(&mut self, now: Instant) -> Result<Offer, Error> {
-        self.needs_offer = false;
+        let ending = self.ending_tracks();
         for subscription in &mut self.subscriptions {
-            if subscription.sent.is_none() {
+            if subscription.sent.is_none() && !ending.contains(&subscription.track) {
                 let ssrc = rand::random();
                 let sender = self.connection.add_track(subscription.media_track(ssrc))?;
                 subscription.sent = Some(SentTrack {
@@ -70,7 +70,9 @@ impl Peer {
                 self.connection.remove_track(sent.sender)?;
             }
         }
+        self.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
         self.receive_nothing();
+        self.rest_unused_sections();
         let offers = self.offers.get_or_insert_default();
         offers.last_id += 1;
         offers.is_pending = true;

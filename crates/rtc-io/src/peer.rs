@@ -46,7 +46,7 @@ pub(crate) struct Peer {
     pub(crate) subscriptions: Vec<Subscription>,
     /// The sections of the last offer; `None` before the first.
     pub(crate) sections: Option<Vec<Section>>,
-    channels: Channels,
+    pub(crate) channels: Channels,
     bandwidth: Bandwidth,
     /// A subscription has changed since the client was last asked for an offer.
     pub(crate) needs_offer: bool,
@@ -151,6 +151,13 @@ impl Peer {
         }
     }
 
+    /// The tracks that the next description removes. A new subscription to one waits for the description after it, or
+    /// clients would apply the removal to the new one.
+    pub(crate) fn ending_tracks(&self) -> Vec<TrackId> {
+        let ended = self.subscriptions.iter().filter(|one| one.is_ended);
+        ended.map(|one| one.track.clone()).collect()
+    }
+
     pub(crate) fn set_paused(&mut self, track: &TrackId, is_paused: bool) {
         if let Some(subscription) = self.subscription(track) {
             subscription.is_paused = is_paused;
@@ -231,9 +238,11 @@ impl Peer {
         }
     }
 
-    pub(crate) fn send_data(&mut self, channel: Channel, octets: Bytes, now: Instant) {
+    /// Sends a message. Returns whether its sender should slow down.
+    pub(crate) fn send_data(&mut self, channel: Channel, octets: Bytes, now: Instant) -> bool {
         self.channels
             .send(&mut self.connection, channel, octets, now);
+        self.channels.is_congested(&mut self.connection)
     }
 
     /// Appends the media and feedback that the client has sent.

@@ -9,7 +9,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::peer::{Peer, Received};
 use crate::port::{Port, Route};
-use crate::stun::{is_stun, receiver_ufrag};
+use crate::stun::{is_media, is_rtcp, is_stun, receiver_ufrag};
 use crate::{PeerEvent, PeerEvents, PeerId};
 
 /// The most routes of one client. It has one for each of its addresses and transports.
@@ -27,6 +27,8 @@ pub(crate) struct Peers {
     id_by_route: HashMap<Route, (PeerId, Instant), RandomState>,
     /// Connections that may have something to send or report.
     busy: Vec<PeerId>,
+    /// Media and feedback that wait to be forwarded.
+    received: Vec<Received>,
 }
 
 struct Entry {
@@ -93,8 +95,17 @@ impl Peers {
         };
         *used_at = now;
         let id = *id;
-        self.with(id, |peer| peer.receive(datagram, route, now))
-            .is_some()
+        if let Some(entry) = self.entries.get_mut(&id) {
+            entry.guarded(|peer, _| {
+                peer.receive(datagram, route, now);
+                peer.take_received(&mut self.received);
+            });
+        }
+        // RTP causes neither a response nor an event, and asking the library for them costs a quarter of a packet.
+        if !is_media(datagram) || is_rtcp(datagram) {
+            self.with(id, |_| ());
+        }
+        true
     }
 
     fn receive_check(&mut self, datagram: &[u8], route: Route, now: Instant) -> Option<()> {
@@ -124,15 +135,32 @@ impl Peers {
         }
     }
 
-    /// Takes the media and feedback that clients have sent since the last flush.
+    /// Takes the media and feedback that clients have sent.
     pub(crate) fn take_received(&mut self) -> Vec<Received> {
-        let mut received = Vec::new();
-        for id in &self.busy {
-            if let Some(entry) = self.entries.get_mut(id) {
-                entry.guarded(|peer, _| peer.take_received(&mut received));
-            }
+        std::mem::take(&mut self.received)
+    }
+
+    /// Lets a connection write RTP, which leaves at once and needs no flush.
+    pub(crate) fn send_media(
+        &mut self,
+        id: PeerId,
+        port: &mut Port,
+        write: impl FnOnce(&mut Peer),
+    ) {
+        if let Some(entry) = self.entries.get_mut(&id) {
+            entry.guarded(|peer, _| {
+                write(peer);
+                send_datagrams(peer, port);
+            });
         }
-        received
+    }
+
+    /// The time of the earliest timer.
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
+        self.entries
+            .values()
+            .filter_map(|entry| entry.wakes_at)
+            .min()
     }
 
     /// Sends and reports everything that is due.

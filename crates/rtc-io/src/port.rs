@@ -1,5 +1,6 @@
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
+use std::os::fd::{AsFd as _, BorrowedFd};
 use std::time::Instant;
 
 use nix::sys::socket::{setsockopt, sockopt};
@@ -40,6 +41,10 @@ impl Port {
         setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
         setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
         Ok(Self { udp, tcp })
+    }
+
+    pub(crate) fn descriptors(&self) -> [BorrowedFd<'_>; 2] {
+        [self.udp.as_fd(), self.tcp.descriptor()]
     }
 
     /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection.

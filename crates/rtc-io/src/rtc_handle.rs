@@ -14,6 +14,7 @@ use crate::connection::Candidates;
 use crate::engine::Engine;
 use crate::port::Port;
 use crate::tcp::TcpPort;
+use crate::waker::Waker;
 use crate::{Description, Quality};
 
 /// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
@@ -152,7 +153,8 @@ pub(crate) enum Command {
     SetMuted(TrackId, bool),
     /// The next 20 ms of a caller's track.
     Packet(TrackId, TrackPacket),
-    Send(PeerId, Channel, Bytes),
+    /// A message, and the connection that it came from.
+    Send(PeerId, Channel, Bytes, Option<PeerId>),
     /// The track has ended.
     End(TrackId),
     Close(PeerId),
@@ -166,6 +168,7 @@ pub struct Rtc {
 }
 
 struct Shared {
+    waker: Arc<Waker>,
     commands: Sender<Command>,
     next_peer: AtomicU64,
     address: SocketAddr,
@@ -175,7 +178,7 @@ struct Shared {
 
 /// Owns the thread of the port.
 pub struct RtcOwner {
-    commands: Sender<Command>,
+    rtc: Rtc,
     thread: JoinHandle<()>,
 }
 
@@ -188,11 +191,13 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let tcp_port = config.tcp.local_addr()?.port();
     let port = Port::new(config.udp, TcpPort::new(config.tcp)?)?;
     let (commands, inbox) = bounded(COMMAND_BOUND);
-    let engine = Engine::new(port, inbox);
+    let waker = Arc::new(Waker::new()?);
+    let engine = Engine::new(port, inbox, Arc::clone(&waker));
     let thread = std::thread::Builder::new().name("rtc".to_owned());
     let thread = thread.spawn(|| engine.run())?;
     let shared = Shared {
-        commands: commands.clone(),
+        waker,
+        commands,
         next_peer: AtomicU64::new(1),
         address,
         tcp_port,
@@ -201,7 +206,7 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let rtc = Rtc {
         shared: Arc::new(shared),
     };
-    Ok((rtc, RtcOwner { commands, thread }))
+    Ok((rtc.clone(), RtcOwner { rtc, thread }))
 }
 
 impl Rtc {
@@ -315,15 +320,15 @@ impl Rtc {
     #[must_use]
     pub fn track_sink(&self, track: TrackId) -> Arc<dyn TrackSink> {
         Arc::new(CallerTrack {
-            commands: self.shared.commands.clone(),
+            shared: Arc::clone(&self.shared),
             track,
         })
     }
 
-    /// Sends a message on a data channel. Messages for a slow client are lost, and so are lossy ones for a client that has
-    /// not opened the channel yet.
-    pub fn send(&self, peer: PeerId, channel: Channel, octets: Bytes) {
-        self.send_command(Command::Send(peer, channel, octets));
+    /// Sends a message on a data channel. A slow client slows down the connection `from`. Messages are lost if 8 MiB wait
+    /// all the same, and so are lossy ones for a client that has not opened the channel yet.
+    pub fn send(&self, peer: PeerId, channel: Channel, octets: Bytes, from: Option<PeerId>) {
+        self.send_command(Command::Send(peer, channel, octets, from));
     }
 
     /// Closes a connection. No event follows.
@@ -334,6 +339,7 @@ impl Rtc {
     fn send_command(&self, command: Command) {
         // Fails only after shutdown, when no connection is left.
         let _ = self.shared.commands.send(command);
+        self.shared.waker.wake();
     }
 }
 
@@ -364,7 +370,7 @@ impl RtcOwner {
 
     /// Closes all connections and joins the thread.
     pub fn shutdown(self) {
-        let _ = self.commands.send(Command::Stop);
+        self.rtc.send_command(Command::Stop);
         if self.thread.join().is_err() {
             tracing::error!("the WebRTC thread panicked");
         }
@@ -372,7 +378,7 @@ impl RtcOwner {
 }
 
 struct CallerTrack {
-    commands: Sender<Command>,
+    shared: Arc<Shared>,
     track: TrackId,
 }
 
@@ -380,7 +386,9 @@ impl TrackSink for CallerTrack {
     fn track_packet(&self, packet: TrackPacket) {
         // A packet that the thread cannot take is lost: a media thread must not wait.
         let _ = self
+            .shared
             .commands
             .try_send(Command::Packet(self.track.clone(), packet));
+        self.shared.waker.wake();
     }
 }

@@ -10,6 +10,16 @@ pub(crate) fn is_stun(datagram: &[u8]) -> bool {
     datagram.len() >= HEADER && datagram[0] <= 3
 }
 
+/// Whether a datagram is RTP or RTCP (RFC 7983 §7).
+pub(crate) fn is_media(datagram: &[u8]) -> bool {
+    matches!(datagram.first(), Some(128..=191))
+}
+
+/// Whether a datagram of media is RTCP (RFC 5761 §4).
+pub(crate) fn is_rtcp(datagram: &[u8]) -> bool {
+    matches!(datagram.get(1), Some(192..=223))
+}
+
 /// The receiver's ICE username fragment in a connectivity check: the part of USERNAME before the colon (RFC 8445
 /// §7.2.2). `None` for responses, which have none.
 pub(crate) fn receiver_ufrag(datagram: &[u8]) -> Option<&str> {

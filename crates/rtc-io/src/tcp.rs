@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::os::fd::{AsFd as _, BorrowedFd};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -66,8 +67,9 @@ impl TcpPort {
         })
     }
 
-    pub(crate) fn has_streams(&self) -> bool {
-        !self.streams.is_empty()
+    /// Can be read while the listener or a stream can.
+    pub(crate) fn descriptor(&self) -> BorrowedFd<'_> {
+        self.epoll.0.as_fd()
     }
 
     /// Accepts streams, and gives their datagrams to `receive`, which returns whether one belongs to a connection.

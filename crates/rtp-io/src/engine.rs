@@ -35,6 +35,8 @@ const SLOTS: usize = 4;
 const MAX_READY: usize = 1024;
 /// Calls of `epoll_wait` in one slot at most.
 const MAX_POLLS: usize = 4;
+/// How often the ports of ended calls are read while there are no legs.
+const QUARANTINE_INTERVAL: Duration = Duration::from_millis(50);
 /// Commands handled in one slot at most.
 const COMMAND_BUDGET: usize = 4096;
 /// How long a stopping engine waits for legs that move between shards. A move takes one or two slots.
@@ -111,6 +113,11 @@ impl Engine {
                     Err(_) => return,
                 }
                 clock.restart(Instant::now());
+            } else if self.is_idle() {
+                if let Ok(command) = self.commands.recv_timeout(QUARANTINE_INTERVAL) {
+                    self.handle(command, Instant::now());
+                }
+                clock.restart(Instant::now());
             }
             std::thread::sleep(clock.wait(Instant::now()));
             let began = Instant::now();
@@ -130,8 +137,12 @@ impl Engine {
 
     /// Whether there is nothing to do until the next command.
     fn may_sleep(&self) -> bool {
-        let is_idle = self.index_by_leg.is_empty() && self.handover.is_idle();
-        is_idle && self.quarantine.is_empty() && self.stops_by.is_none()
+        self.is_idle() && self.quarantine.is_empty()
+    }
+
+    /// Whether no audio is due.
+    fn is_idle(&self) -> bool {
+        self.index_by_leg.is_empty() && self.handover.is_idle() && self.stops_by.is_none()
     }
 
     /// Whether the engine can stop: no leg is moving to or from this shard, or the time limit has passed.
@@ -188,6 +199,7 @@ impl Engine {
             }
             Command::SuppressNoise(leg) => self.with(leg, |leg| leg.transcoder.suppress_noise()),
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.is_muted = is_muted),
+            Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.is_deaf = is_deaf),
             Command::SetTrack(leg, sink) => self.with(leg, |leg| leg.set_track(sink)),
             Command::Close(leg) => self.close(leg, now),
             Command::Await(leg) => self.handover.awaits(leg),

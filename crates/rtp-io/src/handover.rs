@@ -100,7 +100,8 @@ impl KeptCommands {
             | Kind::SignalToRoom
             | Kind::Noise
             | Kind::Track
-            | Kind::Mute => {
+            | Kind::Mute
+            | Kind::Deafen => {
                 let stay = self.commands.split_off(self.stay);
                 // The new command replaces earlier ones of the same kind.
                 let others = stay.into_iter().filter(|old| Kind::of(old) != kind);
@@ -137,6 +138,7 @@ enum Kind {
     Noise,
     Track,
     Mute,
+    Deafen,
     /// Begins a stay on this shard.
     Stay,
     /// Ends a stay on this shard.
@@ -158,6 +160,7 @@ impl Kind {
             Command::SuppressNoise(_) => Self::Noise,
             Command::SetTrack(..) => Self::Track,
             Command::Mute(..) => Self::Mute,
+            Command::Deafen(..) => Self::Deafen,
             Command::Attach(..) => Self::Relay,
             Command::Await(_) => Self::Stay,
             Command::Open(..)
@@ -202,6 +205,7 @@ mod tests {
             | Command::SuppressNoise(_)
             | Command::SetTrack(..)
             | Command::Mute(..)
+            | Command::Deafen(..)
             | Command::Attach(..)
             | Command::Relayed(..)
             | Command::Update(..)

@@ -95,6 +95,8 @@ pub(crate) struct Leg {
     is_open: bool,
     /// Nobody hears the peer.
     pub(crate) is_muted: bool,
+    /// The peer hears silence instead of the mix.
+    pub(crate) is_deaf: bool,
     clock: Clock,
     stats: LegStats,
     /// The last payload type reported as not negotiated.
@@ -171,6 +173,7 @@ impl Leg {
                 .then(|| Box::new(InbandDtmf::new(stream.codec))),
             is_open: false,
             is_muted: false,
+            is_deaf: false,
             clock: Clock::new(
                 config.media_timeout,
                 defaults,
@@ -207,6 +210,7 @@ impl Leg {
             inband_dtmf: None,
             is_open: true,
             is_muted: false,
+            is_deaf: false,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),
             other_payload_type: None,

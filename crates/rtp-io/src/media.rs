@@ -252,6 +252,8 @@ pub(crate) enum Command {
     SuppressNoise(LegId),
     /// Stop or resume the peer's audio.
     Mute(LegId, bool),
+    /// Stop or resume the mix for the peer.
+    Deafen(LegId, bool),
     /// Also encode the peer's audio as a track, or stop that.
     SetTrack(LegId, Option<Arc<dyn TrackSink>>),
     Close(LegId),
@@ -286,6 +288,7 @@ impl Command {
             | Self::SuppressNoise(leg)
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
+            | Self::Deafen(leg, _)
             | Self::Close(leg)
             | Self::Await(leg)
             | Self::Move(leg, _) => Some(*leg),
@@ -427,6 +430,11 @@ impl Media {
     /// Stops or resumes the audio that others hear from the peer.
     pub fn mute(&self, leg: LegId, is_muted: bool) {
         self.send(leg, Command::Mute(leg, is_muted));
+    }
+
+    /// Stops or resumes the audio that the peer hears from others.
+    pub fn deafen(&self, leg: LegId, is_deaf: bool) {
+        self.send(leg, Command::Deafen(leg, is_deaf));
     }
 
     /// Also sends the peer's audio to `sink`, while the leg is in a mix. `None` stops that.

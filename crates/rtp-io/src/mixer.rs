@@ -26,7 +26,8 @@ impl Mixer {
         let is_plain = codec == other.transcoder.codec()
             && codec != Codec::Opus
             && one.track.is_none()
-            && other.track.is_none();
+            && other.track.is_none()
+            && !(one.is_deaf || other.is_deaf);
         let is_busy =
             |transcoder: &Transcoder| transcoder.is_prompting() || transcoder.is_altered();
         if !is_plain || is_busy(&one.transcoder) || is_busy(&other.transcoder) {
@@ -59,7 +60,7 @@ impl Mixer {
                 continue;
             }
             let others = self.mix.voices() - usize::from(own.is_some());
-            if others == 0 {
+            if others == 0 || leg.is_deaf {
                 leg.send_frame(None);
                 continue;
             }

@@ -105,6 +105,7 @@ mod tests {
         Sender {
             sid: "PA_1".into(),
             identity: "anna".into(),
+            peer: None,
         }
     }
 

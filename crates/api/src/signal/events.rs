@@ -73,6 +73,6 @@ impl ParticipantSink for EventSink {
             true => Channel::Reliable,
             false => Channel::Lossy,
         };
-        rtc.send(*peer, channel, data::packet(data));
+        rtc.send(*peer, channel, data::packet(data), data.from.peer);
     }
 }

@@ -83,7 +83,16 @@ impl Session {
                 };
                 connection.send(Message::PongResp(pong)).await;
             }
-            Request::Leave(_) => return Err(End::Gone),
+            Request::Leave(_) => return Err(End::Left),
+            Request::PublishDataTrack(request) => {
+                connection
+                    .send(response(
+                        Reason::NotAllowed,
+                        0,
+                        Answered::PublishDataTrack(request),
+                    ))
+                    .await;
+            }
             // A resumed session has kept its state, and subscribers need no later audio features.
             Request::SyncState(_) | Request::UpdateAudioTrack(_) => {}
         }

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Channel, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerEvent, PeerId, Quality,
-    RemovalReason, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
+    Channel, Departure, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerEvent, PeerId,
+    Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
 };
 use tandem_telemetry::instruments::{self, WebrtcLimit};
 use tandem_wire::livekit::DisconnectReason;
@@ -90,14 +90,15 @@ pub(super) struct Shown {
     /// Own tracks that have had a subscriber.
     subscribed: HashSet<TrackId>,
     /// The latest first.
-    departures: VecDeque<(Arc<ParticipantInfo>, Option<RemovalReason>)>,
+    departures: VecDeque<(Arc<ParticipantInfo>, Departure)>,
 }
 
 /// Why a session ends.
 pub(super) enum End {
     /// The client receives the reason.
     Leave(DisconnectReason, Action),
-    /// The client has left, or is gone.
+    Left,
+    /// The client has vanished.
     Gone,
 }
 
@@ -105,14 +106,14 @@ impl End {
     /// The cause, for metrics.
     fn label(&self) -> &'static str {
         match self {
-            Self::Gone => "left",
+            Self::Left => "left",
             Self::Leave(DisconnectReason::DuplicateIdentity, _) => "replaced",
             Self::Leave(DisconnectReason::JoinFailure, _) => "rejected",
             Self::Leave(DisconnectReason::Migration, _) => "moved",
             Self::Leave(DisconnectReason::ServerShutdown, _) => "shutdown",
             Self::Leave(DisconnectReason::StateMismatch, _) => "slow",
             Self::Leave(_, Action::Disconnect) => "removed",
-            Self::Leave(..) => "lost",
+            Self::Gone | Self::Leave(..) => "lost",
         }
     }
 }
@@ -134,7 +135,11 @@ impl Session {
             () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
         };
         instruments::webrtc_ended(end.label());
-        self.rooms.leave(&self.handle);
+        let departure = match end {
+            End::Left | End::Leave(DisconnectReason::Migration, _) => Departure::Left,
+            End::Gone | End::Leave(..) => Departure::Lost,
+        };
+        self.rooms.depart(&self.handle, departure);
         if let End::Leave(reason, action) = end {
             connection.send(to_wire::leave(reason, action)).await;
         }
@@ -288,12 +293,14 @@ impl Session {
 
     fn forward_data(&mut self, channel: Channel, octets: &[u8]) {
         let own = &self.own;
-        let sender = match own.permissions.is_hidden {
-            true => Sender::default(),
-            false => Sender {
-                sid: own.sid.as_str().into(),
-                identity: own.identity.clone(),
-            },
+        let (sid, identity) = match own.permissions.is_hidden {
+            true => ("", ""),
+            false => (own.sid.as_str(), &*own.identity),
+        };
+        let sender = Sender {
+            sid: sid.into(),
+            identity: identity.into(),
+            peer: Some(self.peers.publishing),
         };
         let (is_reliable, is_agent) = (
             channel == Channel::Reliable,
@@ -342,6 +349,8 @@ impl Session {
                 }
                 to_wire::update(vec![participant(&info)])
             }
+            // The client has become hidden.
+            RoomUpdate::Left(info, _) if info.sid == self.own.sid => return Ok(()),
             RoomUpdate::Left(info, reason) => {
                 self.shown.departures.truncate(MAX_DEPARTURES - 1);
                 self.shown

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use prost::Message as _;
 use tandem_model::{ParticipantSid, TrackId};
-use tandem_rooms::{Answer, Offer, ParticipantInfo, Quality, RemovalReason, RoomInfo, Speaker};
+use tandem_rooms::{
+    Answer, Departure, Offer, ParticipantInfo, Quality, RemovalReason, RoomInfo, Speaker,
+};
 use tandem_wire::livekit::participant_info::State;
 use tandem_wire::livekit::{Codec, DisconnectReason, ParticipantInfo as WireParticipant};
 use tandem_wire::livekit_rtc as wire;
@@ -97,9 +99,16 @@ pub(super) fn update(participants: Vec<WireParticipant>) -> Message {
     Message::Update(wire::ParticipantUpdate { participants })
 }
 
-/// A participant that has left; without a reason, it did so by itself.
-pub(super) fn left(info: &ParticipantInfo, reason: Option<RemovalReason>) -> WireParticipant {
-    let reason = reason.map_or(DisconnectReason::ClientInitiated, disconnect_reason);
+/// A participant that has left.
+pub(super) fn left(info: &ParticipantInfo, reason: Departure) -> WireParticipant {
+    let reason = match reason {
+        Departure::Left => DisconnectReason::ClientInitiated,
+        Departure::Removed(reason) => disconnect_reason(reason),
+        Departure::Lost => DisconnectReason::ConnectionTimeout,
+        Departure::Rejected => DisconnectReason::UserRejected,
+        Departure::Unavailable => DisconnectReason::UserUnavailable,
+        Departure::TrunkFailed => DisconnectReason::SipTrunkFailure,
+    };
     WireParticipant {
         state: State::Disconnected.into(),
         disconnect_reason: reason.into(),

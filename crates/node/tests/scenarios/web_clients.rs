@@ -8,6 +8,7 @@ use std::process::{Child, Command};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use serde_json::json;
 use tandem_rtp_proto::Codec;
 
 use crate::cluster::Cluster;
@@ -189,6 +190,31 @@ fn browser_page_and_caller() {
         data.path(),
     );
     page.wait();
+}
+
+#[test]
+fn permissions_of_a_caller() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), "50300-50399", &["--answer", "at-once"]);
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    let mut bert = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 700.0);
+    anna.call();
+    bert.call();
+    for (hears, is_heard) in [(true, false), (false, true), (false, false), (true, true)] {
+        let permission = json!({"can_subscribe": hears, "can_publish": is_heard});
+        let request = json!({"room": "meeting", "identity": "sip_anna", "permission": permission});
+        assert_eq!(
+            node.post("/twirp/livekit.RoomService/UpdateParticipant", &request)
+                .0,
+            200
+        );
+        talk_until(
+            &permission.to_string(),
+            &mut [&mut anna, &mut bert],
+            |phones| (phones[0].loudest() > 1000, phones[1].loudest() > 1000) == (hears, is_heard),
+        );
+    }
 }
 
 /// Runs a script that needs no caller.

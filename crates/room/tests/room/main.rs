@@ -219,3 +219,17 @@ fn agents_neither_fill_nor_keep_a_room() {
     assert!(room.has_ended);
     assert_eq!(room.room.participant_count(), 0);
 }
+
+#[test]
+fn participant_that_hides_is_shown_as_left() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    room.join(web(1), vec![]).expect("joined");
+    room.join(web(2), vec![]).expect("joined");
+    let hidden = Permissions {
+        is_hidden: true,
+        ..Permissions::default()
+    };
+    room.change(|room| room.set_permissions(&sid(2), hidden))
+        .expect("changed");
+    assert_eq!(room.seen.last(), Some(&(web(2).identity.into(), 2, None)));
+}

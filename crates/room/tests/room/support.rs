@@ -5,8 +5,9 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
-    ClientFeatures, JoinError, MediaPath, Notification, Output, ParticipantKind, Permissions,
-    Profile, Reception, Room, Timeouts, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, ParticipantKind,
+    Permissions, Profile, Reception, Room, Timeouts, TrackFeatures, TrackInfo, TrackKind,
+    TrackSource,
 };
 
 pub(crate) const TIMEOUTS: Timeouts = Timeouts {
@@ -96,7 +97,7 @@ impl Observed {
 
     pub(crate) fn leave(&mut self, participant: &ParticipantSid) {
         let now = self.now;
-        self.change(|room| room.leave(participant, now));
+        self.change(|room| room.leave(participant, Departure::Left, now));
         self.gone.insert(participant.clone());
     }
 

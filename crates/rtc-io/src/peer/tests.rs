@@ -336,3 +336,26 @@ fn panic_ends_one_connection() {
     );
     assert_eq!(*events.lock().expect("no panics"), [PeerEvent::Failed]);
 }
+
+#[test]
+fn slow_receiver_slows_its_sender() {
+    let (mut sender, mut receiver) = (Pair::connected(), Pair::connected());
+    let message = Bytes::from(vec![0; 16 << 10]);
+    let sent = (0..100).position(|_| {
+        receiver
+            .peer
+            .send_data(Channel::Reliable, message.clone(), receiver.now)
+    });
+    assert_eq!(sent, Some(32));
+    for _ in 0..20 {
+        let mut channel = sender.client.data_channel(sender.channel).expect("open");
+        channel
+            .send(sender.now, message.clone().into())
+            .expect("queued");
+    }
+    sender.peer.channels.slow_down(sender.now);
+    sender.run(1);
+    assert!(sender.events.len() < 10, "{}", sender.events.len());
+    sender.run(2);
+    assert_eq!(sender.events.len(), 20);
+}

@@ -3,7 +3,7 @@
 pub struct SignalRequest {
     #[prost(
         oneof = "signal_request::Message",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 11, 12, 14, 15, 16, 17"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 11, 12, 14, 15, 16, 17, 19"
     )]
     pub message: ::core::option::Option<signal_request::Message>,
 }
@@ -41,6 +41,9 @@ pub mod signal_request {
         PingReq(super::Ping),
         #[prost(message, tag = "17")]
         UpdateAudioTrack(super::UpdateLocalAudioTrack),
+        /// A PublishDataTrackRequest, which is refused.
+        #[prost(bytes, tag = "19")]
+        PublishDataTrack(::prost::alloc::vec::Vec<u8>),
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -525,7 +528,7 @@ pub struct RequestResponse {
     pub reason: i32,
     #[prost(string, tag = "3")]
     pub message: ::prost::alloc::string::String,
-    #[prost(oneof = "request_response::Request", tags = "5, 6, 7")]
+    #[prost(oneof = "request_response::Request", tags = "5, 6, 7, 10")]
     pub request: ::core::option::Option<request_response::Request>,
 }
 /// Nested message and enum types in `RequestResponse`.
@@ -589,6 +592,8 @@ pub mod request_response {
         Mute(super::MuteTrackRequest),
         #[prost(message, tag = "7")]
         UpdateMetadata(super::UpdateParticipantMetadata),
+        #[prost(bytes, tag = "10")]
+        PublishDataTrack(::prost::alloc::vec::Vec<u8>),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
