@@ -18,7 +18,8 @@ AUDIO = [
     ("loss_percent", "Loss, %", ""),
 ]
 SETUP = [
-    ("cpu_ms_per_room", "CPU per call, ms", "ratio ≤ 0.05"),
+    ("cpu_ms_per_room", "CPU per call, one after another, ms", "ratio ≤ 0.05"),
+    ("cpu_ms_per_room_at_once", "CPU per call, all at once, ms", "ratio ≤ 0.05"),
     ("answer_p50_ms", "INVITE to 200 p50, ms", "≤ 50 ms"),
     ("join_p50_ms", "Join p50, ms", ""),
 ]

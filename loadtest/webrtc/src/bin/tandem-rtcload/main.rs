@@ -114,16 +114,24 @@ impl Load {
         let before = self.cpu()?;
         sleep(SETTLE_TIME).await;
         let idle_share = self.cpu_since(before)?.div_duration_f64(SETTLE_TIME);
+        let cpu_ms_per_room = async |start: Instant, before| -> Result<f64> {
+            sleep(SETTLE_TIME).await;
+            let cpu_ms = ms(self.cpu_since(before)?) - idle_share * ms(start.elapsed());
+            Ok(cpu_ms / f64::from(self.rooms))
+        };
         let (start, before) = (Instant::now(), self.cpu()?);
         let mut times = Vec::new();
         for _ in 0..self.rooms {
             times.push(self.short_call(sip).await?);
         }
-        sleep(SETTLE_TIME).await;
-        let cpu_ms = ms(self.cpu_since(before)?) - idle_share * ms(start.elapsed());
+        let alone_ms = cpu_ms_per_room(start, before).await?;
+        let (start, before) = (Instant::now(), self.cpu()?);
+        try_join_all((0..self.rooms).map(|_| self.short_call(sip))).await?;
+        let together_ms = cpu_ms_per_room(start, before).await?;
         let (joins, answers) = times.into_iter().unzip();
         Ok(json!({
-            "cpu_ms_per_room": cpu_ms / f64::from(self.rooms),
+            "cpu_ms_per_room": alone_ms,
+            "cpu_ms_per_room_at_once": together_ms,
             "join_p50_ms": median(joins),
             "answer_p50_ms": median(answers),
         }))
