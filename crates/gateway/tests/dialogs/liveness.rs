@@ -10,6 +10,8 @@ use tokio::sync::oneshot;
 use crate::bench::{Bench, Phone};
 
 const SILENCE: Duration = Duration::from_secs(15);
+/// The slot of the first call: `slotmap` begins with version 1 and index 1.
+const FIRST_CALL: u64 = (1 << 32) | 1;
 
 /// Reports to the gateway that the media leg of the first call is silent.
 fn report_silence(bench: &Bench) {
@@ -21,7 +23,7 @@ fn report(bench: &Bench, event: MediaEvent) {
     let (handled, wait) = oneshot::channel();
     // Commands are handled in order, and no BYE is on its way.
     for command in [
-        GatewayCommand::Media(0, event),
+        GatewayCommand::Media(FIRST_CALL, event),
         GatewayCommand::AwaitByes(handled),
     ] {
         let posted = bench.sip.command_sender().post(command);
