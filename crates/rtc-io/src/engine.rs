@@ -69,7 +69,7 @@ impl Engine {
                 self.handle(command, begun);
             }
             self.tick(Instant::now());
-            if self.peers.len() > FEW_PEERS {
+            if self.peers.len() > FEW_PEERS || self.port.tcp.is_stalled {
                 std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
             }
         }

@@ -39,6 +39,8 @@ pub(crate) struct TcpPort {
     token_by_address: HashMap<SocketAddr, u64, RandomState>,
     /// The newest streams, the oldest of them first.
     recent: VecDeque<u64>,
+    /// A stream could not be accepted, as without file descriptors. The listener then stays ready.
+    pub(crate) is_stalled: bool,
 }
 
 struct Stream {
@@ -64,6 +66,7 @@ impl TcpPort {
             streams: BTreeMap::new(),
             token_by_address: HashMap::default(),
             recent: VecDeque::new(),
+            is_stalled: false,
         })
     }
 
@@ -78,7 +81,9 @@ impl TcpPort {
         for index in 0..count.unwrap_or_default() {
             let token = self.ready[index].data();
             if token == LISTENER {
-                let _ = (0..MAX_ACCEPTED).try_for_each(|_| self.accept(now));
+                let accepted = (0..MAX_ACCEPTED).try_for_each(|_| self.accept(now));
+                self.is_stalled =
+                    accepted.is_err_and(|error| error.kind() != ErrorKind::WouldBlock);
             } else if let Some(stream) = self.streams.get_mut(&token)
                 && let Err(error) = stream.read(now, &mut receive)
                 && error.kind() != ErrorKind::WouldBlock
