@@ -18,7 +18,9 @@ use tandem_model::{
 use tandem_provisioning::{Actor, Command, Envelope};
 use tandem_rooms::{ParticipantInfo, RoomDefaults, Rooms};
 use tandem_rtp_io::{MediaConfig, MediaOwner, PortRange, start as start_media};
-use tandem_sip_io::{Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser};
+use tandem_sip_io::{
+    CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
+};
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{
     Endpoint, Event, HeaderName, Limits, Message, Method, RefusedNetworks, Transport,
@@ -72,10 +74,17 @@ impl TransactionUser for GatewayWithClock {
 
 /// A gateway with the room `meeting`, which answers at once.
 pub(crate) struct Bench {
-    pub(crate) sip: SipIo<GatewayCommand>,
+    pub(crate) address: SocketAddr,
+    pub(crate) commands: CommandSender<GatewayCommand>,
     pub(crate) plane: ControlPlane,
     rooms: Rooms,
     clock_offset: Arc<AtomicU64>,
+    /// Dropped last, because the log waits until its handles are gone.
+    owners: Owners,
+}
+
+struct Owners {
+    sip: Option<SipIo<GatewayCommand>>,
     resolver: Option<ResolverOwner>,
     media: Option<MediaOwner>,
     owner: Option<ControlPlaneOwner>,
@@ -161,15 +170,19 @@ impl Bench {
             .post(GatewayCommand::Resolver(resolver));
         posted.expect("the gateway accepts commands");
         Self {
-            resolver: Some(resolver_owner),
-            sip,
+            address: sip.listeners()[0].address,
+            commands: sip.command_sender(),
             plane,
             rooms,
             clock_offset,
-            media: Some(media_owner),
-            owner: Some(owner),
-            runtime,
-            _dir: dir,
+            owners: Owners {
+                sip: Some(sip),
+                resolver: Some(resolver_owner),
+                media: Some(media_owner),
+                owner: Some(owner),
+                runtime,
+                _dir: dir,
+            },
         }
     }
 
@@ -192,6 +205,7 @@ impl Bench {
     /// Records a change of the catalog.
     pub(crate) fn execute(&self, command: Command) -> Arc<Envelope> {
         let made = self
+            .owners
             .runtime
             .block_on(self.plane.execute(Actor("test".into()), command));
         made.expect("recorded").envelope
@@ -212,7 +226,7 @@ impl Bench {
 
     /// Ends all calls, as a node does at shutdown.
     pub(crate) fn hang_up_all(&self) {
-        let posted = self.sip.command_sender().post(GatewayCommand::HangUpAll);
+        let posted = self.commands.post(GatewayCommand::HangUpAll);
         posted.expect("the gateway accepts commands");
     }
 
@@ -253,8 +267,11 @@ pub(crate) fn until<T>(what: &str, attempt: impl Fn() -> Option<T>) -> T {
     }
 }
 
-impl Drop for Bench {
+impl Drop for Owners {
     fn drop(&mut self) {
+        if let Some(sip) = self.sip.take() {
+            sip.shutdown();
+        }
         if let Some(resolver) = self.resolver.take() {
             resolver.shutdown();
         }
@@ -315,7 +332,7 @@ impl Phone {
         let port = socket.local_addr().expect("an address").port();
         Self {
             socket,
-            gateway: bench.sip.listeners()[0].address,
+            gateway: bench.address,
             id: format!("c{port}"),
             branches: 0,
             known: RefCell::default(),

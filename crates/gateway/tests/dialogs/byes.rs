@@ -28,10 +28,7 @@ fn challenged_bye_during_shutdown() {
     bench.hang_up_all();
     let bye = phone.expect_request("BYE");
     let (done, mut is_done) = oneshot::channel();
-    let posted = bench
-        .sip
-        .command_sender()
-        .post(GatewayCommand::AwaitByes(done));
+    let posted = bench.commands.post(GatewayCommand::AwaitByes(done));
     posted.expect("the gateway accepts commands");
     phone.answer(&bye, 407, CHALLENGE, "");
     let again = phone.expect_request("BYE");
@@ -50,10 +47,7 @@ fn challenged_bye_without_credentials() {
     let bye = phone.expect_request("BYE");
     phone.answer(&bye, 407, CHALLENGE, "");
     let (done, is_done) = oneshot::channel();
-    let posted = bench
-        .sip
-        .command_sender()
-        .post(GatewayCommand::AwaitByes(done));
+    let posted = bench.commands.post(GatewayCommand::AwaitByes(done));
     posted.expect("the gateway accepts commands");
     is_done.blocking_recv().expect("nothing more can be done");
 }
@@ -66,10 +60,7 @@ fn unanswered_bye() {
     bench.hang_up_all();
     phone.expect_request("BYE");
     let (done, mut is_done) = oneshot::channel();
-    let posted = bench
-        .sip
-        .command_sender()
-        .post(GatewayCommand::AwaitByes(done));
+    let posted = bench.commands.post(GatewayCommand::AwaitByes(done));
     posted.expect("the gateway accepts commands");
     bench.advance_clock(Duration::from_secs(1));
     assert!(is_done.try_recv().is_err(), "the BYE is repeated");

@@ -26,7 +26,7 @@ fn report(bench: &Bench, event: MediaEvent) {
         GatewayCommand::Media(FIRST_CALL, event),
         GatewayCommand::AwaitByes(handled),
     ] {
-        let posted = bench.sip.command_sender().post(command);
+        let posted = bench.commands.post(command);
         posted.expect("the gateway accepts commands");
     }
     wait.blocking_recv().expect("the gateway runs");

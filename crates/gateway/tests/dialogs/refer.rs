@@ -115,7 +115,7 @@ fn refer_connects_target_and_hangs_up_caller() {
 #[test]
 fn numbers_at_this_node_are_called_over_the_trunk() {
     let scene = Scene::new();
-    let gateway = scene.bench.sip.listeners()[0].address;
+    let gateway = scene.bench.address;
     let to = format!("Refer-To: <sip:+4930333@{gateway}>\r\n");
     assert_eq!(scene.caller.ask("REFER", 2, &to, "").status(), 202);
     let invite = scene.invite();
@@ -203,7 +203,7 @@ fn attended_transfer_between_calls_of_this_node() {
     let replaces = other.replaces().replace(": ", "=");
     let (name, value) = replaces.split_once('=').expect("a field");
     let value = value.replace(';', "%3B").replace('=', "%3D");
-    let gateway = scene.bench.sip.listeners()[0].address;
+    let gateway = scene.bench.address;
     let to = format!("Refer-To: <sip:{gateway}?{name}={value}>\r\n");
     assert_eq!(scene.caller.ask("REFER", 2, &to, "").status(), 202);
     assert_eq!(other.expect_bye(), "SIP;cause=200;text=\"replaced\"");
