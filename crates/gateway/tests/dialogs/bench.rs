@@ -165,10 +165,7 @@ impl Bench {
         post.deliver_to(sip.command_sender());
         let resolver = Resolver::start(ResolverConfig::default(), sip.locals());
         let (resolver, resolver_owner) = resolver.expect("a thread");
-        let posted = sip
-            .command_sender()
-            .post(GatewayCommand::Resolver(resolver));
-        posted.expect("the gateway accepts commands");
+        post_and_wait(&sip.command_sender(), GatewayCommand::Resolver(resolver));
         Self {
             address: sip.listeners()[0].address,
             commands: sip.command_sender(),
@@ -265,6 +262,17 @@ pub(crate) fn until<T>(what: &str, attempt: impl Fn() -> Option<T>) -> T {
         assert!(Instant::now() < deadline, "{what}: not in {TIMEOUT:?}");
         std::thread::sleep(Duration::from_millis(1));
     }
+}
+
+/// Waits until the gateway has handled a command, which a SIP message could overtake. No BYE may be on its way.
+pub(crate) fn post_and_wait(commands: &CommandSender<GatewayCommand>, command: GatewayCommand) {
+    let (handled, wait) = tokio::sync::oneshot::channel();
+    for command in [command, GatewayCommand::AwaitByes(handled)] {
+        commands
+            .post(command)
+            .expect("the gateway accepts commands");
+    }
+    wait.blocking_recv().expect("the gateway runs");
 }
 
 impl Drop for Owners {

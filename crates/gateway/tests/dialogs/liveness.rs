@@ -5,9 +5,8 @@ use std::time::Duration;
 use tandem_gateway::GatewayCommand;
 use tandem_model::ReasonCode;
 use tandem_rtp_io::MediaEvent;
-use tokio::sync::oneshot;
 
-use crate::bench::{Bench, Phone};
+use crate::bench::{Bench, Phone, post_and_wait};
 
 const SILENCE: Duration = Duration::from_secs(15);
 /// The slot of the first call: `slotmap` begins with version 1 and index 1.
@@ -20,16 +19,7 @@ fn report_silence(bench: &Bench) {
 
 /// Reports an event of the first call's media leg, and waits until the gateway has handled it.
 fn report(bench: &Bench, event: MediaEvent) {
-    let (handled, wait) = oneshot::channel();
-    // Commands are handled in order, and no BYE is on its way.
-    for command in [
-        GatewayCommand::Media(FIRST_CALL, event),
-        GatewayCommand::AwaitByes(handled),
-    ] {
-        let posted = bench.commands.post(command);
-        posted.expect("the gateway accepts commands");
-    }
-    wait.blocking_recv().expect("the gateway runs");
+    post_and_wait(&bench.commands, GatewayCommand::Media(FIRST_CALL, event));
 }
 
 #[test]
