@@ -15,7 +15,9 @@ mod opus;
 mod prompt;
 mod resample;
 mod signal;
+mod sound;
 pub mod tone;
+mod wav;
 
 pub use codec::{Decoder, Encoder};
 pub use comfort::ComfortNoise;
@@ -27,6 +29,8 @@ pub use opus::encoder_rate;
 pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
 pub use signal::{Signal, SignalTone};
+pub use sound::Sound;
+pub use wav::WavError;
 
 /// Sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;

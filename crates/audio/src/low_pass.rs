@@ -61,7 +61,7 @@ impl LowPass {
 }
 
 #[expect(clippy::cast_possible_truncation, reason = "taps need no more")]
-fn kaiser_sinc(factor: usize, taps: usize) -> Vec<f32> {
+pub(crate) fn kaiser_sinc(factor: usize, taps: usize) -> Vec<f32> {
     let length = factor * taps;
     let middle = (as_f64(length) - 1.0) / 2.0;
     let tap = |index: usize| {

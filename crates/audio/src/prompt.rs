@@ -40,7 +40,7 @@ impl Prompt {
     }
 }
 
-fn decoded(alaw: &[u8]) -> Vec<i16> {
+pub(crate) fn decoded(alaw: &[u8]) -> Vec<i16> {
     PcmaDecoder::new().decode(alaw)
 }
 

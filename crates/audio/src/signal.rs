@@ -65,6 +65,13 @@ impl SignalTone {
         self.signal
     }
 
+    /// The tone and the pause after it.
+    pub(crate) fn into_cycle(mut self) -> Vec<i16> {
+        let mut samples = vec![0; self.of];
+        self.fill(&mut samples);
+        samples
+    }
+
     /// Writes the next samples.
     pub fn fill(&mut self, samples: &mut [i16]) {
         let [one, other] = &mut self.sines;

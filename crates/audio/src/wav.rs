@@ -1,0 +1,197 @@
+//! Decodes WAV files (RIFF; the format tags are those of RFC 2361).
+
+use std::ops::RangeInclusive;
+
+use audio_codec::Decoder as _;
+use audio_codec::pcma::PcmaDecoder;
+use audio_codec::pcmu::PcmuDecoder;
+
+use crate::Sound;
+use crate::low_pass::kaiser_sinc;
+
+const PCM: u16 = 1;
+const FLOAT: u16 = 3;
+const A_LAW: u16 = 6;
+const MU_LAW: u16 = 7;
+/// The real tag follows later in the chunk.
+const EXTENSIBLE: u16 = 0xfffe;
+const RATES: RangeInclusive<u32> = 8_000..=192_000;
+/// The longest sound, which takes 19 MB of memory.
+const MAX_SECONDS: usize = 600;
+/// The length of the resampling filter in samples of the lower rate, and its values for each of them.
+const TAPS: usize = 16;
+const PHASES: usize = 512;
+
+/// Why a file cannot be played.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum WavError {
+    #[error("it is not a WAV file: convert it, as with \"sox IN -b 16 OUT.wav\"")]
+    Malformed,
+    #[error("it has format {tag} with {bits} bits: convert it to PCM with 16 bits")]
+    Encoding { tag: u16, bits: u16 },
+    #[error("its sample rate is {0} Hz: convert it to 8 to 192 kHz")]
+    Rate(u32),
+    #[error("it lasts {0} s: use a file that has audio, and at most {MAX_SECONDS} s")]
+    Length(usize),
+}
+
+/// The chunk `fmt `.
+struct Format {
+    tag: u16,
+    channels: u16,
+    rate: u32,
+    bits: u16,
+}
+
+/// The audio of a file as one channel at [`Sound::RATE`].
+pub(crate) fn decode(file: &[u8]) -> Result<Vec<i16>, WavError> {
+    let format = chunk(file, *b"fmt ").and_then(Format::parse);
+    let (format, data) = format
+        .zip(chunk(file, *b"data"))
+        .ok_or(WavError::Malformed)?;
+    if !RATES.contains(&format.rate) {
+        return Err(WavError::Rate(format.rate));
+    }
+    let samples = format.samples(data)?;
+    let mean = |frame: &[i16]| {
+        frame.iter().copied().map(f32::from).sum::<f32>() / f32::from(format.channels)
+    };
+    let mono: Vec<f32> = samples
+        .chunks_exact(format.channels.into())
+        .map(mean)
+        .collect();
+    let rate = format.rate as usize;
+    match mono.len().div_ceil(rate) {
+        1..=MAX_SECONDS => Ok(resampled(&mono, rate, Sound::RATE as usize)),
+        seconds => Err(WavError::Length(seconds)),
+    }
+}
+
+/// The content of the first chunk with this id.
+fn chunk(file: &[u8], wanted: [u8; 4]) -> Option<&[u8]> {
+    let mut rest = file
+        .strip_prefix(b"RIFF")?
+        .get(4..)?
+        .strip_prefix(b"WAVE")?;
+    loop {
+        let (id, tail) = rest.split_first_chunk()?;
+        let (length, tail) = tail.split_first_chunk()?;
+        // Programs that write to a pipe state a length beyond the end of the file.
+        let length = tail.len().min(u32::from_le_bytes(*length) as usize);
+        if *id == wanted {
+            return tail.get(..length);
+        }
+        rest = tail.get(length.next_multiple_of(2)..)?;
+    }
+}
+
+impl Format {
+    fn parse(chunk: &[u8]) -> Option<Self> {
+        let word = |at: usize| Some(u16::from_le_bytes(*chunk.get(at..)?.first_chunk()?));
+        Some(Self {
+            tag: word(0).filter(|tag| *tag != EXTENSIBLE).or(word(24))?,
+            channels: word(2).filter(|channels| *channels > 0)?,
+            rate: u32::from(word(4)?) | u32::from(word(6)?) << 16,
+            bits: word(14)?,
+        })
+    }
+
+    /// The interleaved samples of all channels.
+    fn samples(&self, data: &[u8]) -> Result<Vec<i16>, WavError> {
+        Ok(match (self.tag, self.bits) {
+            (PCM, 8) => data
+                .iter()
+                .map(|octet| (i16::from(*octet) - 128) << 8)
+                .collect(),
+            (PCM, 16 | 24 | 32) => {
+                let samples = data.chunks_exact(usize::from(self.bits / 8));
+                samples
+                    .filter_map(|sample| sample.last_chunk().copied())
+                    .map(i16::from_le_bytes)
+                    .collect()
+            }
+            (FLOAT, 32) => {
+                let samples = data.as_chunks().0.iter();
+                samples
+                    .map(|sample| (f32::from_le_bytes(*sample) * f32::from(i16::MAX)) as i16)
+                    .collect()
+            }
+            (A_LAW, 8) => PcmaDecoder::new().decode(data),
+            (MU_LAW, 8) => PcmuDecoder::new().decode(data),
+            (tag, bits) => return Err(WavError::Encoding { tag, bits }),
+        })
+    }
+}
+
+/// Converts between any two rates. The resamplers of calls are faster, but only know whole ratios.
+fn resampled(input: &[f32], from: usize, to: usize) -> Vec<i16> {
+    if from == to {
+        return input.iter().map(|sample| *sample as i16).collect();
+    }
+    let filter = kaiser_sinc(PHASES, TAPS);
+    // The distance of two inputs in the filter, and half of the filter's length in inputs.
+    let step = (PHASES * from.min(to)) as f64 / from as f64;
+    let reach = filter.len() as f64 / 2.0 / step;
+    let output = |index: usize| {
+        let start = index as f64 * from as f64 / to as f64 - reach;
+        let first = start.ceil().max(0.0);
+        let (mut at, mut sum) = ((first - start) * step, 0.0);
+        for sample in input.iter().skip(first as usize) {
+            let Some(tap) = filter.get(at as usize) else {
+                break;
+            };
+            sum += sample * tap;
+            at += step;
+        }
+        (sum * step as f32).round() as i16
+    };
+    (0..(input.len() * to).div_ceil(from)).map(output).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tone::{Sine, power};
+
+    /// One second of a tone in stereo, after a chunk of odd length, as written to a pipe.
+    fn file(hertz: f32, rate: u32, bits: u8) -> Vec<u8> {
+        let mut samples = vec![0; rate as usize];
+        Sine::new(hertz, rate, 10_000).fill(&mut samples);
+        let mut file = b"RIFF\0\0\0\0WAVELIST\x01\0\0\0x\0fmt \x10\0\0\0\x01\0\x02\0".to_vec();
+        file.extend(rate.to_le_bytes());
+        file.extend([0, 0, 0, 0, 0, 0, bits, 0]);
+        file.extend(b"data\xff\xff\xff\xff");
+        for sample in samples {
+            let octets = (i32::from(sample) << 16).to_le_bytes();
+            file.extend(octets[4 - usize::from(bits / 8)..].repeat(2));
+        }
+        file
+    }
+
+    #[test]
+    fn pitch_and_level_are_kept() {
+        for (rate, bits) in [(8_000, 16), (16_000, 32), (22_050, 16), (44_100, 24)] {
+            let samples = decode(&file(1_000.0, rate, bits)).expect("valid");
+            assert_eq!(samples.len(), 16_000);
+            let amplitude = 2.0 * power(&samples, 1_000.0, Sound::RATE).sqrt();
+            assert!((amplitude - 10_000.0).abs() < 100.0, "{rate}: {amplitude}");
+        }
+    }
+
+    #[test]
+    fn high_tones_leave_no_alias() {
+        let samples = decode(&file(13_000.0, 44_100, 16)).expect("valid");
+        assert!(power(&samples, 3_000.0, Sound::RATE) < 100.0);
+    }
+
+    #[test]
+    fn unusable_files() {
+        let whole = file(440.0, 8_000, 16);
+        assert!((0..58).all(|length| decode(&whole[..length]).is_err()));
+        assert_eq!(decode(&file(440.0, 0, 16)), Err(WavError::Rate(0)));
+        assert_eq!(
+            decode(&file(440.0, 8_000, 0)),
+            Err(WavError::Encoding { tag: PCM, bits: 0 })
+        );
+    }
+}
