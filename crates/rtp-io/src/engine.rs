@@ -192,7 +192,8 @@ impl Engine {
             Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
             Command::Leave(leg) => self.place(leg, Place::Alone),
             Command::Echo(leg) => self.place(leg, Place::Echo),
-            Command::Play(leg, prompt) => self.with(leg, |leg| leg.transcoder.queue(prompt)),
+            Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder.queue(clip)),
+            Command::Music(leg, music) => self.with(leg, |leg| leg.transcoder.set_music(music)),
             Command::Dial(leg, digits) => self.with(leg, |leg| leg.queue_keys(&digits)),
             Command::Signal(leg, toward, signal) => {
                 self.with(leg, |leg| leg.transcoder.signal(toward, signal));
@@ -337,6 +338,8 @@ impl Engine {
         if old == place {
             return;
         }
+        // The link to the former room's node would time out, and end the call.
+        leg.relay.take_if(|_| old == Place::Relayed);
         match old {
             Place::Alone | Place::Echo | Place::Relayed => self.slots[index % SLOTS]
                 .solos

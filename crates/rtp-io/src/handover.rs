@@ -5,7 +5,7 @@ use crossbeam_channel::{Sender, TrySendError};
 
 use crate::leg::Leg;
 use crate::media::{Command, LegId, Toward};
-use crate::transcoder::PROMPT_BOUND;
+use crate::player::PROMPT_BOUND;
 
 /// Legs that are moving between this shard and others.
 pub(crate) struct Handover {
@@ -98,6 +98,7 @@ impl KeptCommands {
             | Kind::Relay
             | Kind::SignalToPeer
             | Kind::SignalToRoom
+            | Kind::Music
             | Kind::Noise
             | Kind::Track
             | Kind::Mute
@@ -132,6 +133,7 @@ enum Kind {
     Place,
     Relay,
     Prompt,
+    Music,
     Dial,
     SignalToPeer,
     SignalToRoom,
@@ -154,6 +156,7 @@ impl Kind {
             Command::Trust(..) => Self::Trust,
             Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Place,
             Command::Play(..) => Self::Prompt,
+            Command::Music(..) => Self::Music,
             Command::Dial(..) => Self::Dial,
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
@@ -180,6 +183,7 @@ mod tests {
 
     use super::*;
     use crate::media::MixId;
+    use crate::player::Clip;
 
     const LEG: LegId = LegId(7);
 
@@ -200,6 +204,7 @@ mod tests {
             | Command::OpenRelayed(..)
             | Command::Early(_)
             | Command::Dial(..)
+            | Command::Music(..)
             | Command::Trust(..)
             | Command::Signal(..)
             | Command::SuppressNoise(_)
@@ -243,7 +248,7 @@ mod tests {
 
     #[test]
     fn kept_prompts_are_limited() {
-        let plays = (0..100).map(|_| Command::Play(LEG, Prompt::Joining));
+        let plays = (0..100).map(|_| Command::Play(LEG, Clip::Prompt(Prompt::Joining)));
         assert_eq!(kept(plays).len(), PROMPT_BOUND);
     }
 }

@@ -12,6 +12,7 @@ mod input;
 mod leg;
 mod media;
 mod mixer;
+mod player;
 mod ports;
 mod quarantine;
 mod reception;
@@ -31,6 +32,7 @@ pub use media::{
     COMMAND_BOUND, Counters, LegConfig, LegId, LegReport, Media, MediaConfig, MediaEvent,
     MediaEvents, MediaOwner, MixId, Toward, start,
 };
+pub use player::Music;
 pub use ports::{NoPort, PortRange, Reservation};
 pub use relay::{
     NoSession, RELAY_TIMEOUT, Relay, RelayConfig, RelayCounters, RelayKeys, RelayOwner,

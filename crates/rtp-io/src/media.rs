@@ -7,13 +7,14 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use crossbeam_channel::bounded;
-use tandem_audio::{Prompt, Signal};
+use tandem_audio::{Prompt, Signal, Sound};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::{DialString, Signalling};
 
 use crate::dropped::{DropReason, Dropped};
 use crate::engine::Engine;
 use crate::leg::Leg;
+use crate::player::{Clip, Music};
 use crate::ports::Ports;
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::router::Router;
@@ -246,7 +247,8 @@ pub(crate) enum Command {
     Join(LegId, MixId),
     Leave(LegId),
     Echo(LegId),
-    Play(LegId, Prompt),
+    Play(LegId, Clip),
+    Music(LegId, Option<Music>),
     Dial(LegId, Box<DialString>),
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
@@ -283,6 +285,7 @@ impl Command {
             | Self::Leave(leg)
             | Self::Echo(leg)
             | Self::Play(leg, _)
+            | Self::Music(leg, _)
             | Self::Dial(leg, _)
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)
@@ -413,7 +416,18 @@ impl Media {
 
     /// Plays a prompt after those already queued.
     pub fn play(&self, leg: LegId, prompt: Prompt) {
-        self.send(leg, Command::Play(leg, prompt));
+        self.send(leg, Command::Play(leg, Clip::Prompt(prompt)));
+    }
+
+    /// Plays a sound once to the peer, in place of its room, after the queued prompts and sounds. Before the answer, the
+    /// sound waits. No event follows.
+    pub fn announce(&self, leg: LegId, sound: Sound) {
+        self.send(leg, Command::Play(leg, Clip::Sound(sound)));
+    }
+
+    /// Plays music to the peer in place of its room; `None` stops it. Prompts and announcements interrupt it.
+    pub fn set_music(&self, leg: LegId, music: Option<Music>) {
+        self.send(leg, Command::Music(leg, music));
     }
 
     /// Sends DTMF keys after those already queued: as telephone events if the peer accepts them, otherwise as tones.

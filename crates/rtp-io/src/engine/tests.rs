@@ -12,6 +12,7 @@ use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
 
 use super::*;
+use crate::player::Clip;
 use crate::ports::{PortRange, Ports};
 use crate::router::Router;
 
@@ -162,7 +163,7 @@ fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng)
             expected.is_prompting = true;
             world
                 .router
-                .send_to_leg(leg, Command::Play(leg, Prompt::Joining));
+                .send_to_leg(leg, Command::Play(leg, Clip::Prompt(Prompt::Joining)));
         }
         _ => {
             let mix = MixId(random.random_range(0..6));

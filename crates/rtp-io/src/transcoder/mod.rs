@@ -1,5 +1,3 @@
-use std::collections::VecDeque;
-
 use tandem_audio::{
     Decoder, Downsampler, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, Prompt, ROOM_FRAME,
     ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, level_below,
@@ -9,11 +7,7 @@ use tandem_rtp_proto::sdp::OpusPreferences;
 
 use crate::input::{InputFrame, Payload};
 use crate::media::Toward;
-
-/// Prompts that may be queued; a call needs three at most.
-pub(crate) const PROMPT_BOUND: usize = 8;
-/// Samples in 20 ms of a prompt.
-const PROMPT_FRAME: usize = 320;
+use crate::player::{Clip, Music, Player};
 
 /// Frames of G.711 needed to conceal a loss, because a decoder uses the last 40 ms.
 const G711_HISTORY: usize = 2;
@@ -40,9 +34,8 @@ pub(crate) struct Transcoder {
     /// Removes background noise from the peer's audio.
     noise: Option<NoiseSuppressor>,
     down: Option<Box<Downsampler>>,
-    prompts: VecDeque<Prompt>,
-    played: usize,
-    prompt_up: Option<Box<Upsampler>>,
+    /// `None` while there is nothing to play.
+    player: Option<Box<Player>>,
     /// A signal that the peer hears instead of the room.
     to_peer: Option<Box<SignalTone>>,
     /// A signal that the room hears while the peer sends no audio.
@@ -76,9 +69,7 @@ impl Transcoder {
             up: None,
             noise: None,
             down: None,
-            prompts: VecDeque::new(),
-            played: 0,
-            prompt_up: None,
+            player: None,
             to_peer: None,
             to_room: None,
             key: None,
@@ -95,8 +86,7 @@ impl Transcoder {
     pub(crate) fn change(&mut self, codec: Codec, wish: OpusPreferences) {
         let to_peer = self.to_peer.take().map(|tone| tone.signal());
         *self = Self {
-            prompts: std::mem::take(&mut self.prompts),
-            played: self.played,
+            player: self.player.take(),
             to_room: self.to_room.take(),
             noise: self.noise.take(),
             level: self.level,
@@ -235,14 +225,17 @@ impl Transcoder {
         Payload::new(payload, length)
     }
 
-    pub(crate) fn queue(&mut self, prompt: Prompt) {
-        if self.prompts.len() < PROMPT_BOUND {
-            self.prompts.push_back(prompt);
-        }
+    pub(crate) fn queue(&mut self, clip: Clip) {
+        self.player.get_or_insert_default().queue(clip);
+    }
+
+    pub(crate) fn set_music(&mut self, music: Option<Music>) {
+        self.player.get_or_insert_default().set_music(music);
+        self.player.take_if(|player| player.is_idle());
     }
 
     pub(crate) fn is_prompting(&self) -> bool {
-        !self.prompts.is_empty() || self.to_peer.is_some()
+        self.player.is_some() || self.to_peer.is_some()
     }
 
     /// Whether the room hears something other than the peer's original audio.
@@ -276,31 +269,17 @@ impl Transcoder {
         self.encoded(&samples[..count])
     }
 
-    /// Encodes the next 20 ms of the current prompt or signal. Also returns the prompt if it ends with them.
+    /// Encodes the next 20 ms of the current clip, music or signal. Also returns the prompt if it ends with them.
     pub(crate) fn prompt(&mut self) -> Option<(Payload, Option<Prompt>)> {
-        let Some(prompt) = self.prompts.front().copied() else {
+        let Some(player) = &mut self.player else {
             let mut tone = self.to_peer.take()?;
             let payload = self.sounded(&mut tone);
             self.to_peer = Some(tone);
             return Some((payload, None));
         };
-        let rest = prompt.samples().get(self.played..).unwrap_or_default();
-        let mut samples = [0; PROMPT_FRAME];
-        let count = rest.len().min(PROMPT_FRAME);
-        samples[..count].copy_from_slice(&rest[..count]);
-        self.played += PROMPT_FRAME;
-        let ended = (rest.len() <= PROMPT_FRAME).then_some(prompt);
-        if ended.is_some() {
-            self.prompts.pop_front();
-            self.played = 0;
-        }
         let mut room = [0; ROOM_FRAME];
-        self.prompt_up
-            .get_or_insert_with(|| Box::new(Upsampler::new(Prompt::RATE)))
-            .process(&samples, &mut room);
-        if self.prompts.is_empty() {
-            self.prompt_up = None;
-        }
+        let ended = player.fill(&mut room);
+        self.player.take_if(|player| player.is_idle());
         Some((self.encode_for_peer(&room), ended))
     }
 

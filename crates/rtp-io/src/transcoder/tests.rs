@@ -177,9 +177,9 @@ fn prompt_continues_in_another_codec() {
             .collect()
     };
     let mut transcoder = Transcoder::new(Codec::Pcmu, OpusPreferences::default());
-    transcoder.queue(Prompt::Joining);
+    transcoder.queue(Clip::Prompt(Prompt::Joining));
     let whole = frames(&mut transcoder, usize::MAX).len();
-    transcoder.queue(Prompt::Joining);
+    transcoder.queue(Clip::Prompt(Prompt::Joining));
     let before = frames(&mut transcoder, 3).len();
     transcoder.change(Codec::G722, OpusPreferences::default());
     let after = frames(&mut transcoder, usize::MAX);

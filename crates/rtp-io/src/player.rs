@@ -1,0 +1,115 @@
+use std::collections::VecDeque;
+
+use tandem_audio::{Prompt, ROOM_FRAME, Sound, Upsampler};
+
+/// Clips that may be queued; a call needs four at most.
+pub(crate) const PROMPT_BOUND: usize = 8;
+/// Samples in 20 ms of a sound.
+const SOUND_FRAME: usize = 320;
+
+/// Audio that a peer hears in place of its room, until it is stopped.
+#[derive(Clone, Debug)]
+pub struct Music {
+    /// Played once, first.
+    pub intro: Option<Sound>,
+    pub repeated: Sound,
+}
+
+/// Audio that is played once, to its end.
+pub(crate) enum Clip {
+    Prompt(Prompt),
+    Sound(Sound),
+}
+
+/// Plays the clips and the music of one leg. Clips interrupt the music.
+pub(crate) struct Player {
+    clips: VecDeque<Clip>,
+    /// Played samples of the first clip.
+    clip_position: usize,
+    music: Option<Music>,
+    music_position: usize,
+    upsampler: Upsampler,
+}
+
+impl Default for Player {
+    fn default() -> Self {
+        Self {
+            clips: VecDeque::new(),
+            clip_position: 0,
+            music: None,
+            music_position: 0,
+            upsampler: Upsampler::new(Sound::RATE),
+        }
+    }
+}
+
+impl Player {
+    pub(crate) fn queue(&mut self, clip: Clip) {
+        if self.clips.len() < PROMPT_BOUND {
+            self.clips.push_back(clip);
+        }
+    }
+
+    pub(crate) fn set_music(&mut self, music: Option<Music>) {
+        (self.music, self.music_position) = (music, 0);
+    }
+
+    pub(crate) fn is_idle(&self) -> bool {
+        self.clips.is_empty() && self.music.is_none()
+    }
+
+    /// Writes the next 20 ms. Returns the prompt that ends with them.
+    pub(crate) fn fill(&mut self, room: &mut [i16; ROOM_FRAME]) -> Option<Prompt> {
+        let mut frame = [0; SOUND_FRAME];
+        let mut ended = None;
+        if let Some(clip) = self.clips.front() {
+            let (samples, prompt) = match clip {
+                Clip::Prompt(prompt) => (prompt.samples(), Some(*prompt)),
+                Clip::Sound(sound) => (sound.samples(), None),
+            };
+            if read_frame(samples, &mut self.clip_position, &mut frame) {
+                self.clips.pop_front();
+                ended = prompt;
+            }
+        } else if let Some(music) = &mut self.music {
+            let sound = music.intro.as_ref().unwrap_or(&music.repeated);
+            if read_frame(sound.samples(), &mut self.music_position, &mut frame) {
+                music.intro = None;
+            }
+        }
+        self.upsampler.process(&frame, room);
+        ended
+    }
+}
+
+/// Copies the frame at `position`, and advances. After the last frame, rewinds and returns `true`.
+fn read_frame(samples: &[i16], position: &mut usize, frame: &mut [i16; SOUND_FRAME]) -> bool {
+    let rest = samples.get(*position..).unwrap_or_default();
+    let count = rest.len().min(SOUND_FRAME);
+    frame[..count].copy_from_slice(&rest[..count]);
+    let is_last = count == rest.len();
+    *position = if is_last { 0 } else { *position + count };
+    is_last
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clips_precede_intro_and_repeated_music() {
+        let sound = |level: i16| Sound::from(vec![level * 1_000; SOUND_FRAME]);
+        let mut player = Player::default();
+        player.set_music(Some(Music {
+            intro: Some(sound(2)),
+            repeated: sound(3),
+        }));
+        player.queue(Clip::Sound(sound(1)));
+        let levels = std::array::from_fn(|_| {
+            let mut room = [0; ROOM_FRAME];
+            player.fill(&mut room);
+            (room[ROOM_FRAME / 2] + 500) / 1_000
+        });
+        assert_eq!(levels, [1, 2, 3, 3]);
+    }
+}
