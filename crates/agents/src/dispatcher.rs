@@ -1,11 +1,15 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::{JobId, RoomName, WorkerId};
 use tandem_room::{Dispatch, ParticipantInfo, ParticipantKind, RoomSnapshot};
 
 use crate::{Job, JobFault, JobKind, JobState, Worker, WorkerStatus};
+
+/// How long a worker is asked last after its agent did not join. A worker that accepts jobs and does nothing has the
+/// lowest load, and would otherwise delay every call.
+const DEMOTION: Duration = Duration::from_secs(600);
 
 /// The jobs of the rooms on one node, and all workers.
 ///
@@ -21,6 +25,7 @@ pub struct Dispatcher {
 #[derive(Default)]
 struct Pool {
     workers: BTreeMap<WorkerId, Worker>,
+    demoted_until: BTreeMap<WorkerId, Instant>,
     outputs: VecDeque<Output>,
 }
 
@@ -59,6 +64,12 @@ impl Dispatcher {
         self.jobs.values()
     }
 
+    /// The jobs of one room.
+    pub fn jobs_of(&self, room: &RoomName) -> impl Iterator<Item = &Job> {
+        let ids = self.ids_by_room.get(room).into_iter().flatten();
+        ids.filter_map(|id| self.jobs.get(id))
+    }
+
     /// The job with this id.
     #[must_use]
     pub fn job(&self, id: &str) -> Option<&Job> {
@@ -83,6 +94,7 @@ impl Dispatcher {
     /// Removes a worker whose connection has ended.
     pub fn remove_worker(&mut self, id: &WorkerId, now: Instant) {
         self.pool.workers.remove(id);
+        self.pool.demoted_until.remove(id);
         for job in self.jobs.values_mut().filter(|job| job.is_at(id)) {
             if job.is_assigned() {
                 job.enter(JobState::Orphaned, now);
@@ -225,7 +237,11 @@ impl Dispatcher {
                     pool.report(job, JobFault::NoAnswer);
                     pool.offer(job, now);
                 }
-                JobState::Assigned => pool.restart(job, JobFault::NotJoined, now),
+                JobState::Assigned => {
+                    pool.demoted_until
+                        .extend(job.worker.clone().map(|id| (id, now + DEMOTION)));
+                    pool.restart(job, JobFault::NotJoined, now);
+                }
                 JobState::Orphaned => pool.restart(job, JobFault::WorkerLost, now),
                 JobState::Left => job.enter(JobState::Succeeded, now),
                 JobState::Running | JobState::Succeeded | JobState::Failed => {}
@@ -323,8 +339,12 @@ impl Pool {
                 && !worker.status.is_full
                 && !job.asked.contains(id)
         });
-        let best = workers
-            .min_by(|(_, one), (_, other)| one.expected_load().total_cmp(&other.expected_load()));
+        let is_demoted =
+            |id: &WorkerId| self.demoted_until.get(id).is_some_and(|until| now < *until);
+        let best = workers.min_by(|(one_id, one), (other_id, other)| {
+            let by_load = one.expected_load().total_cmp(&other.expected_load());
+            is_demoted(one_id).cmp(&is_demoted(other_id)).then(by_load)
+        });
         if let Some((id, worker)) = best {
             worker.status.jobs = worker.status.jobs.saturating_add(1);
             job.asked.push(id.clone());

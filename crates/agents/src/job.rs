@@ -2,7 +2,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_model::{JobId, WorkerId};
+use tandem_model::{JobId, ReasonCode, WorkerId};
 use tandem_room::{Dispatch, ParticipantInfo, RoomInfo};
 
 /// How long a worker may take to answer an offer before the next one is asked. A later acceptance still counts.
@@ -137,6 +137,19 @@ impl Job {
 }
 
 impl JobFault {
+    /// The notice in the records of the room's calls.
+    #[must_use]
+    pub fn reason(&self) -> ReasonCode {
+        match self {
+            Self::NoWorker => ReasonCode::NoAgentWorker,
+            Self::Declined
+            | Self::NoAnswer
+            | Self::NotJoined
+            | Self::WorkerLost
+            | Self::Reported(_) => ReasonCode::AgentFailed,
+        }
+    }
+
     /// A label for metrics.
     #[must_use]
     pub fn label(&self) -> &'static str {

@@ -225,6 +225,8 @@ fn agent_that_never_joins_is_replaced() {
         &["offer 1 to a", "end 1 at a", "not-joined", "offer 1 to b"],
         JobState::Offered,
     );
+    bench.dispatch("helper", 0);
+    assert_eq!(bench.outputs(), ["offer 2 to b"], "a is demoted");
 }
 
 #[test]

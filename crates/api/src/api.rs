@@ -1,3 +1,4 @@
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -30,6 +31,8 @@ pub struct Api {
     pub(crate) wait_timeout: Duration,
     /// Addresses that outbound trunks must not have.
     pub(crate) refused: RefusedNetworks,
+    /// The names of this node's sounds.
+    pub(crate) sounds: Arc<BTreeSet<String>>,
 }
 
 /// A response and its revision.
@@ -38,6 +41,8 @@ pub struct Answer<T> {
     pub message: T,
     /// The revision that a write led to, or that was read. `None` if the method does not use the catalog.
     pub revision: Option<Revision>,
+    /// Sent as `Tandem-Warning`, in printable ASCII.
+    pub warnings: Vec<String>,
 }
 
 impl<T> Answer<T> {
@@ -45,6 +50,7 @@ impl<T> Answer<T> {
         Self {
             message,
             revision: Some(revision),
+            warnings: Vec::new(),
         }
     }
 }
@@ -54,6 +60,7 @@ impl<T> From<T> for Answer<T> {
         Self {
             message,
             revision: None,
+            warnings: Vec::new(),
         }
     }
 }

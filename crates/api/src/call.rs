@@ -9,6 +9,9 @@ use tandem_model::Revision;
 use crate::context::Context;
 use crate::{ApiError, Code};
 
+/// The header, or gRPC metadata, with a warning about a successful request. May be repeated.
+pub(crate) const WARNING: &str = "tandem-warning";
+
 /// The encoding of a body.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Encoding {
@@ -64,6 +67,7 @@ pub(crate) struct Reply {
     pub(crate) encoding: Encoding,
     pub(crate) body: Bytes,
     pub(crate) revision: Option<Revision>,
+    pub(crate) warnings: Vec<String>,
 }
 
 impl IntoResponse for Reply {
@@ -76,6 +80,9 @@ impl IntoResponse for Reply {
             if let Ok(tag) = HeaderValue::try_from(format!("\"{revision}\"")) {
                 headers.insert(ETAG, tag);
             }
+        }
+        for warning in self.warnings.iter().filter_map(|text| text.parse().ok()) {
+            response.headers_mut().append(WARNING, warning);
         }
         response
     }

@@ -54,6 +54,7 @@ impl Encoding {
             encoding: self,
             body: body.into(),
             revision: answer.revision,
+            warnings: answer.warnings.clone(),
         })
     }
 }

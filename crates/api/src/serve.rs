@@ -1,3 +1,4 @@
+use std::collections::BTreeSet;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -85,6 +86,8 @@ pub struct ApiConfig {
     pub test_phone: Option<SocketAddr>,
     /// Addresses that outbound trunks must not have, besides those of the servers themselves.
     pub refused: RefusedNetworks,
+    /// The names of this node's sounds. A rule with another one gets a warning.
+    pub sounds: BTreeSet<String>,
 }
 
 /// Limits of the API, with defaults.
@@ -258,6 +261,7 @@ fn new_api(
         capture: config.capture.clone(),
         wait_timeout,
         refused,
+        sounds: Arc::new(config.sounds.clone()),
     }
 }
 

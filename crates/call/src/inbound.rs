@@ -1,9 +1,10 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, WaitPolicy};
 
 use crate::pin_entry::{Dialled, PinEntry};
+use crate::wait::Wait;
 use crate::{CallStatus, Input, Output, PinCheck, PinPrompt};
 
 /// An admitted inbound call. Its room is known, or the caller must dial a PIN first.
@@ -17,6 +18,8 @@ pub struct InboundCall {
     /// When the call reaches its maximum duration, ringing included.
     ends_at: Instant,
     acked: bool,
+    /// `None` if the rule has no wait policy.
+    wait: Option<Box<Wait>>,
 }
 
 /// Answer policy and timeouts of an inbound call.
@@ -92,6 +95,7 @@ impl InboundCall {
             outputs: VecDeque::with_capacity(4),
             ends_at: now + config.max_duration,
             acked: false,
+            wait: None,
         };
         call.outputs.push_back(Output::Ring);
         if config.asks_pin {
@@ -107,6 +111,16 @@ impl InboundCall {
         call
     }
 
+    /// Applies the wait policy of the call's rule. Call it for [`Output::Enter`]: before that, a PIN may select another
+    /// rule.
+    pub fn set_wait_policy(&mut self, policy: &WaitPolicy) {
+        if let State::Ringing { gives_up_at, .. } = &mut self.state {
+            // The fallback gets the whole ringing timeout.
+            *gives_up_at += policy.timeout.unwrap_or_default();
+        }
+        self.wait = Some(Box::new(Wait::new(policy)));
+    }
+
     /// Handles an event. Does nothing once the call is over.
     #[expect(
         clippy::needless_pass_by_value,
@@ -117,7 +131,8 @@ impl InboundCall {
             return;
         }
         match input {
-            Input::Entered { heard } => self.on_entered(heard),
+            Input::Entered { heard } => self.on_entered(heard, now),
+            Input::Unattended => self.on_unattended(now),
             Input::Heard => self.on_heard(),
             Input::NotEntered(reason) => self.end(480, reason),
             Input::Cancelled => self.on_cancelled(),
@@ -142,6 +157,7 @@ impl InboundCall {
         if now >= self.ends_at && !matches!(self.state, State::Closing(_) | State::Over) {
             self.end(480, ReasonCode::MaxDuration);
         }
+        self.handle_wait_timeout(now);
         match &mut self.state {
             State::Ringing { gives_up_at, .. } if now >= *gives_up_at => {
                 self.end(480, ReasonCode::RingingTimeout);
@@ -176,7 +192,8 @@ impl InboundCall {
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Active => self.ends_at,
             State::Closing(_) | State::Over => return None,
         };
-        Some(next.min(self.ends_at))
+        let of_wait = self.wait.as_deref().and_then(Wait::deadline);
+        Some(next.min(of_wait.unwrap_or(next)).min(self.ends_at))
     }
 
     /// The next action to carry out.
@@ -194,9 +211,17 @@ impl InboundCall {
         }
     }
 
-    fn on_entered(&mut self, heard: bool) {
+    fn on_entered(&mut self, heard: bool, now: Instant) {
+        let has_sound = self.wait.as_ref().is_some_and(|wait| wait.has_sound);
+        if heard {
+            self.end_wait();
+        } else if self.wait.as_mut().is_some_and(|wait| wait.begin(now)) {
+            self.outputs.push_back(Output::BeginWait);
+        }
         match self.state {
-            State::Ringing { .. } if heard || self.config.answer == AnswerPolicy::AtOnce => {
+            State::Ringing { .. }
+                if heard || has_sound || self.config.answer == AnswerPolicy::AtOnce =>
+            {
                 self.answer()
             }
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
@@ -205,7 +230,33 @@ impl InboundCall {
         }
     }
 
+    fn on_unattended(&mut self, now: Instant) {
+        if self.wait.as_mut().is_some_and(|wait| wait.resume(now)) {
+            self.outputs.push_back(Output::BeginWait);
+        }
+    }
+
+    fn end_wait(&mut self) {
+        if self.wait.as_deref_mut().is_some_and(Wait::end) {
+            self.outputs.push_back(Output::EndWait);
+        }
+    }
+
+    fn handle_wait_timeout(&mut self, now: Instant) {
+        if let Some(wait) = &mut self.wait
+            && wait.deadline().is_some_and(|at| at <= now)
+            && !matches!(self.state, State::Closing(_) | State::Over)
+        {
+            wait.timeout = None;
+            match wait.has_fallback {
+                true => self.outputs.push_back(Output::FallBack),
+                false => self.end(480, ReasonCode::WaitTimeout),
+            }
+        }
+    }
+
     fn on_heard(&mut self) {
+        self.end_wait();
         if matches!(self.state, State::Ringing { .. }) {
             self.answer();
         }

@@ -10,6 +10,8 @@ pub enum Input {
     },
     /// Another participant joined the room.
     Heard,
+    /// The caller's agent has left the room.
+    Unattended,
     /// The room could not be joined.
     NotEntered(ReasonCode),
     /// CANCEL came.
@@ -92,6 +94,12 @@ pub enum Output {
     Play(PinPrompt),
     /// Find the dispatch rule of this PIN, then pass in [`Input::PinChecked`]. `None` if only `#` was dialled.
     CheckPin(Option<String>),
+    /// Play the sounds of the wait policy in place of the room, once the call is answered.
+    BeginWait,
+    /// Let the caller hear the room.
+    EndWait,
+    /// Turn to the fallback of the wait policy. The wait goes on.
+    FallBack,
     /// Send INVITE, then pass in its outcome.
     Invite,
     /// Send CANCEL.

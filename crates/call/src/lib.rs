@@ -13,6 +13,7 @@ mod pin_entry;
 mod referral;
 mod replaces;
 mod transfer;
+mod wait;
 
 pub use call::Call;
 pub use inbound::{AnswerPolicy, CallConfig, InboundCall};

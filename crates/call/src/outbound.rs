@@ -81,7 +81,7 @@ impl OutboundCall {
             Input::AckTimedOut => self.end(ReasonCode::NoAck),
             Input::Transferred => self.end(ReasonCode::Transferred),
             // Only inbound calls receive these.
-            Input::Heard | Input::Cancelled | Input::Acked => {}
+            Input::Heard | Input::Unattended | Input::Cancelled | Input::Acked => {}
             Input::TransportFailed | Input::Digit(_) => {}
             Input::PromptPlayed(_) | Input::PinChecked(_) => {}
         }

@@ -1,6 +1,8 @@
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
+use tandem_audio::Sound;
 use tandem_call::AnswerPolicy;
 use tandem_model::TrunkTerms;
 use tandem_sip_io::Advertised;
@@ -41,6 +43,8 @@ pub struct GatewayConfig {
     pub advertised_media: Advertised,
     /// Host name in Via and Contact, unless the trunk sets another one or the peer is in an internal network.
     pub advertised_host: HostName,
+    /// The operator's announcements and music, by the names that rules use.
+    pub sounds: BTreeMap<String, Sound>,
 }
 
 impl GatewayConfig {
@@ -112,6 +116,7 @@ impl Default for GatewayConfig {
             failover: vec![503],
             advertised_media: Advertised::default(),
             advertised_host: HostName::default(),
+            sounds: BTreeMap::new(),
         }
     }
 }

@@ -96,6 +96,9 @@ impl Gateway {
                 return Some(Input::PinChecked(self.check_pin(slot, pin.as_deref())));
             }
             Output::Status(status) => self.set_status(slot, status),
+            Output::BeginWait => self.begin_wait(slot),
+            Output::EndWait => self.end_wait(slot, endpoint, now),
+            Output::FallBack => self.fall_back(slot),
             Output::Invite => self.invite(slot, endpoint, now),
             Output::Cancel => self.cancel(slot, endpoint, now),
             Output::StartEarly => self.start_early(slot),
@@ -113,6 +116,7 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return Some(Input::NotEntered(ReasonCode::Internal));
         };
+        call.apply_wait_policy();
         let from_headers = std::mem::take(&mut call.facts.from_headers);
         let call = &*call;
         if let Some(leg) = call.media.leg.filter(|_| call.suppresses_noise()) {
@@ -241,6 +245,7 @@ impl Gateway {
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     fn release(&mut self, slot: Slot, reason: ReasonCode, endpoint: &mut Endpoint, now: Instant) {
+        self.end_fallback_call(slot, reason, endpoint, now);
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };

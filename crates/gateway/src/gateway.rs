@@ -8,9 +8,7 @@ use slotmap::SlotMap;
 use tandem_call::{Input, PinPrompt};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, CallId, ReasonCode};
-use tandem_rooms::{
-    Cluster, NotEntered, ParticipantSink, RemovalReason, RoomEvent, RoomUpdate, Rooms,
-};
+use tandem_rooms::{Cluster, ParticipantSink, RoomEvent, RoomUpdate, Rooms};
 use tandem_rtp_io::{Media, MediaEvent, MediaEvents};
 use tandem_sip_io::{CommandSender, LookupResult, Resolver, TransactionUser};
 use tandem_sip_proto::digest::NonceKeeper;
@@ -23,6 +21,7 @@ use tokio::sync::oneshot;
 use crate::GatewayConfig;
 use crate::auth::StaleCredentials;
 use crate::dtmf::DtmfSource;
+use crate::fallback_call::FallbackCalls;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::{CallOrder, TransferOrder};
 use crate::outgoing::slot_of;
@@ -48,6 +47,7 @@ pub struct Gateway {
     pub(crate) ended: VecDeque<(Slot, CallId)>,
     pub(crate) trunk_monitor: TrunkMonitor,
     pub(crate) byes: PendingByes,
+    pub(crate) fallback_calls: FallbackCalls,
     /// Looks up hosts that peers name. Absent until [`GatewayCommand::Resolver`] arrives.
     pub(crate) resolver: Option<Resolver>,
     pub(crate) is_draining: bool,
@@ -81,6 +81,8 @@ pub enum GatewayCommand {
     LastAttributes(u64, Attributes),
     /// Place a call.
     Originate(Box<CallOrder>),
+    /// Place the call to the fallback number of a waiting caller.
+    FallbackCall(u64, Box<CallOrder>),
     /// The looked-up targets of a redirected call.
     Redirected(u64, Box<[u8]>, LookupResult),
     /// The looked-up address of a host name in a peer's SDP.
@@ -193,6 +195,7 @@ impl Gateway {
             ended: VecDeque::new(),
             trunk_monitor,
             byes: PendingByes::default(),
+            fallback_calls: FallbackCalls::default(),
             resolver: None,
             is_draining: false,
         }
@@ -357,7 +360,7 @@ impl TransactionUser for Gateway {
                 self.handle_media_event(Slot::of(cookie), event, endpoint, now);
             }
             GatewayCommand::Room(cookie, event) => {
-                self.feed(Slot::of(cookie), room_input(event), endpoint, now);
+                self.handle_room_event(Slot::of(cookie), event, endpoint, now);
             }
             GatewayCommand::Key(cookie, key) => self.play_key(Slot::of(cookie), key),
             GatewayCommand::LastAttributes(cookie, attributes) => {
@@ -366,6 +369,9 @@ impl TransactionUser for Gateway {
                 }
             }
             GatewayCommand::Originate(order) => self.begin_outbound(*order, endpoint, now),
+            GatewayCommand::FallbackCall(cookie, order) => {
+                self.begin_fallback_call(Slot::of(cookie), *order, endpoint, now);
+            }
             GatewayCommand::Redirected(cookie, uri, found) => {
                 self.redirect(Slot::of(cookie), &uri, found, endpoint, now)
             }
@@ -389,17 +395,7 @@ impl TransactionUser for Gateway {
                 self.trunk_monitor.drain(endpoint, now);
             }
             GatewayCommand::AwaitByes(waiter) => self.byes.notify_when_done(waiter),
-            GatewayCommand::HangUpAll => {
-                let slots: Vec<Slot> = self.calls.keys().collect();
-                for slot in slots {
-                    self.feed(
-                        slot,
-                        Input::HangupRequested(ReasonCode::Draining),
-                        endpoint,
-                        now,
-                    );
-                }
-            }
+            GatewayCommand::HangUpAll => self.hang_up_all(endpoint, now),
         }
     }
 
@@ -431,6 +427,13 @@ impl TransactionUser for Gateway {
 }
 
 impl Gateway {
+    fn hang_up_all(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        for slot in self.calls.keys().collect::<Vec<_>>() {
+            let input = Input::HangupRequested(ReasonCode::Draining);
+            self.feed(slot, input, endpoint, now);
+        }
+    }
+
     fn handle_media_event(
         &mut self,
         slot: Slot,
@@ -487,26 +490,6 @@ fn key_of_media(event: MediaEvent) -> Option<(DtmfSource, char)> {
         | MediaEvent::Returned
         | MediaEvent::RelayLost
         | MediaEvent::Closed(_) => None,
-    }
-}
-
-fn room_input(event: RoomEvent) -> Input {
-    match event {
-        RoomEvent::Heard => Input::Heard,
-        RoomEvent::Entered { heard } => Input::Entered { heard },
-        RoomEvent::NotEntered(NotEntered::Full) => Input::NotEntered(ReasonCode::RoomFull),
-        RoomEvent::NotEntered(NotEntered::Unreachable) | RoomEvent::Lost => {
-            Input::NotEntered(ReasonCode::RoomLost)
-        }
-        RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
-    }
-}
-
-fn reason_of(why: RemovalReason) -> ReasonCode {
-    match why {
-        RemovalReason::DuplicateIdentity => ReasonCode::DuplicateIdentity,
-        RemovalReason::ParticipantRemoved => ReasonCode::Removed,
-        RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
     }
 }
 

@@ -11,7 +11,7 @@ use tandem_control_plane::outbound::{
 use tandem_dispatch::hashed;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
-    Attributes, CallId, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, TrunkId,
+    Attributes, CallId, OutboundTrunk, PhoneNumber, ReasonCode, Revision, RoomName, TrunkId,
     international_prefix,
 };
 use tandem_provisioning::Catalog;
@@ -101,7 +101,7 @@ impl LiveCall {
     }
 
     /// Whether the room does not see the phone number of the peer. This also applies to calls that the peer requests.
-    fn hides_number(&self) -> bool {
+    pub(crate) fn hides_number(&self) -> bool {
         match &self.side {
             Side::Inbound(inbound) => self.facts.is_private || inbound.rule.spec.hide_phone_number,
             Side::Outbound(outbound) => outbound.request.participant.hide_phone_number,
@@ -183,18 +183,7 @@ impl Gateway {
         let here = self.replaced_here(&wanted);
         let dial = dial(&wanted, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
-        let request = OutboundRequest {
-            call: CallId::from_random(rand::random()),
-            rule: None,
-            participant: participant(room, &dial.number, hides_number),
-            dial,
-            region: None,
-            limits: OutboundLimits::default(),
-            wait_until_answered: true,
-            ends_with_asker: false,
-            may_be_repeat: false,
-            revision: catalog.revision(),
-        };
+        let request = request_into_room(dial, room, hides_number, catalog.revision());
         Ok((wanted, request, resolver))
     }
 
@@ -338,7 +327,7 @@ impl Gateway {
 impl crate::Services {
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
     /// one.
-    fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
+    pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
         let gateways = self.plane.gateways();
         let own = self.plane.node_id();
         let here = gateways.iter().find(|gateway| gateway.node == own);
@@ -405,6 +394,27 @@ fn dial(
         dtmf: "".into(),
         trunk: trunk.spec.clone(),
     })
+}
+
+/// A call that this gateway places by itself, into the room of another call.
+pub(crate) fn request_into_room(
+    dial: Dial,
+    room: RoomName,
+    hides_number: bool,
+    revision: Revision,
+) -> OutboundRequest {
+    OutboundRequest {
+        call: CallId::from_random(rand::random()),
+        rule: None,
+        participant: participant(room, &dial.number, hides_number),
+        dial,
+        region: None,
+        limits: OutboundLimits::default(),
+        wait_until_answered: true,
+        ends_with_asker: false,
+        may_be_repeat: false,
+        revision,
+    }
 }
 
 fn participant(room: RoomName, number: &PhoneNumber, hides_number: bool) -> OutboundParticipant {

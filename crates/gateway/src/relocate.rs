@@ -2,11 +2,11 @@
 
 use tandem_control_plane::calls::{CallEvent, MoveStep};
 use tandem_control_plane::outbound::{MoveError, MoveRequest};
-use tandem_rooms::{Entering, Join, ParticipantKind};
+use tandem_rooms::{Entering, Join, ParticipantKind, RoomEvent};
 use tokio::sync::oneshot;
 
 use crate::gateway::{Gateway, sink};
-use crate::live::RoomParticipant;
+use crate::live::{RoomParticipant, Slot};
 
 /// A request to move the participant of a call to another room.
 #[derive(Debug)]
@@ -30,19 +30,26 @@ impl Gateway {
         let _ = order.requester.send(moved);
     }
 
-    /// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
-    /// another node may own the new room, the call is heard in the old room until it has entered, and ends if it cannot
-    /// enter.
     fn relocate(&mut self, request: MoveRequest) -> Result<(), MoveError> {
         let slot = self.slot_by_tag.get(request.call.as_str()).copied();
         let slot = slot.ok_or(MoveError::UnknownCall)?;
+        match self.calls.get(slot) {
+            Some(call) if !call.state_machine.is_answered() => Err(MoveError::NotEstablished),
+            Some(_) | None => self.change_room(slot, request),
+        }
+    }
+
+    /// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
+    /// another node may own the new room, the call is heard in the old room until it has entered, and ends if it cannot
+    /// enter.
+    pub(crate) fn change_room(
+        &mut self,
+        slot: Slot,
+        request: MoveRequest,
+    ) -> Result<(), MoveError> {
         let sink = sink(slot, &self.command_sender);
         let call = self.calls.get_mut(slot).ok_or(MoveError::UnknownCall)?;
-        let participant = call
-            .participant
-            .as_ref()
-            .filter(|_| call.state_machine.is_answered());
-        let attributes = match participant.ok_or(MoveError::NotEstablished)? {
+        let attributes = match call.participant.as_ref().ok_or(MoveError::NotEstablished)? {
             RoomParticipant::Local(handle) => self
                 .services
                 .rooms
@@ -61,11 +68,17 @@ impl Gateway {
             leg: call.media.leg,
             client: None,
             room_config: None,
-            sink,
+            sink: sink.clone(),
             at: tandem_control_plane::now(),
         };
         let participant = match self.cluster.enter(join, call.relayed_audio()) {
-            Entering::Now(Ok(joined)) => RoomParticipant::Local(joined.handle),
+            Entering::Now(Ok(joined)) => {
+                if joined.heard {
+                    // This ends the wait of a caller.
+                    sink.room_event(RoomEvent::Heard);
+                }
+                RoomParticipant::Local(joined.handle)
+            }
             Entering::Now(Err(_)) => return Err(MoveError::Full),
             Entering::Later(handle) => RoomParticipant::Remote(handle),
         };

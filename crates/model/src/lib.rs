@@ -18,6 +18,7 @@ mod secret;
 mod terms;
 mod text;
 mod trunk;
+mod wait;
 mod webhook;
 
 pub use address::{AllowedAddress, InvalidAddress};
@@ -41,6 +42,7 @@ pub use trunk::{
     Auth, CallLimits, CodecChoice, HeaderRules, InboundTrunk, InboundTrunkSpec, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, SipTransport, Stamps,
 };
+pub use wait::{Fallback, InvalidWait, WaitPolicy};
 pub use webhook::{
     InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,
 };

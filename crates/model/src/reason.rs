@@ -175,6 +175,18 @@ reasons! {
     MediaHostUnknown = "media-host-unknown", "The peer's media host name could not be resolved to a reachable address.", "Use a name server that knows the host, or configure the peer to write its IP address into the c= line.";
     /// A request inside the call came from an unknown address.
     ForeignRequest = "foreign-request", "A request inside the call came from an unknown address and was rejected.", "If the address is the peer's, add it to the trunk's allowed_addresses, or set a password on the trunk.";
+    /// The room requested an agent while no worker could take the job.
+    NoAgentWorker = "no-agent-worker", "No worker was available for the agent of the room.", "Start a worker with the rule's agent name; tandem agent list shows the workers.";
+    /// A worker did not bring its agent into the room, or lost it.
+    AgentFailed = "agent-failed", "A worker declined the job, stayed silent, failed, or did not bring its agent into the room.", "Read the worker's log; tandem agent jobs shows the fault while the call lasts.";
+    /// The caller waited for the rule's `tandem.wait.timeout`.
+    WaitTimeout = "wait-timeout", "No agent or person joined the caller within the rule's tandem.wait.timeout.", "Add workers, raise the timeout, or set tandem.wait.fallback.";
+    /// The rule's fallback could not be reached.
+    FallbackFailed = "fallback-failed", "The rule's fallback could not be reached.", "Check the trunk and the record of the call to the fallback number, or the limit of the fallback room.";
+    /// The rule names a sound that the gateway does not have.
+    UnknownSound = "unknown-sound", "The gateway does not have the rule's sound, and played the built-in one.", "Add the sound to [sounds] in the configuration of every gateway.";
+    /// The SIPREC recorder missed all or part of the call.
+    SiprecFailed = "siprec-failed", "The SIPREC recorder missed all or part of the call.", "Search the gateway's log for the call's id, and check the recorder at siprec.uri.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -9,3 +9,4 @@ pub mod cli;
 pub mod config;
 pub mod member;
 pub mod private_data;
+pub mod sounds;

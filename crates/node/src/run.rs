@@ -22,6 +22,7 @@ use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::DEV_KEY;
 use tandem_node::config::sections::Config;
 use tandem_node::config::values::{Answer, LogFormat as ConfigLogFormat, Role, Secret};
+use tandem_node::sounds::load_sounds;
 use tandem_node::{member, private_data};
 use tandem_rooms::{Cluster, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, Relay, RelayOwner};
@@ -144,6 +145,7 @@ fn raise_descriptor_limit() {
 
 async fn build(config: &Config) -> Result<Node> {
     let metrics = instruments::install().context("metrics")?;
+    let gateway = gateway_config(config)?;
     let credentials = Credentials::read(config)?;
     let (plane, plane_owner) = open_log(config, &credentials).await?;
     let media_events = Arc::new(MediaEventForwarder::default());
@@ -170,7 +172,7 @@ async fn build(config: &Config) -> Result<Node> {
         capture: capture.clone(),
         refused: refused.clone(),
     };
-    let (gateway, key) = (gateway_config(config), plane.vault().digest_nonce_key());
+    let key = plane.vault().digest_nonce_key();
     let sip_config = sip_config(config, tls.clone(), &capture, refused.clone());
     let sip = tandem_sip_io::start(sip_config, |command_sender, _| {
         Gateway::new(gateway, services, command_sender, key).in_cluster(rooms.clone())
@@ -347,9 +349,9 @@ fn media_config(config: &Config) -> MediaConfig {
     }
 }
 
-fn gateway_config(config: &Config) -> GatewayConfig {
+fn gateway_config(config: &Config) -> Result<GatewayConfig> {
     let sip = &config.sip;
-    GatewayConfig {
+    Ok(GatewayConfig {
         answer: match sip.answer {
             Answer::WhenHeard => tandem_gateway::AnswerPolicy::WhenHeard,
             Answer::AtOnce => tandem_gateway::AnswerPolicy::AtOnce,
@@ -367,8 +369,9 @@ fn gateway_config(config: &Config) -> GatewayConfig {
         failover: sip.outbound.failover.clone(),
         advertised_media: advertised(config, config.rtp.advertised_ip.or(sip.advertised_ip)),
         advertised_host: HostName::new(sip.advertised_host.as_deref().unwrap_or_default()),
+        sounds: load_sounds(config)?,
         ..GatewayConfig::default()
-    }
+    })
 }
 
 fn resolver_config(config: &Config, refused: RefusedNetworks) -> ResolverConfig {
@@ -453,6 +456,7 @@ fn api_config(
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
         test_phone: None,
+        sounds: config.sounds.keys().cloned().collect(),
         refused: refused_networks(config),
     })
 }

@@ -48,6 +48,31 @@ impl Room {
             .retain(|dispatch| dispatch.id.as_str() != id);
     }
 
+    /// Withdraws all requests for agents, except for `agent_name`. If that agent is new, it is requested with `id`, and
+    /// with the metadata and attributes of the room's first agent.
+    pub fn replace_agents(
+        &mut self,
+        agent_name: Option<&str>,
+        id: DispatchId,
+        created_at: Timestamp,
+    ) {
+        let first = self.dispatches.first().map(|first| first.agent.clone());
+        self.dispatches
+            .retain(|dispatch| Some(&*dispatch.agent.agent_name) == agent_name);
+        if let Some(name) = agent_name.filter(|_| self.dispatches.is_empty()) {
+            let agent = AgentDispatch {
+                agent_name: name.into(),
+                deployment: "".into(),
+                ..first.unwrap_or_default()
+            };
+            self.dispatches.push(Arc::new(Dispatch {
+                id,
+                agent,
+                created_at,
+            }));
+        }
+    }
+
     /// Whether a dispatch names its agent.
     #[must_use]
     pub fn names_agent(&self) -> bool {

@@ -13,6 +13,7 @@ mod participant;
 mod room;
 mod timeouts;
 mod track;
+mod waiting;
 
 pub use audience::{Audience, TrackPermission};
 pub use dispatch::{Dispatch, RoomSnapshot, TooManyDispatches};

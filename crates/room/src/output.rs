@@ -41,8 +41,11 @@ pub enum MediaPath {
 /// An event for one participant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notification {
-    /// The first other participant that may subscribe is in the room.
+    /// The first other participant that may subscribe is in the room. For a caller with a wait policy: an agent or a
+    /// person publishes audio.
     Heard,
+    /// The agent of a caller with a wait policy has left. [`Self::Heard`] may follow again.
+    Unattended,
     /// The participant's permissions no longer allow this track, which has been unpublished.
     Unpublished(TrackId),
     /// The publisher of a track denies it to the participant, or allows it again.

@@ -121,6 +121,8 @@ pub(crate) struct Participant {
     pub(crate) version: u32,
     /// Whether another participant that may subscribe has been in the room at the same time.
     pub(crate) is_heard: bool,
+    /// Whether only an attendant makes this caller heard.
+    pub(crate) needs_attendant: bool,
     /// Whether the participant is connected to the room's mix.
     pub(crate) hears_mix: bool,
 }
@@ -128,6 +130,7 @@ pub(crate) struct Participant {
 impl Participant {
     pub(crate) fn new(profile: Profile, is_heard: bool) -> Self {
         Self {
+            needs_attendant: profile.has_wait_policy(),
             profile,
             tracks: Vec::new(),
             audience: Audience::All,

@@ -101,7 +101,11 @@ impl Room {
         if let Some(index) = replaced {
             self.remove_at(index, RemovalReason::DuplicateIdentity);
         }
-        let is_heard = self.is_echo() || self.participants.iter().any(Participant::can_subscribe);
+        let is_heard = self.is_echo()
+            || match profile.has_wait_policy() {
+                true => self.has_attendant(),
+                false => self.participants.iter().any(Participant::can_subscribe),
+            };
         let index = self.participants.len();
         self.participants.push(Participant::new(profile, is_heard));
         if !is_agent {
@@ -336,15 +340,19 @@ impl Room {
             return;
         }
         for (index, participant) in self.participants.iter_mut().enumerate() {
-            if index != listener && !std::mem::replace(&mut participant.is_heard, true) {
+            if index != listener
+                && !participant.needs_attendant
+                && !std::mem::replace(&mut participant.is_heard, true)
+            {
                 let sid = participant.profile.sid.clone();
                 self.outputs.notify(sid, Notification::Heard);
             }
         }
     }
 
-    /// Shows the state of a participant to all who see the room.
+    /// Shows the state of a participant to all who see the room, and to callers that wait for it.
     pub(crate) fn show(&mut self, index: usize) {
+        self.end_waits(index);
         let participant = &self.participants[index];
         let is_hidden = participant.profile.permissions.is_hidden;
         if is_hidden {
@@ -377,6 +385,7 @@ impl Room {
         self.stop_receiving(index);
         self.unpublish_all(index);
         let participant = self.participants.swap_remove(index);
+        self.resume_waits(&participant);
         self.update_mix();
         participant
     }

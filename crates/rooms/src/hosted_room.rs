@@ -153,6 +153,7 @@ impl HostedRoom {
         };
         match notification {
             Notification::Heard => sink.room_event(RoomEvent::Heard),
+            Notification::Unattended => sink.room_event(RoomEvent::Unattended),
             Notification::Removed { reason, attributes } => {
                 sink.last_attributes(&attributes);
                 sink.room_event(RoomEvent::Removed(reason));
@@ -181,6 +182,13 @@ impl HostedRoom {
     pub(crate) fn show_to(&self, participant: &ParticipantSid, update: &RoomUpdate) {
         if let Some(sink) = self.sink_by_participant.get(participant) {
             sink.room_update(update);
+        }
+    }
+
+    /// Sends an event to all participants.
+    pub(crate) fn broadcast(&self, event: RoomEvent) {
+        for sink in self.sink_by_participant.values() {
+            sink.room_event(event);
         }
     }
 

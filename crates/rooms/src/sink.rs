@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_model::{Attributes, ParticipantSid, TrackId};
+use tandem_model::{Attributes, ParticipantSid, ReasonCode, TrackId};
 use tandem_room::{Departure, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
@@ -86,6 +86,10 @@ impl Data {
 pub enum RoomEvent {
     /// The first other participant who can listen has joined.
     Heard,
+    /// The agent of a caller with a wait policy has left.
+    Unattended,
+    /// A fault for the call's record, such as a missing agent worker. May be repeated.
+    Fault(ReasonCode),
     /// The participant was removed. No call to leave the room is needed.
     Removed(RemovalReason),
     /// Another node has admitted the participant.

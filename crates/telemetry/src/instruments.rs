@@ -32,6 +32,8 @@ const PARTICIPANTS: &str = "tandem_participants";
 const AGENT_WORKERS: &str = "tandem_agent_workers";
 const AGENT_JOBS: &str = "tandem_agent_jobs";
 const AGENT_JOB_FAULTS: &str = "tandem_agent_job_faults_total";
+const WAIT_FALLBACKS: &str = "tandem_wait_fallbacks_total";
+const SIPREC_SESSIONS: &str = "tandem_siprec_sessions_total";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
 const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
 const TURN_ALLOCATIONS: &str = "tandem_turn_allocations";
@@ -165,6 +167,8 @@ fn describe_calls() {
 }
 
 fn describe_clients() {
+    describe_counter!(WAIT_FALLBACKS, Unit::Count, "Fallbacks, by kind");
+    describe_counter!(SIPREC_SESSIONS, Unit::Count, "SIPREC sessions, by outcome");
     describe_gauge!(AGENT_WORKERS, Unit::Count, "Agent workers of all nodes");
     describe_gauge!(
         AGENT_JOBS,
@@ -472,6 +476,16 @@ pub fn agents(workers: usize, waiting: usize, assigned: usize) {
     gauge!(AGENT_WORKERS).set(as_f64(workers));
     gauge!(AGENT_JOBS, "state" => "waiting").set(as_f64(waiting));
     gauge!(AGENT_JOBS, "state" => "assigned").set(as_f64(assigned));
+}
+
+/// Counts a caller that has waited too long. Kinds: `agent`, `number` and `room`.
+pub fn wait_fallback(kind: &'static str) {
+    counter!(WAIT_FALLBACKS, "kind" => kind).increment(1);
+}
+
+/// Counts an ended SIPREC session. `docs/siprec.md` lists the outcomes.
+pub fn siprec_session(outcome: &'static str) {
+    counter!(SIPREC_SESSIONS, "outcome" => outcome).increment(1);
 }
 
 /// Counts a job without an agent. Faults: `no-worker`, `declined`, `no-answer`, `not-joined`, `worker-lost` and `failed`.

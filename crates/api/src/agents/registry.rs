@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_agents::{Availability, Dispatcher, JobKind, Output, Worker, WorkerStatus};
-use tandem_model::{JobId, WorkerId};
+use tandem_model::{JobId, RoomName, WorkerId};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::{JobStatus, JobType};
@@ -68,15 +68,31 @@ impl Agents {
         loop {
             tokio::select! {
                 names = self.rooms.changed().take() => for name in names {
-                    self.change(|state, now| {
-                        let (room, new_id) = (self.rooms.snapshot(&name), || JobId::from_random(rand::random()));
-                        state.dispatcher.update_room(&name, room.as_ref(), new_id, now);
-                    });
+                    self.update_room(&name);
                 },
                 _ = ticks.tick() => self.change(State::tick),
                 () = until(stopped.clone()) => return,
             }
         }
+    }
+
+    fn update_room(&self, name: &RoomName) {
+        self.change(|state, now| {
+            let (room, new_id) = (self.rooms.snapshot(name), || {
+                JobId::from_random(rand::random())
+            });
+            state
+                .dispatcher
+                .update_room(name, room.as_ref(), new_id, now);
+            // A caller may have joined since the fault was reported.
+            for fault in state
+                .dispatcher
+                .jobs_of(name)
+                .filter_map(|job| job.fault.as_ref())
+            {
+                self.rooms.report_fault(name, fault.reason());
+            }
+        });
     }
 
     pub(super) fn read<T>(&self, read: impl FnOnce(&Dispatcher) -> T) -> T {
@@ -138,12 +154,13 @@ impl Agents {
                 Output::Remove(room, identity) => {
                     drop(self.rooms.remove_participant(&room, &identity))
                 }
-                Output::Report(job, fault) => {
-                    let agent = state
-                        .dispatcher
-                        .job(job.as_str())
-                        .map(|job| &*job.dispatch.agent.agent_name);
-                    tracing::warn!(%job, agent, fault = fault.label(), "a job has no agent: see \"tandem agent jobs\"");
+                Output::Report(id, fault) => {
+                    let job = state.dispatcher.job(id.as_str());
+                    if let Some(job) = job {
+                        self.rooms.report_fault(&job.room.name, fault.reason());
+                    }
+                    let agent = job.map(|job| &*job.dispatch.agent.agent_name);
+                    tracing::warn!(job = %id, agent, fault = fault.label(), "a job has no agent: see \"tandem agent jobs\"");
                     instruments::agent_job_fault(fault.label());
                 }
             }

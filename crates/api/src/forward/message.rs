@@ -107,6 +107,7 @@ pub(super) fn answer(served: Result<Reply, ApiError>) -> wire::CallResponse {
         Ok(reply) => Outcome::Answer(wire::Answer {
             body: reply.body,
             revision: reply.revision.map(|revision| revision.0),
+            warnings: reply.warnings,
         }),
         Err(error) => Outcome::Error(error_to_wire(error)),
     };
@@ -127,6 +128,7 @@ pub(super) fn read_answer(
             encoding,
             body: answer.body,
             revision: answer.revision.map(Revision),
+            warnings: answer.warnings,
         }),
         Some(Outcome::Error(error)) => Err(error_from_wire(error)),
         None => Err(ApiError::unknown("the node's answer is malformed")),

@@ -11,7 +11,7 @@ use tonic::{Request, Response, Status};
 
 use crate::admin::watch::{Step, Steps, Watchers};
 use crate::auth::Keys;
-use crate::call::Call;
+use crate::call::{Call, WARNING};
 use crate::context::{Context, NO_TEXT};
 use crate::forward::message::MethodName;
 use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
@@ -73,6 +73,7 @@ impl Grpc {
             .await?;
         Ok(Answer {
             revision: reply.revision,
+            warnings: reply.warnings.clone(),
             message: reply.read()?,
         })
     }
@@ -96,6 +97,9 @@ fn client_timeout(text: &str) -> Option<Duration> {
 
 fn answered<T>(answer: Answer<T>) -> Response<T> {
     let mut response = Response::new(answer.message);
+    for warning in answer.warnings.iter().filter_map(|text| text.parse().ok()) {
+        response.metadata_mut().append(WARNING, warning);
+    }
     if let Some(revision) = answer.revision {
         response
             .metadata_mut()

@@ -38,10 +38,10 @@ impl Api {
         let stored = id.and_then(|id| self.plane.catalog().inbound_trunk(id).cloned());
         let trunk =
             recorded_or_stored(receipt, Event::inbound_trunk, stored).ok_or_else(no_trunk)?;
-        Ok(Answer {
-            message: self.writer().inbound_trunk(&trunk),
-            revision: Some(receipt.revision),
-        })
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer().inbound_trunk(&trunk),
+        ))
     }
 
     fn outbound_answer(
@@ -52,10 +52,10 @@ impl Api {
         let stored = id.and_then(|id| self.plane.catalog().outbound_trunk(id).cloned());
         let trunk =
             recorded_or_stored(receipt, Event::outbound_trunk, stored).ok_or_else(no_trunk)?;
-        Ok(Answer {
-            message: self.writer().outbound_trunk(&trunk),
-            revision: Some(receipt.revision),
-        })
+        Ok(Answer::at(
+            receipt.revision,
+            self.writer().outbound_trunk(&trunk),
+        ))
     }
 
     fn rule_answer(
@@ -67,6 +67,7 @@ impl Api {
         let rule = recorded_or_stored(receipt, Event::dispatch_rule, stored).ok_or_else(no_rule)?;
         Ok(Answer {
             message: self.writer().dispatch_rule(&rule),
+            warnings: self.warn_about(&rule),
             revision: Some(receipt.revision),
         })
     }

@@ -82,6 +82,15 @@ impl VideoSdk {
         Ok((message, Some(receipt.revision)))
     }
 
+    /// The warnings for a rule that was just written; `None` if it has been deleted since.
+    pub(super) fn warn_about_rule(&self, id: &str) -> Option<Vec<String>> {
+        let catalog = self.api.plane.catalog();
+        Some(
+            self.api
+                .warn_about(catalog.dispatch_rule(&rule_id(id).ok()?)?),
+        )
+    }
+
     /// The rule in a request, in the newer form.
     fn rule_object(
         &self,

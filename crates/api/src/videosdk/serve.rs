@@ -57,6 +57,7 @@ impl VideoSdk {
                 encoding: Encoding::Json,
                 body: body.to_string().into(),
                 revision,
+                warnings: Vec::new(),
             };
             return Ok((route.operation.status(), reply));
         }
@@ -127,7 +128,12 @@ impl VideoSdk {
             }
             answered => answered?,
         };
+        let writes_rule = matches!(operation, Operation::CreateRule | Operation::UpdateRule);
+        let rule = body["id"].as_str().filter(|_| writes_rule);
         Ok(Reply {
+            warnings: rule
+                .and_then(|id| self.warn_about_rule(id))
+                .unwrap_or_default(),
             encoding: Encoding::Json,
             body: body.to_string().into(),
             revision,

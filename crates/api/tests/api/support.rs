@@ -115,6 +115,7 @@ impl Servers {
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             webhooks,
             refused: RefusedNetworks::default(),
+            sounds: [].into(),
             rtc: None,
             http_tls: None,
             grpc_tls: None,

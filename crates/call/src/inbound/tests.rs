@@ -265,3 +265,49 @@ fn max_duration_ends_call() {
     let ended = script.wait(Duration::from_secs(3600));
     assert!(ended.contains(&Output::Hangup(ReasonCode::MaxDuration)));
 }
+
+const WAIT_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// A caller that has just begun to wait.
+fn waiting(music: Option<&str>, fallback: Option<&str>) -> Script {
+    let mut script = Script::new(CONFIG);
+    script.call.set_wait_policy(&WaitPolicy {
+        announcement: None,
+        music: music.map(Box::from),
+        timeout: Some(WAIT_TIMEOUT),
+        fallback: fallback.map(|name| tandem_model::Fallback::Agent(name.into())),
+    });
+    assert!(
+        script
+            .after(Input::Entered { heard: false })
+            .contains(&Output::BeginWait)
+    );
+    assert_eq!(script.call.is_answered(), music.is_some());
+    script
+}
+
+#[test]
+fn ringing_timeout_follows_the_fallback() {
+    let mut script = waiting(None, Some("other"));
+    assert!(script.wait(WAIT_TIMEOUT).contains(&Output::FallBack));
+    let later = script.wait(CONFIG.ringing_timeout);
+    assert!(!later.contains(&Output::FallBack));
+    assert_eq!(
+        later.last(),
+        Some(&Output::Release(ReasonCode::RingingTimeout))
+    );
+}
+
+#[test]
+fn wait_resumes_after_a_lost_agent() {
+    let mut script = waiting(Some("default"), None);
+    script.after(Input::Acked);
+    assert_eq!(script.after(Input::Heard), [Output::EndWait]);
+    assert_eq!(script.wait(2 * WAIT_TIMEOUT), []);
+    assert_eq!(script.after(Input::Unattended), [Output::BeginWait]);
+    assert!(
+        script
+            .wait(WAIT_TIMEOUT)
+            .contains(&Output::Hangup(ReasonCode::WaitTimeout))
+    );
+}

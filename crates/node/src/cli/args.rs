@@ -54,6 +54,9 @@ pub struct DevArgs {
     /// UDP ports for media
     #[arg(long, value_name = "FIRST-LAST", default_value = "10000-20000")]
     pub rtp_ports: PortRange,
+    /// WAV file for waiting callers; rules name it without folder and extension. Repeat for several
+    #[arg(long, value_name = "FILE")]
+    pub sound: Vec<PathBuf>,
 }
 
 /// Options of `tandem serve`.

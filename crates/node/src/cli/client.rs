@@ -233,6 +233,11 @@ impl Client {
             .map_err(|error| error.to_string())?;
         let response = self.http.request(request).await;
         let response = response.map_err(|error| root_cause(&error))?;
+        for warning in response.headers().get_all("tandem-warning") {
+            let text = String::from_utf8_lossy(warning.as_bytes());
+            // A closed standard error leaves nowhere to report to.
+            let _ = writeln!(std::io::stderr(), "warning: {text}");
+        }
         let status = response.status().as_u16();
         let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES);
         let answer = answer.collect().await.map_err(|error| error.to_string())?;

@@ -97,6 +97,10 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     config.sip.answer = args.answer;
     // A first call needs only a rule; calls from other machines still need a trunk.
     config.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+    for file in &args.sound {
+        let name = file.file_stem().unwrap_or_default().to_string_lossy();
+        config.sounds.insert(name.into_owned(), file.clone());
+    }
     config.rtp.ports = args.rtp_ports;
     config.limits.calls = args.rtp_ports.pairs();
     config.storage.dir.clone_from(&args.data_dir);

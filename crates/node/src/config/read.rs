@@ -55,6 +55,7 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
         rooms: rooms(file.section("rooms")),
         limits: limits(file.section("limits"), rtp.ports),
         rtp,
+        sounds: file.pairs("sounds", file_name).into_iter().collect(),
         capture: capture(file.section("capture")),
         storage: storage(file.section("storage")),
         secrets: secrets(file.section("secrets")),

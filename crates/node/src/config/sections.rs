@@ -37,6 +37,8 @@ pub struct Config {
     pub webrtc: WebRtc,
     /// Defaults for rooms.
     pub rooms: Rooms,
+    /// WAV files for waiting callers, by the names that rules use.
+    pub sounds: BTreeMap<String, PathBuf>,
     /// Limits of the node as a whole.
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.

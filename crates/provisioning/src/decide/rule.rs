@@ -9,7 +9,7 @@ use crate::merge::{
     change_list, check_list, lift_encryption, merge_attributes, set, sync_encryption,
 };
 use crate::numbers::{common_prefix, replace_prefix};
-use crate::validate::{check_media, check_rule, check_rule_claims};
+use crate::validate::{check_media, check_rule, check_rule_claims, check_wait};
 use crate::{Catalog, DispatchRuleUpdate, Event, Refusal, texts};
 
 pub(super) fn create(
@@ -22,6 +22,7 @@ pub(super) fn create(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
+    check_wait(catalog, &spec.attributes)?;
     check_rule_claims(catalog, None, &spec)?;
     // A created rule always has media options (reference §3.3).
     spec.media.get_or_insert_default();
@@ -93,6 +94,7 @@ pub(super) fn changed(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
+    check_wait(catalog, &spec.attributes)?;
     check_rule_claims(catalog, Some(&stored.id), &spec)?;
     keep_seal(&mut spec.pin, stored.spec.pin.as_ref());
     if spec == stored.spec {

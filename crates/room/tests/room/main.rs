@@ -31,6 +31,36 @@ fn phones_share_one_mix() {
 }
 
 #[test]
+fn waiting_callers_need_an_audio_track() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    for id in [1, 2] {
+        let mut caller = phone(id);
+        caller
+            .attributes
+            .insert("tandem.wait.music".into(), "default".into());
+        caller
+            .attributes
+            .insert("sip.callStatus".into(), "active".into());
+        assert_eq!(room.join(caller, vec![audio(id)]), Ok(false));
+    }
+    let mut agent = web(3);
+    agent.kind = tandem_room::ParticipantKind::Agent;
+    room.join(agent, vec![]).expect("joined");
+    assert_eq!(room.notifications(), []);
+    room.change(|room| room.publish(&sid(3), audio(3)))
+        .expect("allowed");
+    assert_eq!(
+        room.notifications(),
+        [1, 2].map(|id| (sid(id), Notification::Heard))
+    );
+    room.leave(&sid(3));
+    assert_eq!(
+        room.notifications(),
+        [1, 2].map(|id| (sid(id), Notification::Unattended))
+    );
+}
+
+#[test]
 fn web_clients_need_no_mix() {
     let mut room = Observed::new("r", &RoomConfig::default());
     room.join(web(1), vec![audio(1), video(2)]).expect("joined");

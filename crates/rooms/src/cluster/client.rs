@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, ParticipantSid};
+use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::mpsc;
@@ -33,6 +33,7 @@ const CHANGE_BOUND: usize = 64;
 enum Change {
     Attributes(Vec<(String, String)>),
     Key(char),
+    Agents(Option<String>, Timestamp),
 }
 
 /// A participant that is joining, or has joined, a room that may be on another node. Dropping it leaves the room.
@@ -94,9 +95,14 @@ impl RemoteParticipant {
         self.send(Change::Key(key));
     }
 
+    /// [`Rooms::replace_agents`] for the participant's room.
+    pub fn replace_agents(&self, agent_name: Option<&str>, at: Timestamp) {
+        self.send(Change::Agents(agent_name.map(str::to_owned), at));
+    }
+
     fn send(&self, change: Change) {
         if self.changes.try_send(change).is_err() {
-            tracing::warn!("attributes or a key of a caller did not reach the room");
+            tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
     }
 
@@ -173,6 +179,10 @@ impl LocalParticipant {
                 self.rooms.set_attributes(&self.handle, &pairs);
             }
             Change::Key(key) => self.rooms.send(&self.handle, Data::key(key)),
+            Change::Agents(name, at) => {
+                self.rooms
+                    .replace_agents(&self.handle.room, name.as_deref(), at)
+            }
         }
     }
 }
@@ -275,6 +285,16 @@ impl JoinTask {
                         .set_attributes(self.local.request(node, message))
                         .await
                 }
+                Change::Agents(agent_name, at) => {
+                    let message = wire::ReplaceAgentsRequest {
+                        session,
+                        agent_name,
+                        at_unix_nanos: at.unix_nanos,
+                    };
+                    client
+                        .replace_agents(self.local.request(node, message))
+                        .await
+                }
                 Change::Key(key) => {
                     let message = wire::SendKeyRequest {
                         session,
@@ -288,7 +308,7 @@ impl JoinTask {
             tokio::time::timeout(REQUEST_TIMEOUT, sending).await,
             Ok(Ok(_))
         ) {
-            tracing::warn!("attributes or a key of a caller did not reach the room");
+            tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
     }
 
@@ -381,9 +401,14 @@ impl JoinTask {
             }))),
             Some(Notice::Elsewhere(elsewhere)) => Ok(JoinReply::Elsewhere(elsewhere.node)),
             Some(Notice::Full(_)) => Ok(JoinReply::Full),
-            Some(Notice::Heard(_) | Notice::Removed(_) | Notice::Key(_)) | None => {
-                Err(Status::internal("the first message is not an answer"))
-            }
+            Some(
+                Notice::Heard(_)
+                | Notice::Unattended(_)
+                | Notice::Fault(_)
+                | Notice::Removed(_)
+                | Notice::Key(_),
+            )
+            | None => Err(Status::internal("the first message is not an answer")),
         }
     }
 }

@@ -3,7 +3,8 @@
 use std::net::SocketAddr;
 
 use tandem_model::{
-    AgentDispatch, Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
+    AgentDispatch, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomName, RoomSid,
+    Timestamp, TrackId,
 };
 use tandem_room::{
     ClientFeatures, Permissions, Publishing, TrackFeatures, TrackInfo, TrackKind, TrackSource,
@@ -78,6 +79,8 @@ pub(crate) fn session(id: u64, entered: &wire::Entered) -> Result<RelaySession, 
 pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
     match message.notice? {
         Notice::Heard(_) => Some(RoomEvent::Heard),
+        Notice::Unattended(_) => Some(RoomEvent::Unattended),
+        Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
         Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) | Notice::Key(_) => None,
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::Timestamp;
+use tandem_model::{ReasonCode, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, RelayKeys, RelaySession};
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
@@ -21,7 +21,7 @@ use crate::{
 
 /// Messages that may wait to be sent to the caller's node.
 const NOTICE_BOUND: usize = 64;
-/// Keys leave this many places free for the other events, of which a participant has three at most.
+/// Keys and faults leave this many places free for the other events, which are rare.
 const RESERVED_NOTICES: usize = 4;
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
@@ -46,6 +46,8 @@ struct RelayedParticipant {
 enum ParticipantEvent {
     Key(char),
     Heard,
+    Unattended,
+    Fault(ReasonCode),
     Removed(RemovalReason),
     /// No packets arrive from the caller's node any more.
     RelayLost,
@@ -66,6 +68,9 @@ impl ParticipantSink for EventForwarder {
     fn room_event(&self, event: RoomEvent) {
         match event {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
+            RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
+            RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
+            RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
             RoomEvent::Entered { .. } | RoomEvent::NotEntered(_) | RoomEvent::Lost => {}
         }
@@ -123,6 +128,8 @@ impl RelayedParticipant {
                 next = events.recv() => match next {
                     Some(ParticipantEvent::Key(key)) => Notice::Key(key.into()),
                     Some(ParticipantEvent::Heard) => Notice::Heard(wire::Heard {}),
+                    Some(ParticipantEvent::Unattended) => Notice::Unattended(wire::Done {}),
+                    Some(ParticipantEvent::Fault(reason)) => Notice::Fault(reason.code().into()),
                     Some(ParticipantEvent::Removed(why)) => Notice::Removed(to_wire::removed(why)),
                     Some(ParticipantEvent::RelayLost) | None => return,
                 },
@@ -273,6 +280,20 @@ impl wire::rooms_server::Rooms for Service {
             .map_err(|_| Status::invalid_argument("the key is malformed"))?;
         self.rooms
             .send(&self.participant(request.session)?, Data::key(key));
+        Ok(Response::new(wire::Done {}))
+    }
+
+    async fn replace_agents(
+        &self,
+        request: Request<wire::ReplaceAgentsRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        let request = request.into_inner();
+        let room = self.participant(request.session)?.room;
+        let at = Timestamp {
+            unix_nanos: request.at_unix_nanos,
+        };
+        self.rooms
+            .replace_agents(&room, request.agent_name.as_deref(), at);
         Ok(Response::new(wire::Done {}))
     }
 

@@ -1,10 +1,10 @@
 //! The requests of rooms for agents.
 
-use tandem_model::{AgentDispatch, DispatchId, RoomConfig, RoomName, Timestamp};
+use tandem_model::{AgentDispatch, DispatchId, ReasonCode, RoomConfig, RoomName, Timestamp};
 use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
 
 use super::{Rooms, locked};
-use crate::ChangedRooms;
+use crate::{ChangedRooms, RoomEvent};
 
 impl Rooms {
     /// Requests an agent for a room; `None` if the room does not exist.
@@ -20,6 +20,19 @@ impl Rooms {
     /// Withdraws a request for an agent.
     pub fn remove_dispatch(&self, name: &RoomName, id: &str) {
         self.change(name, |room| room.update(|room| room.remove_dispatch(id)));
+    }
+
+    /// Withdraws the agents of a room, and requests the one with `agent_name` in their place.
+    pub fn replace_agents(&self, name: &RoomName, agent_name: Option<&str>, at: Timestamp) {
+        let id = DispatchId::from_random(rand::random());
+        self.change(name, |room| {
+            room.update(|room| room.replace_agents(agent_name, id, at))
+        });
+    }
+
+    /// Adds a notice to the records of all calls in a room, at whichever gateway they are.
+    pub fn report_fault(&self, name: &RoomName, reason: ReasonCode) {
+        self.change(name, |room| room.broadcast(RoomEvent::Fault(reason)));
     }
 
     /// A room of this node with its participants and dispatches.

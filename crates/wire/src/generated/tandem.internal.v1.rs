@@ -670,6 +670,8 @@ pub struct Answer {
     pub body: ::prost::bytes::Bytes,
     #[prost(uint64, optional, tag = "2")]
     pub revision: ::core::option::Option<u64>,
+    #[prost(string, repeated, tag = "3")]
+    pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Error {
@@ -1209,7 +1211,7 @@ pub struct AgentSettings {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6")]
+    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
@@ -1231,6 +1233,12 @@ pub mod room_notice {
         /// A DTMF key that another participant has sent to the caller.
         #[prost(string, tag = "6")]
         Key(::prost::alloc::string::String),
+        /// The caller's agent has left, and the caller waits again.
+        #[prost(message, tag = "7")]
+        Unattended(super::Done),
+        /// A reason code for the call's record.
+        #[prost(string, tag = "8")]
+        Fault(::prost::alloc::string::String),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1282,6 +1290,16 @@ pub struct SendKeyRequest {
     pub session: u64,
     #[prost(string, tag = "2")]
     pub key: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReplaceAgentsRequest {
+    #[prost(fixed64, tag = "1")]
+    pub session: u64,
+    #[prost(string, optional, tag = "2")]
+    pub agent_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// The current time of the requesting node.
+    #[prost(uint64, tag = "3")]
+    pub at_unix_nanos: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindRequest {
@@ -1585,6 +1603,28 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SendKey"));
             self.inner.unary(req, path, codec).await
         }
+        /// Withdraws the agents of a caller's room, and may request another one.
+        pub async fn replace_agents(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReplaceAgentsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/ReplaceAgents",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "ReplaceAgents"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the node that has a room, if this node knows it.
         pub async fn find(
             &mut self,
@@ -1776,6 +1816,11 @@ pub mod rooms_server {
         async fn send_key(
             &self,
             request: tonic::Request<super::SendKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// Withdraws the agents of a caller's room, and may request another one.
+        async fn replace_agents(
+            &self,
+            request: tonic::Request<super::ReplaceAgentsRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
         /// Returns the node that has a room, if this node knows it.
         async fn find(
@@ -2004,6 +2049,51 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SendKeySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/ReplaceAgents" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReplaceAgentsSvc<T: Rooms>(pub Arc<T>);
+                    impl<
+                        T: Rooms,
+                    > tonic::server::UnaryService<super::ReplaceAgentsRequest>
+                    for ReplaceAgentsSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReplaceAgentsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::replace_agents(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReplaceAgentsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -1,0 +1,59 @@
+//! Warnings for rules that are valid, but cannot work yet.
+
+use tandem_model::{DispatchRule, Fallback, WaitPolicy};
+
+use crate::Api;
+
+/// Warnings of one response, and characters of a name in them. Clients limit the size of headers.
+const MAX_WARNINGS: usize = 4;
+const LONGEST_NAME: usize = 64;
+
+impl Api {
+    /// Lists the agents of a rule that have no worker, and its sounds that this node does not have. Also logs them,
+    /// because LiveKit's SDKs do not show headers.
+    pub(crate) fn warn_about(&self, rule: &DispatchRule) -> Vec<String> {
+        let policy = WaitPolicy::of(&rule.spec.attributes)
+            .ok()
+            .flatten()
+            .unwrap_or_default();
+        let agents = rule
+            .spec
+            .room
+            .config
+            .iter()
+            .flat_map(|config| &config.agents);
+        let mut agents: Vec<_> = agents
+            .map(|agent| (&*agent.agent_name, &*agent.deployment))
+            .collect();
+        if let Some(Fallback::Agent(name)) = &policy.fallback {
+            agents.push((name, ""));
+        }
+        self.agents.read(|dispatcher| {
+            for (_, worker) in dispatcher.workers() {
+                agents.retain(|agent| *agent != (&*worker.agent_name, &*worker.deployment));
+            }
+        });
+        let agents = agents.iter().map(|(name, _)| {
+            let name = quoted(name);
+            format!("no worker is registered for the agent {name}: start one, or callers wait")
+        });
+        let sounds = policy
+            .own_sounds()
+            .filter(|name| !self.sounds.contains(*name))
+            .map(|name| {
+                let name = quoted(name);
+                format!("the sound {name} is unknown: add it to [sounds] of every gateway")
+            });
+        let warnings: Vec<_> = agents.chain(sounds).take(MAX_WARNINGS).collect();
+        for warning in &warnings {
+            tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
+        }
+        warnings
+    }
+}
+
+/// A name in printable ASCII, as headers and gRPC metadata require.
+fn quoted(name: &str) -> String {
+    let escaped: String = name.escape_default().take(LONGEST_NAME).collect();
+    format!("\"{escaped}\"")
+}

@@ -1,0 +1,64 @@
+use std::time::{Duration, Instant};
+
+use tandem_model::WaitPolicy;
+
+/// The wait of a caller for an agent or a person.
+pub(crate) struct Wait {
+    /// The call must be answered, so that the caller hears the rule's sounds.
+    pub(crate) has_sound: bool,
+    pub(crate) has_fallback: bool,
+    /// `None` once it has passed: a call has one fallback.
+    pub(crate) timeout: Option<Duration>,
+    state: State,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    Entering,
+    WaitingSince(Instant),
+    Attended,
+}
+
+impl Wait {
+    pub(crate) fn new(policy: &WaitPolicy) -> Self {
+        Self {
+            has_sound: policy.announcement.is_some() || policy.music.is_some(),
+            has_fallback: policy.fallback.is_some(),
+            timeout: policy.timeout,
+            state: State::Entering,
+        }
+    }
+
+    /// The caller has entered a room without an attendant. Returns whether the wait begins, as it does in the first room.
+    pub(crate) fn begin(&mut self, now: Instant) -> bool {
+        self.wait_after(State::Entering, now)
+    }
+
+    /// The agent has left. Returns whether the wait begins again.
+    pub(crate) fn resume(&mut self, now: Instant) -> bool {
+        self.wait_after(State::Attended, now)
+    }
+
+    /// An attendant is there. Returns whether the caller was waiting.
+    pub(crate) fn end(&mut self) -> bool {
+        matches!(
+            std::mem::replace(&mut self.state, State::Attended),
+            State::WaitingSince(_)
+        )
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Instant> {
+        match self.state {
+            State::WaitingSince(since) => Some(since + self.timeout?),
+            State::Entering | State::Attended => None,
+        }
+    }
+
+    fn wait_after(&mut self, expected: State, now: Instant) -> bool {
+        let begins = self.state == expected;
+        if begins {
+            self.state = State::WaitingSince(now);
+        }
+        begins
+    }
+}

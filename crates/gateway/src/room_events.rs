@@ -1,0 +1,42 @@
+//! Passes the events of a room to the call of a participant.
+
+use std::time::Instant;
+
+use tandem_call::Input;
+use tandem_model::ReasonCode;
+use tandem_rooms::{NotEntered, RemovalReason, RoomEvent};
+use tandem_sip_proto::Endpoint;
+
+use crate::gateway::Gateway;
+use crate::live::Slot;
+
+impl Gateway {
+    pub(crate) fn handle_room_event(
+        &mut self,
+        slot: Slot,
+        event: RoomEvent,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let input = match event {
+            RoomEvent::Heard => Input::Heard,
+            RoomEvent::Unattended => Input::Unattended,
+            RoomEvent::Fault(reason) => return self.notice(slot, reason),
+            RoomEvent::Entered { heard } => Input::Entered { heard },
+            RoomEvent::NotEntered(NotEntered::Full) => Input::NotEntered(ReasonCode::RoomFull),
+            RoomEvent::NotEntered(NotEntered::Unreachable) | RoomEvent::Lost => {
+                Input::NotEntered(ReasonCode::RoomLost)
+            }
+            RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
+        };
+        self.feed(slot, input, endpoint, now);
+    }
+}
+
+fn reason_of(why: RemovalReason) -> ReasonCode {
+    match why {
+        RemovalReason::DuplicateIdentity => ReasonCode::DuplicateIdentity,
+        RemovalReason::ParticipantRemoved => ReasonCode::Removed,
+        RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
+    }
+}

@@ -1,0 +1,126 @@
+//! Callers that wait for an agent or a person: their music and their fallback.
+
+use std::time::Instant;
+
+use tandem_audio::Sound;
+use tandem_call::Call;
+use tandem_control_plane::outbound::MoveRequest;
+use tandem_model::{Fallback, ReasonCode, RoomName, WaitPolicy};
+use tandem_rtp_io::Music;
+use tandem_sip_proto::Endpoint;
+use tandem_telemetry::instruments;
+
+use crate::gateway::Gateway;
+use crate::incoming::inbound_entry;
+use crate::live::{LiveCall, RoomParticipant, Side, Slot};
+
+impl LiveCall {
+    fn wait_policy(&self) -> Option<WaitPolicy> {
+        match &self.side {
+            // Only a rule that an earlier release has stored can be invalid.
+            Side::Inbound(inbound) => WaitPolicy::of(&inbound.rule.spec.attributes).ok()?,
+            Side::Outbound(_) => None,
+        }
+    }
+
+    /// Passes the wait policy of the rule to the state machine.
+    pub(crate) fn apply_wait_policy(&mut self) {
+        if let (Some(policy), Call::Inbound(call)) = (self.wait_policy(), &mut self.state_machine) {
+            call.set_wait_policy(&policy);
+        }
+    }
+}
+
+impl Gateway {
+    /// Starts the rule's sounds. Without music, a caller that is answered hears ringback.
+    pub(crate) fn begin_wait(&mut self, slot: Slot) {
+        let Some(policy) = self.calls.get(slot).and_then(|call| call.wait_policy()) else {
+            return;
+        };
+        let sounds = &self.config.sounds;
+        if policy.own_sounds().any(|name| !sounds.contains_key(name)) {
+            self.notice(slot, ReasonCode::UnknownSound);
+        }
+        let sound = |name: Option<Box<str>>, built_in: fn() -> Sound| {
+            Some(sounds.get(&*name?).cloned().unwrap_or_else(built_in))
+        };
+        let music = Music {
+            intro: sound(policy.announcement, Sound::please_hold),
+            repeated: sound(policy.music, Sound::music).unwrap_or_else(Sound::ringback),
+        };
+        self.with_leg(slot, |media, leg| media.set_music(leg, Some(music)));
+    }
+
+    pub(crate) fn end_wait(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+        self.with_leg(slot, |media, leg| media.set_music(leg, None));
+        self.settle_fallback_call(slot, endpoint, now);
+    }
+
+    /// Turns to the rule's fallback. If that fails, the caller goes on waiting.
+    pub(crate) fn fall_back(&mut self, slot: Slot) {
+        let Some(fallback) = self
+            .calls
+            .get(slot)
+            .and_then(|call| call.wait_policy()?.fallback)
+        else {
+            return;
+        };
+        self.notice(slot, ReasonCode::WaitTimeout);
+        let (kind, begun) = match fallback {
+            Fallback::Agent(name) => ("agent", self.replace_agents(slot, Some(&name))),
+            Fallback::Number(number, trunk) => {
+                ("number", self.order_fallback_call(slot, &number, &trunk))
+            }
+            Fallback::Room(room) => ("room", self.move_to_fallback(slot, room)),
+        };
+        instruments::wait_fallback(kind);
+        if begun.is_none() {
+            self.notice(slot, ReasonCode::FallbackFailed);
+        }
+    }
+
+    /// Withdraws the agents of the call's room, and may request another one. `None` if the call has no room.
+    pub(crate) fn replace_agents(&self, slot: Slot, agent_name: Option<&str>) -> Option<()> {
+        let now = tandem_control_plane::now();
+        match self.calls.get(slot)?.participant.as_ref()? {
+            RoomParticipant::Local(handle) => {
+                self.services
+                    .rooms
+                    .replace_agents(&handle.room, agent_name, now)
+            }
+            RoomParticipant::Remote(handle) => handle.replace_agents(agent_name, now),
+            RoomParticipant::Removed(_) => return None,
+        }
+        Some(())
+    }
+
+    fn move_to_fallback(&mut self, slot: Slot, room: RoomName) -> Option<()> {
+        let call = self.calls.get(slot)?;
+        let Side::Inbound(inbound) = &call.side else {
+            return None;
+        };
+        // A caller that entered its own room again would replace itself, and be hung up.
+        if self.services.plane.calls().get(&call.id)?.room? == room {
+            return None;
+        }
+        let entry = inbound_entry(&self.cluster, call, inbound)?;
+        let request = MoveRequest {
+            call: call.id.clone(),
+            room,
+            identity: entry.identity,
+            name: entry.name,
+            metadata: entry.metadata,
+        };
+        self.change_room(slot, request).ok()
+    }
+
+    /// Adds a notice to the record of a call.
+    pub(crate) fn notice(&self, slot: Slot, reason: ReasonCode) {
+        if let Some(call) = self.calls.get(slot) {
+            self.services
+                .plane
+                .calls()
+                .update(&call.id, |record| record.notice(reason));
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! The operator's WAV files.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+use tandem_audio::Sound;
+
+use crate::config::Config;
+
+/// Reads the WAV file that a key of the configuration names.
+///
+/// # Errors
+/// The file cannot be read or played. The error names key and file.
+pub fn load_sound(key: &str, file: &Path) -> Result<Sound> {
+    let place = || format!("{key} is \"{}\"", file.display());
+    let octets = std::fs::read(file).with_context(place)?;
+    Sound::from_wav(&octets).with_context(place)
+}
+
+/// Reads all files of `[sounds]`.
+///
+/// # Errors
+/// As [`load_sound`].
+pub fn load_sounds(config: &Config) -> Result<BTreeMap<String, Sound>> {
+    let files = config.sounds.iter();
+    files
+        .map(|(name, file)| Ok((name.clone(), load_sound(&format!("sounds.{name}"), file)?)))
+        .collect()
+}
