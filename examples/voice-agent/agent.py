@@ -10,7 +10,8 @@ from livekit import agents, rtc
 RATE = 22050
 MENU = "Hello, this is Tandem. Press 1 for the time, or the pound key to hang up."
 
-server = agents.AgentServer(port=0, host="127.0.0.1", num_idle_processes=1, load_fnc=lambda server: len(server.active_jobs) / 20)
+server = agents.AgentServer(port=0, host="127.0.0.1", num_idle_processes=1, initialize_process_timeout=60,
+                            load_fnc=lambda server: len(server.active_jobs) / 20)
 
 
 async def say(source, text):

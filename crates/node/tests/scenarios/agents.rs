@@ -2,7 +2,6 @@
 
 use std::net::SocketAddr;
 use std::os::unix::process::CommandExt as _;
-use std::path::Path;
 use std::process::{Child, Command};
 use std::time::Instant;
 
@@ -10,46 +9,56 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_sip_proto::Method;
 use tempfile::NamedTempFile;
 
 use crate::cluster::Cluster;
 use crate::support::{Node, Phone, post, talk_until, twirp_write, until};
 use crate::{direct, tool};
 
-const ECHO: &str = "tests/interop/echo_agent.py";
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+pub(crate) const ECHO: &str = "tests/interop/echo_agent.py";
+pub(crate) const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// A worker and its agents, which are killed when it is dropped.
-struct Worker {
+pub(crate) struct Worker {
     child: Child,
     log: NamedTempFile,
 }
 
 impl Worker {
     /// `None` if `livekit-agents` is not installed.
-    fn start(node: SocketAddr, script: &str, agent_name: &str) -> Option<Self> {
+    pub(crate) fn start(node: SocketAddr, script: &str, agent_name: &str) -> Option<Self> {
         let python = format!("{ROOT}/target/tools/agents/bin/python");
         if !tool(&python) {
             return None;
         }
-        let log = NamedTempFile::new().expect("a file");
-        let output = || log.as_file().try_clone().expect("one more");
-        let child = Command::new(python)
+        let mut command = Command::new(python);
+        command
             .args([script, "start"])
-            .current_dir(ROOT)
             .env("LIVEKIT_URL", format!("ws://{node}"))
             .env("LIVEKIT_API_KEY", "devkey")
             .env("LIVEKIT_API_SECRET", "secret")
-            .env("AGENT_NAME", agent_name)
+            .env("AGENT_NAME", agent_name);
+        Some(Self::run(&mut command))
+    }
+
+    /// Runs a command in the root of the repository.
+    pub(crate) fn run(command: &mut Command) -> Self {
+        let log = NamedTempFile::new().expect("a file");
+        let output = || log.as_file().try_clone().expect("one more");
+        let child = command
+            .current_dir(ROOT)
             .stdout(output())
             .stderr(output())
             .process_group(0)
             .spawn();
-        Some(Self {
+        Self {
             child: child.expect("it runs"),
             log,
-        })
+        }
+    }
+
+    pub(crate) fn output(&self) -> String {
+        std::fs::read_to_string(&self.log).unwrap_or_default()
     }
 }
 
@@ -62,13 +71,13 @@ impl Drop for Worker {
         );
         let _ = self.child.wait();
         if std::thread::panicking() {
-            println!("{}", std::fs::read_to_string(&self.log).unwrap_or_default());
+            println!("{}", self.output());
         }
     }
 }
 
 /// Waits until a node lists this many `workers` or `jobs`.
-fn listed(node: SocketAddr, kind: &str, count: usize) -> Vec<Value> {
+pub(crate) fn listed(node: SocketAddr, kind: &str, count: usize) -> Vec<Value> {
     until(kind, || {
         let (_, all) = post(node, "/twirp/tandem.admin.v1.Admin/ListAgents", &json!({})).ok()?;
         all[kind]
@@ -78,7 +87,7 @@ fn listed(node: SocketAddr, kind: &str, count: usize) -> Vec<Value> {
     })
 }
 
-fn expect_echo(caller: &mut Phone) {
+pub(crate) fn expect_echo(caller: &mut Phone) {
     talk_until("the agent returns the tone", &mut [caller], |phones| {
         phones[0].loudest() > 1000 && phones[0].louder(440.0, 1500.0) >= 20.0
     });
@@ -179,31 +188,4 @@ fn automatic_and_explicit_dispatches() {
     expect_echo(&mut caller);
     caller.bye();
     node.wait_until_rooms_close();
-}
-
-#[test]
-fn example_speaks_and_hangs_up() {
-    let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "50200-50299", &[]);
-    let worker = Worker::start(node.http, "examples/voice-agent/agent.py", "");
-    if worker.is_none() || !tool("espeak-ng") {
-        return;
-    }
-    let rule =
-        std::fs::read(Path::new(ROOT).join("examples/voice-agent/rule.json")).expect("readable");
-    node.sip_api(
-        "CreateSIPDispatchRule",
-        &serde_json::from_slice(&rule).expect("JSON"),
-    );
-    listed(node.http, "workers", 1);
-    let mut caller = Phone::new(node.sip, "anna", "100", Codec::G722, 440.0);
-    caller.call();
-    talk_until("the agent speaks", &mut [&mut caller], |phones| {
-        phones[0].loudest() > 5000
-    });
-    caller.dial("#");
-    talk_until("the agent ends the room", &mut [&mut caller], |_| {
-        node.rooms().is_empty()
-    });
-    caller.expect("BYE", |message| message.method() == Method::Bye);
 }

@@ -9,6 +9,7 @@ mod baresip;
 mod cluster;
 mod commands;
 mod disk;
+mod examples;
 mod explain;
 mod fields;
 mod hostile;
@@ -33,6 +34,7 @@ mod trunkless;
 mod unusual;
 mod videosdk;
 mod videosdk_cluster;
+mod waiting;
 mod web_clients;
 
 use std::net::SocketAddr;

@@ -1,0 +1,104 @@
+//! The examples, started by the command in their README.
+
+use std::net::SocketAddr;
+use std::process::Command;
+
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Method;
+use tempfile::TempDir;
+
+use crate::agents::{ROOT, Worker};
+use crate::support::{Phone, TANDEM, talk_until, until};
+use crate::tool;
+
+/// A running example, with free ports, this build, and Python packages that are installed already.
+struct Example {
+    sip: SocketAddr,
+    _processes: Worker,
+    _data: TempDir,
+}
+
+impl Example {
+    fn start(name: &str, rtp: &str) -> Option<Self> {
+        let python = format!("{ROOT}/target/tools/agents/bin/python");
+        if !tool(&python) || !tool("espeak-ng") {
+            return None;
+        }
+        let readme =
+            std::fs::read_to_string(format!("{ROOT}/examples/{name}/README.md")).expect("readable");
+        let program = readme
+            .lines()
+            .skip_while(|line| *line != "```sh")
+            .nth(1)
+            .expect("a command");
+        let data = tempfile::tempdir().expect("a folder");
+        let processes = Worker::run(
+            Command::new(format!("{ROOT}/{program}"))
+                .args(["http", "grpc", "sip", "webrtc"].map(|port| format!("--{port}-port=0")))
+                .args(["--rtp-ports", rtp])
+                .env("TANDEM", TANDEM)
+                .env("PYTHON", python)
+                .env("TMPDIR", data.path()),
+        );
+        let sip = until("the example is ready", || {
+            let output = processes.output();
+            let line = output.lines().find(|line| line.starts_with("  SIP "))?;
+            line.rsplit(' ').next()?.parse().ok()
+        });
+        Some(Self {
+            sip,
+            _processes: processes,
+            _data: data,
+        })
+    }
+
+    /// Calls 100, and waits for speech or music.
+    fn caller(&self, name: &str, hertz: f32) -> Phone {
+        let mut caller = Phone::new(self.sip, name, "100", Codec::G722, hertz);
+        caller.call();
+        talk_until("a greeting", &mut [&mut caller], |phones| {
+            phones[0].loudest() > 5000
+        });
+        caller
+    }
+}
+
+#[test]
+fn voice_agent_speaks_and_hangs_up() {
+    let Some(example) = Example::start("voice-agent", "50200-50299") else {
+        return;
+    };
+    let mut caller = example.caller("anna", 440.0);
+    caller.dial("#");
+    talk_until("the agent hangs up", &mut [&mut caller], |phones| {
+        phones[0]
+            .received(|message| message.method() == Method::Bye)
+            .is_some()
+    });
+}
+
+#[test]
+fn queue_is_served_in_order() {
+    let Some(example) = Example::start("queue", "50900-50919") else {
+        return;
+    };
+    let mut first = example.caller("zoe", 600.0);
+    let mut second = example.caller("anna", 1000.0);
+    let mut person = Phone::new(example.sip, "bert", "200", Codec::Pcmu, 2500.0);
+    person.call();
+    let hears_person = |phone: &Phone| phone.louder(2500.0, 1500.0) >= 30.0;
+    talk_until(
+        "the first caller is served",
+        &mut [&mut person, &mut first, &mut second],
+        |phones| {
+            let is_waiting = !hears_person(phones[2]) && phones[2].loudest() > 1000;
+            phones[0].louder(600.0, 1000.0) >= 20.0 && hears_person(phones[1]) && is_waiting
+        },
+    );
+    first.bye();
+    talk_until(
+        "the second caller is served",
+        &mut [&mut person, &mut second],
+        |phones| phones[0].louder(1000.0, 600.0) >= 20.0 && hears_person(phones[1]),
+    );
+}
