@@ -194,6 +194,7 @@ impl Engine {
             Command::Echo(leg) => self.place(leg, Place::Echo),
             Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder.queue(clip)),
             Command::Music(leg, music) => self.with(leg, |leg| leg.transcoder.set_music(music)),
+            Command::Fork(leg, targets) => self.with(leg, |leg| leg.forks.set(*targets)),
             Command::Dial(leg, digits) => self.with(leg, |leg| leg.queue_keys(&digits)),
             Command::Signal(leg, toward, signal) => {
                 self.with(leg, |leg| leg.transcoder.signal(toward, signal));
@@ -520,6 +521,7 @@ impl Engine {
                 .media_event(leg.cookie, MediaEvent::RelayLost);
         }
         leg.report(ntp, now);
+        leg.forks.tick(now);
         self.unreported += leg.stats_delta();
         if leg.dial() {
             self.events.media_event(leg.cookie, MediaEvent::Dialled);

@@ -99,6 +99,7 @@ impl KeptCommands {
             | Kind::SignalToPeer
             | Kind::SignalToRoom
             | Kind::Music
+            | Kind::Fork
             | Kind::Noise
             | Kind::Track
             | Kind::Mute
@@ -134,6 +135,7 @@ enum Kind {
     Relay,
     Prompt,
     Music,
+    Fork,
     Dial,
     SignalToPeer,
     SignalToRoom,
@@ -157,6 +159,7 @@ impl Kind {
             Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Place,
             Command::Play(..) => Self::Prompt,
             Command::Music(..) => Self::Music,
+            Command::Fork(..) => Self::Fork,
             Command::Dial(..) => Self::Dial,
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
@@ -205,6 +208,7 @@ mod tests {
             | Command::Early(_)
             | Command::Dial(..)
             | Command::Music(..)
+            | Command::Fork(..)
             | Command::Trust(..)
             | Command::Signal(..)
             | Command::SuppressNoise(_)

@@ -16,6 +16,7 @@ use tandem_rtp_proto::{
 use self::clock::Clock;
 use crate::TrackSink;
 use crate::dropped::DropReason;
+use crate::fork::Forks;
 use crate::media::{LegConfig, LegId, LegReport, MediaConfig, MixId};
 use crate::ports::Reservation;
 use crate::reception::{InbandDtmf, Reception};
@@ -74,6 +75,7 @@ pub(crate) struct Leg {
     pub(crate) relay: Option<Box<RelayLink>>,
     /// Encodes the peer's audio for WebRTC participants, if there are any.
     pub(crate) track: Option<Box<TrackEncoder>>,
+    pub(crate) forks: Forks,
     stream: AudioStream,
     /// SRTP state, if the call is encrypted.
     secure: Option<Box<SrtpContext>>,
@@ -159,6 +161,7 @@ impl Leg {
             sockets: Some(LegSockets::new(reservation)),
             relay: None,
             track: None,
+            forks: Forks::default(),
             stream,
             secure: stream.srtp.map(|keys| Box::new(SrtpContext::new(keys))),
             latch: latch(&stream, config.signalling),
@@ -198,6 +201,7 @@ impl Leg {
             sockets: None,
             relay: Some(Box::new(RelayLink::new(begin.end, Some(begin.events), now))),
             track: None,
+            forks: Forks::default(),
             stream,
             secure: None,
             latch: SourceLatch::new(peer),
@@ -439,6 +443,9 @@ impl Leg {
             }
             return Received::Audio;
         }
+        if let Some(fork) = &mut self.forks.received {
+            fork.push(self.stream.codec, packet, now);
+        }
         if reception.resume(header) {
             self.stats.pending_concealed = 0;
         }
@@ -495,6 +502,7 @@ impl Leg {
             socket: &sockets.rtp,
             peer: self.latch.destination().unwrap_or(NOWHERE),
             protector: self.secure.as_mut().map(|secure| &mut secure.protector),
+            fork: self.forks.sent.as_deref_mut(),
         };
         packet(&mut self.sender, to);
         self.latch.count_sent(self.sender.packets - before);

@@ -6,6 +6,7 @@
 
 mod dropped;
 mod engine;
+mod fork;
 mod forward;
 mod handover;
 mod input;
@@ -28,6 +29,7 @@ mod track;
 mod transcoder;
 
 pub use dropped::{DropReason, Dropped};
+pub use fork::ForkTarget;
 pub use media::{
     COMMAND_BOUND, Counters, LegConfig, LegId, LegReport, Media, MediaConfig, MediaEvent,
     MediaEvents, MediaOwner, MixId, Toward, start,

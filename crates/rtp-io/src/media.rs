@@ -19,7 +19,7 @@ use crate::ports::Ports;
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::router::Router;
 use crate::stats::StatsDelta;
-use crate::{NoPort, PortRange, Reservation, TrackSink};
+use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink};
 
 /// Commands that may wait for a media thread, which takes them every 5 ms. When the queue is full, the sender blocks.
 pub const COMMAND_BOUND: usize = 65_536;
@@ -249,6 +249,7 @@ pub(crate) enum Command {
     Echo(LegId),
     Play(LegId, Clip),
     Music(LegId, Option<Music>),
+    Fork(LegId, Box<[Option<ForkTarget>; 2]>),
     Dial(LegId, Box<DialString>),
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
@@ -286,6 +287,7 @@ impl Command {
             | Self::Echo(leg)
             | Self::Play(leg, _)
             | Self::Music(leg, _)
+            | Self::Fork(leg, _)
             | Self::Dial(leg, _)
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)
@@ -428,6 +430,11 @@ impl Media {
     /// Plays music to the peer in place of its room; `None` stops it. Prompts and announcements interrupt it.
     pub fn set_music(&self, leg: LegId, music: Option<Music>) {
         self.send(leg, Command::Music(leg, music));
+    }
+
+    /// Copies the audio from the peer to the first target, and the audio for the peer to the second. `None` ends a copy.
+    pub fn fork(&self, leg: LegId, targets: [Option<ForkTarget>; 2]) {
+        self.send(leg, Command::Fork(leg, Box::new(targets)));
     }
 
     /// Sends DTMF keys after those already queued: as telephone events if the peer accepts them, otherwise as tones.

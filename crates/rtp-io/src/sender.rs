@@ -1,9 +1,11 @@
 use std::net::{SocketAddr, UdpSocket};
+use std::time::Instant;
 
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector};
-use tandem_rtp_proto::{Codec, DtmfEvent, OpusFrames, RtpHeader, opus_ms};
+use tandem_rtp_proto::{Codec, DtmfEvent, OpusFrames, RtpHeader, RtpPacket, opus_ms};
 
+use crate::fork::Fork;
 use crate::relay::MediaFormat;
 use crate::relay_link::RelayLink;
 
@@ -21,6 +23,8 @@ pub(crate) enum Destination<'a> {
         socket: &'a UdpSocket,
         peer: SocketAddr,
         protector: Option<&'a mut Protector>,
+        /// Receives a copy of the audio.
+        fork: Option<&'a mut Fork>,
     },
     /// The node that the peer is connected to.
     Node(&'a mut RelayLink),
@@ -264,7 +268,15 @@ impl RtpSender {
                 socket,
                 peer,
                 protector,
-            } => self.write_to_peer(socket, *peer, protector.as_deref_mut(), payload),
+                fork,
+            } => {
+                // Only telephone events take no time.
+                if let Some(fork) = fork.as_mut().filter(|_| ticks > 0) {
+                    let header = self.header;
+                    fork.push(self.codec, &RtpPacket { header, payload }, Instant::now());
+                }
+                self.write_to_peer(socket, *peer, protector.as_deref_mut(), payload)
+            }
         };
         self.header.marker = false;
         self.advance(ticks);

@@ -75,8 +75,14 @@ impl Invitation {
         Ok(())
     }
 
-    /// The INVITE for this flow.
-    pub(crate) fn invite(&self, sequence: u32, flow: Flow, owner: u64) -> OutgoingRequest {
+    /// The INVITE for this flow. `features` are parameters of its Contact.
+    pub(crate) fn invite(
+        &self,
+        sequence: u32,
+        flow: Flow,
+        owner: u64,
+        features: &str,
+    ) -> OutgoingRequest {
         let from = format!("{};tag={}", self.from, self.local_tag);
         let own = [
             ("From", from.into_bytes()),
@@ -85,7 +91,7 @@ impl Invitation {
             ("CSeq", format!("{sequence} INVITE").into_bytes()),
             (
                 "Contact",
-                contact(flow, is_sips(&self.uri), &self.host).into_bytes(),
+                (contact(flow, is_sips(&self.uri), &self.host) + features).into_bytes(),
             ),
             ("Allow", ALLOW.as_bytes().to_vec()),
         ];

@@ -56,6 +56,7 @@ pub struct Uac {
     invitation: Invitation,
     policy: UacPolicy,
     owner: u64,
+    features: &'static str,
     targets: VecDeque<Flow>,
     digest: Option<DigestClient>,
     sequence: u32,
@@ -105,6 +106,7 @@ impl Uac {
             invitation,
             policy,
             owner,
+            features: "",
             targets: VecDeque::new(),
             sequence: 0,
             seed,
@@ -114,6 +116,12 @@ impl Uac {
             is_over: false,
             events: VecDeque::new(),
         })
+    }
+
+    /// Appends feature parameters to the Contact of the INVITE (RFC 3840 §9), such as `;+sip.src`.
+    #[must_use]
+    pub fn with_features(self, features: &'static str) -> Self {
+        Self { features, ..self }
     }
 
     /// Sets the owner of later requests.
@@ -521,7 +529,9 @@ impl Uac {
 
     fn invite(&mut self, flow: Flow, endpoint: &mut Endpoint, now: Instant) {
         self.sequence += 1;
-        let mut invite = self.invitation.invite(self.sequence, flow, self.owner);
+        let mut invite = self
+            .invitation
+            .invite(self.sequence, flow, self.owner, self.features);
         let uri = invite.uri.clone();
         add_credentials(self.digest.as_mut(), &mut invite, &uri);
         let tx = endpoint.request(&invite, flow, now);

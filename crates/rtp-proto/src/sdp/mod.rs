@@ -9,6 +9,7 @@ mod formats;
 mod grammar;
 mod opus;
 mod policy;
+mod recording;
 mod session;
 #[cfg(test)]
 mod session_tests;
@@ -20,5 +21,6 @@ pub use description::SdpError;
 pub use direction::Direction;
 pub use opus::OpusPreferences;
 pub use policy::{Encryption, Policy};
+pub use recording::{RecordingSdp, RecordingStreams};
 pub use session::{NotAgreed, Rejected, Session};
 pub use stream::{AudioStream, PayloadTypes};

@@ -39,14 +39,14 @@ pub(super) fn body(
     policy: &Policy,
 ) -> String {
     let mut text = String::with_capacity(512);
-    // Writing into a string cannot fail.
-    let _ = write!(text, "s=Tandem\r\nc={}\r\nt=0 0\r\n", network(local.ip()));
+    text.push_str(&preamble(local.ip()));
     for (index, section) in sections.iter().enumerate() {
         let Section {
             media,
             proto,
             format,
         } = section;
+        // Writing into a string cannot fail.
         if index == own {
             let _ = write!(text, "m=audio {} {proto}", local.port());
             write_audio(&mut text, audio, policy);
@@ -60,6 +60,11 @@ pub(super) fn body(
 /// The first lines of a description, up to `o=`.
 pub(super) fn head(local: IpAddr, session_id: u64, version: u64) -> String {
     format!("v=0\r\no=- {session_id} {version} {}\r\n", network(local))
+}
+
+/// The lines between `o=` and the first media section.
+pub(super) fn preamble(local: IpAddr) -> String {
+    format!("s=Tandem\r\nc={}\r\nt=0 0\r\n", network(local))
 }
 
 fn network(ip: IpAddr) -> String {

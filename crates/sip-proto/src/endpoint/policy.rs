@@ -24,6 +24,9 @@ impl Endpoint {
     pub(super) fn refuse_unserved(&mut self, request: &Message, flow: Flow) -> bool {
         let required = request.list(HeaderName::Require);
         let is_unserved = |tag: &&[u8]| !SUPPORTED.iter().any(|own| tag.eq_ignore_ascii_case(own));
+        // A recorder repeats this tag in its requests (RFC 7866 §6.2). A new call with it takes this node for a recorder.
+        let required = required
+            .filter(|tag| !tag.eq_ignore_ascii_case(b"siprec") || is_outside_dialog(request));
         let unsupported: Vec<&[u8]> = required.filter(is_unserved).collect();
         let unsupported = String::from_utf8_lossy(&unsupported.join(&b", "[..])).into_owned();
         let reply = match request.method() {
