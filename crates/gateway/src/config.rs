@@ -9,6 +9,8 @@ use tandem_sip_io::Advertised;
 pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 use tandem_sip_proto::{Flow, HostName};
 
+use crate::SiprecConfig;
+
 /// Settings of a gateway.
 #[derive(Clone, Debug)]
 pub struct GatewayConfig {
@@ -45,6 +47,8 @@ pub struct GatewayConfig {
     pub advertised_host: HostName,
     /// The operator's announcements and music, by the names that rules use.
     pub sounds: BTreeMap<String, Sound>,
+    /// The external recorder; none by default.
+    pub siprec: Option<SiprecConfig>,
 }
 
 impl GatewayConfig {
@@ -117,6 +121,7 @@ impl Default for GatewayConfig {
             advertised_media: Advertised::default(),
             advertised_host: HostName::default(),
             sounds: BTreeMap::new(),
+            siprec: None,
         }
     }
 }

@@ -240,11 +240,16 @@ impl Gateway {
         if let (CallStatus::Active, Side::Outbound(outbound)) = (status, &mut call.side) {
             outbound.requester.report_answered();
         }
+        // Not at the answer: the tones of a PIN must not be recorded.
+        if status == CallStatus::Active {
+            self.begin_siprec(slot);
+        }
     }
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     fn release(&mut self, slot: Slot, reason: ReasonCode, endpoint: &mut Endpoint, now: Instant) {
+        self.end_siprec(slot, endpoint, now);
         self.end_fallback_call(slot, reason, endpoint, now);
         let Some(call) = self.calls.get_mut(slot) else {
             return;

@@ -28,6 +28,7 @@ use crate::outgoing::slot_of;
 use crate::pending_byes::PendingByes;
 use crate::refer::Referred;
 use crate::relocate::MoveOrder;
+use crate::siprec::RecordingSessions;
 use crate::take_over::has_replaces;
 use crate::trunk_monitor::{TrunkMonitor, TrunkPlan};
 
@@ -48,6 +49,7 @@ pub struct Gateway {
     pub(crate) trunk_monitor: TrunkMonitor,
     pub(crate) byes: PendingByes,
     pub(crate) fallback_calls: FallbackCalls,
+    pub(crate) siprec: RecordingSessions,
     /// Looks up hosts that peers name. Absent until [`GatewayCommand::Resolver`] arrives.
     pub(crate) resolver: Option<Resolver>,
     pub(crate) is_draining: bool,
@@ -83,6 +85,8 @@ pub enum GatewayCommand {
     Originate(Box<CallOrder>),
     /// Place the call to the fallback number of a waiting caller.
     FallbackCall(u64, Box<CallOrder>),
+    /// The looked-up addresses of the SIPREC recorder, for this call.
+    Recorder(CallId, LookupResult),
     /// The looked-up targets of a redirected call.
     Redirected(u64, Box<[u8]>, LookupResult),
     /// The looked-up address of a host name in a peer's SDP.
@@ -196,6 +200,7 @@ impl Gateway {
             trunk_monitor,
             byes: PendingByes::default(),
             fallback_calls: FallbackCalls::default(),
+            siprec: RecordingSessions::default(),
             resolver: None,
             is_draining: false,
         }
@@ -275,6 +280,9 @@ impl TransactionUser for Gateway {
     type Command = GatewayCommand;
 
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+        let Some(event) = self.take_siprec_event(event, endpoint, now) else {
+            return;
+        };
         match event {
             Event::Request { tx, message, flow } => {
                 self.handle_request(tx, &message, flow, endpoint, now)
@@ -381,6 +389,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::PeerAddresses(cookie, addresses) => {
                 self.peer_addresses_found(Slot::of(cookie), &addresses);
             }
+            GatewayCommand::Recorder(id, found) => self.invite_recorder(&id, found, endpoint, now),
             GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
@@ -401,6 +410,7 @@ impl TransactionUser for Gateway {
 
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.trunk_monitor.handle_timeout(endpoint, now);
+        self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
             if let Some(call) = self.calls.get_mut(slot) {
                 call.deadline = None;
@@ -419,10 +429,14 @@ impl TransactionUser for Gateway {
 
     fn poll_timeout(&self) -> Option<Instant> {
         let of_calls = self.deadlines.earliest();
-        [of_calls, self.trunk_monitor.poll_timeout()]
-            .into_iter()
-            .flatten()
-            .min()
+        [
+            of_calls,
+            self.siprec.poll_timeout(),
+            self.trunk_monitor.poll_timeout(),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
     }
 }
 

@@ -129,7 +129,7 @@ fn shown_number(request: &OutboundRequest) -> String {
     number.to_owned()
 }
 
-fn escaped(user: &str) -> String {
+pub(crate) fn escaped(user: &str) -> String {
     use std::fmt::Write as _;
     let mut text = String::with_capacity(user.len());
     for octet in user.bytes() {

@@ -10,6 +10,7 @@ mod outbound;
 mod read;
 mod reader;
 pub mod sections;
+mod siprec;
 pub mod values;
 mod webhooks;
 mod webrtc;

@@ -19,6 +19,7 @@ use super::sections::{
     MAX_MEDIA_TIMEOUT, Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage,
     Telemetry, Tls, Transport,
 };
+use super::siprec::siprec;
 use super::values::{FROM_LOOPBACK, PortRange, Secret};
 use super::webhooks::webhooks;
 use super::webrtc::webrtc;
@@ -51,6 +52,7 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
         http: http(file.section("http")),
         grpc: grpc(file.section("grpc")),
         sip: sip(file.section("sip")),
+        siprec: file.optional("siprec").map(siprec),
         webrtc: webrtc(file.section("webrtc")),
         rooms: rooms(file.section("rooms")),
         limits: limits(file.section("limits"), rtp.ports),

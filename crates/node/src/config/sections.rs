@@ -10,6 +10,7 @@ use tandem_control_plane::{CallsWithoutTrunk, calls};
 
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
+use super::siprec::Siprec;
 use super::values::{
     Answer, Country, LogFormat, PortRange, Role, Secret, serialize_calls_without_trunk,
     serialize_duration,
@@ -31,6 +32,9 @@ pub struct Config {
     pub grpc: Grpc,
     /// SIP signalling.
     pub sip: Sip,
+    /// An external recorder.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub siprec: Option<Siprec>,
     /// RTP media.
     pub rtp: Rtp,
     /// WebRTC media of browsers, programs and agents.

@@ -24,6 +24,7 @@ mod receiver;
 mod refused_networks;
 mod secure;
 mod silence;
+mod siprec;
 mod spans;
 mod support;
 mod torture;

@@ -616,6 +616,11 @@ impl Phone {
         self.target.expect("answered")
     }
 
+    /// Returns the port at which the phone receives audio.
+    pub(crate) fn media_port(&self) -> u16 {
+        self.rtp.local_addr().expect("an address").port()
+    }
+
     pub(crate) fn call_id(&self) -> &str {
         &self.call_id
     }
@@ -699,7 +704,7 @@ impl Phone {
         self.timestamp += 160;
     }
 
-    fn receive_audio(&mut self) {
+    pub(crate) fn receive_audio(&mut self) {
         let mut buffer = [0; 1500];
         while let Ok((count, _)) = self.rtp.recv_from(&mut buffer) {
             let Ok(packet) = RtpPacket::parse(&buffer[..count]) else {

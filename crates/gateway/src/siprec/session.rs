@@ -1,0 +1,288 @@
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+use tandem_rtp_io::{ForkTarget, LegId, Reservation};
+use tandem_rtp_proto::Codec;
+use tandem_rtp_proto::sdp::{AudioStream, Encryption, Policy, RecordingSdp, RecordingStreams};
+use tandem_rtp_proto::srtp::Seed;
+use tandem_sip_proto::{
+    ClientTx, Dialog, DialogError, Endpoint, Failure, Flow, Invitation, Message, Method, Reply,
+    ServerTx, Uac, UacEvent, UacPolicy,
+};
+
+use super::{Outcome, local_tag, metadata};
+use crate::gateway::{Gateway, Services};
+use crate::live::LiveCall;
+
+/// How long a recorder may take to answer.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+/// Marks our Contact as that of a recording client (RFC 7866 §6.1.1).
+const FEATURES: &str = ";+sip.src";
+const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, UPDATE";
+
+/// The dialog with a recorder, for one call. It outlives the call until its BYE is answered.
+pub(super) struct RecordingSession {
+    pub(super) call: CallId,
+    /// The entry in the gateway's timers.
+    pub(super) deadline: Option<Instant>,
+    owner: u64,
+    leg: LegId,
+    ports: [Arc<Reservation>; 2],
+    sdp: RecordingSdp,
+    stage: Stage,
+    /// Whether the recorder has declined one of the streams.
+    is_partial: bool,
+    services: Services,
+}
+
+enum Stage {
+    Inviting(Box<Uac>),
+    Recording(Box<Dialog>),
+    /// BYE was sent.
+    Closing(ClientTx),
+    Over(Outcome),
+}
+
+impl RecordingSession {
+    /// Reserves two ports, and prepares the INVITE for a recorder at `flow`. `None` without free ports.
+    pub(super) fn new(gateway: &Gateway, call: &LiveCall, owner: u64, flow: Flow) -> Option<Self> {
+        let config = gateway.config.siprec.as_ref()?;
+        let (bind, advertised) = gateway.config.media_ips(flow);
+        let reserve = || {
+            gateway
+                .services
+                .media
+                .reserve(bind, advertised)
+                .ok()
+                .map(Arc::new)
+        };
+        let ports = [reserve()?, reserve()?];
+        let policy = Policy {
+            codecs: vec![Codec::Pcmu, Codec::Pcma],
+            encryption: if config.has_srtp {
+                Encryption::Require
+            } else {
+                Encryption::Disable
+            },
+            ..Policy::default()
+        };
+        let sdp = RecordingSdp::new(
+            &policy,
+            ports
+                .each_ref()
+                .map(|port| (Seed(rand::random()), port.address())),
+        );
+        let body = metadata::body(
+            &sdp.description(),
+            &metadata::snapshot(call, tandem_control_plane::now()),
+        );
+        let host = gateway.config.host_name(None, flow);
+        let headers = [
+            ("Require", "siprec"),
+            ("X-Tandem-Call-Id", call.id.as_str()),
+        ];
+        let invitation = Invitation {
+            uri: config.uri.clone().into(),
+            from: format!("<sip:tandem@{}>", host.or_ip(flow.advertised.ip())),
+            to: format!("<{}>", config.uri).into(),
+            call_id: format!("{:032x}", rand::random::<u128>()),
+            local_tag: local_tag(owner),
+            headers: headers
+                .map(|(name, value)| (name.into(), value.into()))
+                .into(),
+            body: Some((metadata::CONTENT_TYPE, body.into())),
+            host,
+        };
+        let policy = UacPolicy {
+            ringing: ANSWER_TIMEOUT,
+            ..UacPolicy::default()
+        };
+        let uac = Uac::new(invitation, policy, owner, rand::random()).ok()?;
+        Some(Self {
+            call: call.id.clone(),
+            deadline: None,
+            owner,
+            leg: call.media.leg?,
+            ports,
+            sdp,
+            stage: Stage::Inviting(Box::new(uac.with_features(FEATURES))),
+            is_partial: false,
+            services: gateway.services.clone(),
+        })
+    }
+
+    /// The INVITE, until its final response.
+    pub(super) fn invite(&mut self) -> Option<&mut Uac> {
+        match &mut self.stage {
+            Stage::Inviting(uac) => Some(uac),
+            Stage::Recording(_) | Stage::Closing(_) | Stage::Over(_) => None,
+        }
+    }
+
+    pub(super) fn handle_response(
+        &mut self,
+        (tx, flow): (ClientTx, Flow),
+        response: Message,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        match &mut self.stage {
+            Stage::Inviting(uac) => uac.handle_response(tx, response, flow, endpoint, now),
+            Stage::Closing(bye) if *bye == tx => {
+                self.stage = Stage::Over(match response.status() {
+                    ..200 => return,
+                    200..300 if self.is_partial => Outcome::BadMedia,
+                    200..300 => Outcome::Completed,
+                    300.. => Outcome::Interrupted,
+                });
+            }
+            Stage::Recording(_) | Stage::Closing(_) | Stage::Over(_) => {}
+        }
+    }
+
+    pub(super) fn handle_failure(
+        &mut self,
+        tx: ClientTx,
+        failure: Failure,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        match &mut self.stage {
+            Stage::Inviting(uac) => uac.handle_failure(tx, failure, endpoint, now),
+            Stage::Closing(bye) if *bye == tx => self.stage = Stage::Over(Outcome::Interrupted),
+            Stage::Recording(_) | Stage::Closing(_) | Stage::Over(_) => {}
+        }
+    }
+
+    /// Answers a request of the recorder.
+    pub(super) fn handle_request(
+        &mut self,
+        (tx, flow): (ServerTx, Flow),
+        request: &Message,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let method = request.method();
+        let contact = match self.accept(request, flow) {
+            Ok(contact) => contact,
+            Err(status) => {
+                return endpoint.respond(tx, &Reply::new(status).header("Allow", ALLOW), now);
+            }
+        };
+        let description = self.sdp.description();
+        let mut reply = Reply::new(200);
+        if matches!(method, Method::Invite | Method::Update) {
+            reply = reply.header("Contact", &contact);
+            // A re-INVITE without an offer is a refresh, and gets the unchanged description.
+            if method == Method::Invite || request.session_description().is_some() {
+                reply = reply.body("application/sdp", description.as_bytes());
+            }
+        }
+        endpoint.respond(tx, &reply, now);
+    }
+
+    /// Carries out a request. Returns our Contact, or the status of the refusal.
+    fn accept(&mut self, request: &Message, flow: Flow) -> Result<String, u16> {
+        let Stage::Recording(dialog) = &mut self.stage else {
+            return Err(481);
+        };
+        // Any other host could redirect the audio to itself.
+        if !dialog.knows(flow.peer.ip()) {
+            return Err(403);
+        }
+        dialog.accept(request).map_err(DialogError::status)?;
+        dialog.follow_connection(flow);
+        let contact = dialog.contact(flow) + FEATURES;
+        match request.method() {
+            Method::Bye => self.stage = Stage::Over(Outcome::Interrupted),
+            Method::Invite | Method::Update => {
+                dialog.refresh(request);
+                if let Some(offer) = request.session_description() {
+                    let streams = self.sdp.take_offer(&offer).ok_or(488_u16)?;
+                    self.send(streams, flow);
+                }
+            }
+            Method::Options => {}
+            Method::Ack
+            | Method::Cancel
+            | Method::Prack
+            | Method::Notify
+            | Method::Info
+            | Method::Refer
+            | Method::Unserved(_)
+            | Method::Unknown(_) => return Err(405),
+        }
+        Ok(contact)
+    }
+
+    /// Ends the session with CANCEL or BYE.
+    pub(super) fn close(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        match &mut self.stage {
+            Stage::Inviting(uac) => uac.cancel(endpoint, now),
+            Stage::Recording(dialog) => {
+                let (bye, flow) = dialog.request(Method::Bye, &[]);
+                self.stage = Stage::Closing(endpoint.request(&bye.of(self.owner), flow, now));
+            }
+            Stage::Closing(_) | Stage::Over(_) => {}
+        }
+    }
+
+    /// Follows the events of the INVITE. Call it after each input; once it returns the outcome, drop the session.
+    pub(super) fn poll_outcome(
+        &mut self,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<Outcome> {
+        while let Some(event) = self.invite().and_then(Uac::poll_event) {
+            match event {
+                UacEvent::Progress(_) | UacEvent::Redirected { .. } => {}
+                UacEvent::Refused(refused) => {
+                    let status = refused.message.map(|response| response.status());
+                    return Some(status.map_or(Outcome::Unreachable, Outcome::Refused));
+                }
+                UacEvent::Answered(answered) => {
+                    let streams = self
+                        .sdp
+                        .take_answer(&answered.message.session_description().unwrap_or_default());
+                    self.stage = Stage::Recording(Box::new(answered.dialog));
+                    if streams == [None, None] {
+                        self.close(endpoint, now);
+                        return Some(Outcome::BadMedia);
+                    }
+                    self.send(streams, answered.flow);
+                }
+            }
+        }
+        let Stage::Over(outcome) = self.stage else {
+            return None;
+        };
+        self.services.media.fork(self.leg, [None, None]);
+        Some(outcome)
+    }
+
+    /// Sends the streams that the recorder at `flow` wants now.
+    fn send(&mut self, streams: RecordingStreams, flow: Flow) {
+        let streams = streams.map(|stream| self.reachable(stream?, flow));
+        self.is_partial |= streams.contains(&None);
+        let targets = std::array::from_fn(|index| {
+            let stream = streams[index].filter(|stream| stream.direction.sends())?;
+            Some(ForkTarget {
+                port: Arc::clone(&self.ports[index]),
+                stream,
+            })
+        });
+        self.services.media.fork(self.leg, targets);
+    }
+
+    /// Replaces a host name by the recorder's SIP address. `None` for an address that this node cannot or must not send to.
+    fn reachable(&self, mut stream: AudioStream, flow: Flow) -> Option<AudioStream> {
+        if !stream.has_address {
+            stream.remote.set_ip(flow.peer.ip());
+        }
+        let ip = stream.remote.ip();
+        let is_allowed =
+            ip == flow.peer.ip() || ip.is_unspecified() || !self.services.refused.contains(ip);
+        (is_allowed && ip.is_ipv4() == flow.local.is_ipv4()).then_some(stream)
+    }
+}
