@@ -4,10 +4,12 @@
 //! Only the modules `from_wire.rs` and `to_wire.rs` of other crates use these types. The code for the events of the log
 //! is in `tandem-consensus`.
 
+mod canonical;
 mod json;
 mod room_egress;
 pub mod well_known;
 
+pub use canonical::canonical_json;
 pub use room_egress::RoomEgress;
 
 #[rustfmt::skip]
