@@ -7,6 +7,7 @@
 mod audience;
 mod dispatch;
 mod info;
+mod lifecycle;
 mod media;
 mod output;
 mod participant;
@@ -18,6 +19,7 @@ mod waiting;
 pub use audience::{Audience, TrackPermission};
 pub use dispatch::{Dispatch, RoomSnapshot, TooManyDispatches};
 pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
+pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use output::{Departure, MediaPath, Notification, Output, RemovalReason};
 pub use participant::{ClientFeatures, Permissions, Profile, Publishing, Reception};

@@ -89,7 +89,7 @@ impl Room {
         let participant = &mut self.participants[index];
         participant.version += 1;
         let track = participant.tracks.remove(position);
-        self.disconnect(track);
+        self.disconnect(index, track);
         self.show(index);
         Ok(())
     }
@@ -242,7 +242,7 @@ impl Room {
         let can_subscribe = permissions.can_subscribe;
         for track in forbidden {
             let unpublished = Notification::Unpublished(track.info.id.clone());
-            self.disconnect(track);
+            self.disconnect(index, track);
             self.outputs.notify(participant.clone(), unpublished);
         }
         if can_subscribe && !old.can_subscribe {
@@ -325,7 +325,7 @@ impl Room {
 
     pub(crate) fn unpublish_all(&mut self, index: usize) {
         for track in std::mem::take(&mut self.participants[index].tracks) {
-            self.disconnect(track);
+            self.disconnect(index, track);
         }
     }
 
@@ -386,6 +386,7 @@ impl Room {
             denied: BTreeSet::new(),
             is_mixed: false,
         });
+        self.report_published(index, position);
         for subscriber in 0..self.participants.len() {
             let publisher = &self.participants[index].profile.sid;
             if self.participants[subscriber].auto_subscribes(publisher, kind, self.is_echo()) {
@@ -401,7 +402,8 @@ impl Room {
     }
 
     /// Closes the paths of a track that has been removed from its publisher.
-    fn disconnect(&mut self, track: Track) {
+    fn disconnect(&mut self, publisher: usize, track: Track) {
+        self.report_unpublished(publisher, &track.info);
         let id = track.info.id;
         if track.is_mixed {
             let path = MediaPath::TrackToMix(id.clone());

@@ -2,7 +2,7 @@ use std::collections::VecDeque;
 
 use tandem_model::{Attributes, ParticipantSid, TrackId};
 
-use crate::ParticipantInfo;
+use crate::{LifecycleEvent, ParticipantInfo};
 
 /// An action for the adapter. Actions are carried out in the order in which they are returned.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,6 +23,8 @@ pub enum Output {
     RoomChanged,
     /// Notify a participant.
     Notify(ParticipantSid, Notification),
+    /// Pass this to the observer. Only after [`Room::observe`](crate::Room::observe).
+    Lifecycle(Box<LifecycleEvent>),
     /// Discard the room. Nothing follows.
     Ended,
 }
@@ -72,6 +74,8 @@ pub enum Departure {
     Removed(RemovalReason),
     /// The connection of a client has failed.
     Lost,
+    /// The room's node is stopping.
+    Shutdown,
     /// The callee was busy or declined.
     Rejected,
     /// The callee is unknown or did not answer.

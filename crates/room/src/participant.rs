@@ -125,6 +125,8 @@ pub(crate) struct Participant {
     pub(crate) needs_attendant: bool,
     /// Whether the participant is connected to the room's mix.
     pub(crate) hears_mix: bool,
+    /// Whether the participant's media can flow. A client is in the room before that.
+    pub(crate) is_connected: bool,
 }
 
 impl Participant {
@@ -137,6 +139,7 @@ impl Participant {
             version: 1,
             is_heard,
             hears_mix: false,
+            is_connected: false,
         }
     }
 

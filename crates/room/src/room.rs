@@ -6,8 +6,8 @@ use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Ti
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, Notification, Output, ParticipantInfo, ParticipantKind, Profile,
-    RemovalReason, RoomInfo, Timeouts, TrackInfo,
+    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo,
+    ParticipantKind, Profile, RemovalReason, RoomInfo, Timeouts, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -28,6 +28,7 @@ pub struct Room {
     empty_since: Option<Instant>,
     has_been_entered: bool,
     has_ended: bool,
+    pub(crate) is_observed: bool,
     pub(crate) outputs: Outputs,
 }
 
@@ -73,6 +74,7 @@ impl Room {
             empty_since: Some(now),
             has_been_entered: false,
             has_ended: false,
+            is_observed: false,
             outputs: Outputs::default(),
         }
     }
@@ -117,6 +119,9 @@ impl Room {
         self.update_mix();
         self.notify_heard(index);
         self.show(index);
+        if !self.participants[index].sees_room() {
+            self.set_connected_at(index);
+        }
         Ok(is_heard)
     }
 
@@ -125,6 +130,7 @@ impl Room {
         if let Some(index) = self.position(participant) {
             let participant = self.take(index);
             self.show_left(&participant, reason);
+            self.report_left(&participant, reason);
             self.handle_timeout(now);
         }
     }
@@ -148,11 +154,15 @@ impl Room {
 
     /// Ends the room and removes all participants.
     pub fn delete(&mut self) {
+        self.close(EndReason::Deleted);
+    }
+
+    fn close(&mut self, reason: EndReason) {
         self.disconnect_all();
         for participant in std::mem::take(&mut self.participants) {
             self.notify_removed(participant, RemovalReason::RoomDeleted);
         }
-        self.end();
+        self.end(reason);
     }
 
     /// Merges attributes into a participant's. An empty value removes the attribute.
@@ -216,7 +226,7 @@ impl Room {
             self.empty_since.get_or_insert(now);
         }
         if self.is_over(now) {
-            self.delete();
+            self.close(EndReason::Idle);
         }
     }
 
@@ -391,6 +401,7 @@ impl Room {
     }
 
     fn notify_removed(&mut self, participant: Participant, reason: RemovalReason) {
+        self.report_left(&participant, Departure::Removed(reason));
         let removed = Notification::Removed {
             reason,
             attributes: participant.profile.attributes,
@@ -406,8 +417,9 @@ impl Room {
         }
     }
 
-    fn end(&mut self) {
+    fn end(&mut self, reason: EndReason) {
         if !std::mem::replace(&mut self.has_ended, true) {
+            self.report(|_| Lifecycle::Finished(reason));
             self.outputs.push(Output::Ended);
         }
     }

@@ -11,7 +11,8 @@ use tandem_room::{
 
 use crate::router::MediaRouter;
 use crate::{
-    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomUpdate,
+    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomObserver,
+    RoomUpdate,
 };
 
 /// A room of this node. Carries out what its state machine decides.
@@ -25,6 +26,7 @@ pub(crate) struct HostedRoom {
     nonces: VecDeque<Box<[u8]>>,
     has_ended: bool,
     changed: Arc<ChangedRooms>,
+    observer: Option<Arc<dyn RoomObserver>>,
 }
 
 /// How many messages of API clients are remembered.
@@ -40,7 +42,13 @@ impl HostedRoom {
             nonces: VecDeque::new(),
             has_ended: false,
             changed,
+            observer: None,
         }
+    }
+
+    pub(crate) fn observe(&mut self, observer: Arc<dyn RoomObserver>) {
+        self.observer = Some(observer);
+        self.update(Room::observe);
     }
 
     pub(crate) fn state(&self) -> &Room {
@@ -140,6 +148,11 @@ impl HostedRoom {
                 }
                 Output::Left(info, reason) => {
                     self.show(&RoomUpdate::Left(Arc::new(*info), reason));
+                }
+                Output::Lifecycle(event) => {
+                    if let Some(observer) = &self.observer {
+                        observer.room_event(event);
+                    }
                 }
                 Output::Ended => self.has_ended = true,
             }

@@ -18,15 +18,17 @@ pub use cluster::{
     Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, PlainDial,
     REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
 };
-pub use registry::{Client, Join, Joined, NoSuchRoom, ParticipantHandle, RoomDefaults, Rooms};
+pub use registry::{
+    Client, Join, Joined, NoSuchRoom, ParticipantHandle, RoomDefaults, RoomObserver, Rooms,
+};
 pub use router::{Bridge, Engines};
 pub use rpc::RpcError;
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, Departure, Dispatch, JoinError, ParticipantInfo, ParticipantKind,
-    Permissions, PublishError, Publishing, RemovalReason, RoomInfo, RoomSnapshot, SubscribeError,
-    TooManyDispatches, TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource,
-    UnknownParticipant, UnknownTrack,
+    Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
+    ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing, RemovalReason,
+    RoomInfo, RoomSnapshot, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind,
+    TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,

@@ -1,8 +1,9 @@
 mod dispatches;
+mod observer;
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -18,6 +19,8 @@ use tandem_rtp_io::{LegId, MixId};
 use crate::hosted_room::HostedRoom;
 use crate::router::MediaRouter;
 use crate::{Bridge, ChangedRooms, Data, ParticipantSink, RoomUpdate};
+
+pub use observer::RoomObserver;
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -35,6 +38,7 @@ struct Shared {
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
     changed: Arc<ChangedRooms>,
+    observer: OnceLock<Arc<dyn RoomObserver>>,
 }
 
 #[derive(Default)]
@@ -133,6 +137,7 @@ impl Rooms {
             bridge,
             defaults,
             changed: Arc::default(),
+            observer: OnceLock::new(),
         };
         Self {
             shared: Arc::new(shared),
@@ -474,6 +479,9 @@ impl Rooms {
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
         let mut room = HostedRoom::new(state, router, Arc::clone(&self.shared.changed));
+        if let Some(observer) = self.shared.observer.get() {
+            room.observe(Arc::clone(observer));
+        }
         room.update(|room| dispatches::add_configured(room, config, at));
         room
     }

@@ -137,6 +137,7 @@ impl Session {
         instruments::webrtc_ended(end.label());
         let departure = match end {
             End::Left | End::Leave(DisconnectReason::Migration, _) => Departure::Left,
+            End::Leave(DisconnectReason::ServerShutdown, _) => Departure::Shutdown,
             End::Gone | End::Leave(..) => Departure::Lost,
         };
         self.rooms.depart(&self.handle, departure);
@@ -276,6 +277,7 @@ impl Session {
             }
             PeerEvent::Connected => {
                 self.has_connected = true;
+                self.rooms.set_connected(&self.handle);
                 to_wire::quality([(self.own.sid.clone(), Quality::Excellent)].into())
             }
             PeerEvent::Speakers(speakers) => to_wire::speakers(speakers),

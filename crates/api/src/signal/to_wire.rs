@@ -100,11 +100,12 @@ pub(super) fn update(participants: Vec<WireParticipant>) -> Message {
 }
 
 /// A participant that has left.
-pub(super) fn left(info: &ParticipantInfo, reason: Departure) -> WireParticipant {
+pub(crate) fn left(info: &ParticipantInfo, reason: Departure) -> WireParticipant {
     let reason = match reason {
         Departure::Left => DisconnectReason::ClientInitiated,
         Departure::Removed(reason) => disconnect_reason(reason),
         Departure::Lost => DisconnectReason::ConnectionTimeout,
+        Departure::Shutdown => DisconnectReason::ServerShutdown,
         Departure::Rejected => DisconnectReason::UserRejected,
         Departure::Unavailable => DisconnectReason::UserUnavailable,
         Departure::TrunkFailed => DisconnectReason::SipTrunkFailure,

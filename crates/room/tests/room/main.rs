@@ -1,5 +1,6 @@
 //! Participants, tracks and timeouts of one room.
 
+mod lifecycle;
 mod model;
 mod support;
 

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
-    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, ParticipantKind,
-    Permissions, Profile, Reception, Room, Timeouts, TrackFeatures, TrackInfo, TrackKind,
-    TrackSource,
+    ClientFeatures, Departure, JoinError, Lifecycle, MediaPath, Notification, Output,
+    ParticipantKind, Permissions, Profile, Reception, Room, Timeouts, TrackFeatures, TrackInfo,
+    TrackKind, TrackSource,
 };
 
 pub(crate) const TIMEOUTS: Timeouts = Timeouts {
@@ -19,6 +19,7 @@ pub(crate) struct Observed {
     pub(crate) room: Room,
     pub(crate) now: Instant,
     pub(crate) has_ended: bool,
+    pub(crate) lifecycle: Vec<Lifecycle>,
     /// Muted tracks, as far as the adapter knows.
     pub(crate) muted: BTreeSet<TrackId>,
     paths: BTreeSet<MediaPath>,
@@ -39,6 +40,7 @@ impl Observed {
             room: Room::new(sid, name, config, TIMEOUTS, Timestamp::default(), now),
             now,
             has_ended: false,
+            lifecycle: Vec::new(),
             muted: BTreeSet::new(),
             paths: BTreeSet::new(),
             notifications: Vec::new(),
@@ -81,6 +83,7 @@ impl Observed {
                     }
                     self.notifications.push((participant, notification));
                 }
+                Output::Lifecycle(event) => self.lifecycle.push(event.change),
                 Output::Ended => self.has_ended = true,
             }
         }

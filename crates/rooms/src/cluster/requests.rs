@@ -77,13 +77,15 @@ impl Cluster {
         at: Timestamp,
     ) -> Result<RoomInfo, NodeUnreachable> {
         let Some((local, mut node)) = self.local.as_deref().zip(self.owner_of(name)) else {
-            return Ok(self.rooms.create_room(name, config, at));
+            return Ok(self.rooms.create_and_flush(name, config, at).await);
         };
         let mut cause = Status::aborted("the nodes do not agree on the owner of the room");
         for _ in 0..=MAX_REDIRECTS {
             let named = if node.id == local.id {
                 match local.decide(&self.rooms, name).await {
-                    RoomLocation::Here => return Ok(self.rooms.create_room(name, config, at)),
+                    RoomLocation::Here => {
+                        return Ok(self.rooms.create_and_flush(name, config, at).await);
+                    }
                     RoomLocation::Elsewhere(named) => named,
                 }
             } else {

@@ -336,7 +336,7 @@ impl wire::rooms_server::Rooms for Service {
         let at = Timestamp {
             unix_nanos: request.at_unix_nanos,
         };
-        let info = self.rooms.create_room(&room, &config, at);
+        let info = self.rooms.create_and_flush(&room, &config, at).await;
         Ok(Response::new(to_wire::room(&info)))
     }
 
