@@ -9,11 +9,13 @@ use tandem_rooms::Cluster;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
+use tandem_webhooks::Webhooks;
 
 use crate::agents::Agents;
 use crate::auth::Grant;
 use crate::context::Context;
 use crate::forward::forwarder::Forwarder;
+use crate::webhooks::EventQueue;
 use crate::{ApiError, Code, targets};
 
 /// How long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -26,6 +28,9 @@ pub struct Api {
     pub(crate) rooms: Cluster,
     pub(crate) agents: Agents,
     pub(crate) capture: Capture,
+    #[expect(dead_code, reason = "only rooms and calls have events so far")]
+    pub(crate) events: EventQueue,
+    pub(crate) webhooks: Webhooks,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,
     pub(crate) wait_timeout: Duration,

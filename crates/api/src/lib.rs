@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! servers     http  grpc               Twirp and gRPC call the same methods, by the table in `methods.rs`
-//! protocols   livekit  signal  admin  videosdk
+//! protocols   livekit  signal  admin  videosdk  webhooks
 //! cluster     forward                  requests that another node has to serve
 //! shared      api  call  context  auth  error
 //! ```
@@ -32,6 +32,7 @@ mod timeouts;
 mod tls;
 mod traced;
 mod videosdk;
+mod webhooks;
 
 pub use admin::watch::WatchBounds;
 pub use api::{Answer, Api};
@@ -41,3 +42,4 @@ pub use forward::service::ForwardService;
 pub use serve::{ApiConfig, Options, Running, ServeError, serve, serve_with};
 pub use signal::IceServers;
 pub use videosdk::VideoSdkKeys;
+pub use webhooks::LiveKitWebhooks;

@@ -161,6 +161,8 @@ methods! {
     }
     "tandem.admin.v1.Admin" {
         AnyNode "ListAgents" => list_agents,
+        AnyNode "ListWebhookEvents" => list_webhook_events,
+        AnyNode "ResendWebhookEvents" => resend_webhook_events,
         AnyNode "Explain" => explain,
         AnyNode "ListCalls" => list_calls,
         AnyNode "GetCall" => get_call,

@@ -1,6 +1,7 @@
 use std::collections::BTreeSet;
 use std::io;
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -11,7 +12,7 @@ use tandem_rooms::{Cluster, Rtc};
 use tandem_sip_proto::{OwnPort, RefusedNetworks};
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments::MetricsPage;
-use tandem_webhooks::Webhooks;
+use tandem_webhooks::WebhooksConfig;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::admin::admin_server::AdminServer;
 use tandem_wire::internal::forward_server::ForwardServer;
@@ -44,7 +45,8 @@ use crate::methods::Services;
 use crate::request::RequestLimits;
 use crate::signal::{IceServers, Signal};
 use crate::tls::accept_all;
-use crate::videosdk::{VideoSdk, VideoSdkKeys, WebhookNotifier};
+use crate::videosdk::{VideoSdk, VideoSdkKeys};
+use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
 
 /// The interval of keep-alive pings on gRPC connections.
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
@@ -76,8 +78,10 @@ pub struct ApiConfig {
     pub reveal_secrets: bool,
     /// SIP traces of calls.
     pub capture: Capture,
-    /// Delivers webhooks.
-    pub webhooks: Webhooks,
+    /// Storage and delivery of all webhook events.
+    pub webhooks: WebhooksConfig,
+    /// The receivers of webhooks in LiveKit's form.
+    pub livekit_webhooks: LiveKitWebhooks,
     /// The media of WebRTC clients; `None` if this node has no rooms.
     pub rtc: Option<Rtc>,
     /// The TURN server of this node, if it has one.
@@ -121,6 +125,13 @@ pub enum ServeError {
         /// The error of the operating system.
         source: io::Error,
     },
+    /// The file with the webhook events cannot be opened.
+    #[error("cannot open {}: {source}", path.display())]
+    Journal {
+        path: PathBuf,
+        /// The error of the operating system.
+        source: io::Error,
+    },
     /// The protobuf descriptors are invalid.
     #[error("gRPC reflection cannot be served: {0}")]
     Reflection(#[from] tonic_reflection::server::Error),
@@ -141,6 +152,7 @@ pub struct Running {
     is_draining: Arc<AtomicBool>,
     stop: watch::Sender<bool>,
     tasks: JoinSet<()>,
+    notifier: NotifierOwner,
 }
 
 /// Starts both servers.
@@ -172,7 +184,7 @@ pub async fn serve_with(
     let own_ports = [http, grpc].map(OwnPort::not_sip);
     let (stop, stopped) = watch::channel(false);
     let (leader_client, leader_connection) = LeaderConnection::new(plane.clone());
-    let notifier = WebhookNotifier::new(plane.clone(), config.webhooks.clone());
+    let notifier = NotifierOwner::start(&config, &plane, rooms.here()).await?;
     let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
     let forwarder = Forwarder {
         plane: plane.clone(),
@@ -180,7 +192,7 @@ pub async fn serve_with(
         timeout: options.forward_timeout,
     };
     let refused = config.refused.clone().with_own_ports(own_ports);
-    let api = new_api(&config, forwarder, rooms, refused, options.wait_timeout);
+    let api = new_api(&config, forwarder, rooms, refused, &notifier, options);
     let (signal, signal_owner) = Signal::new(&config, &api, &stopped);
     let videosdk = VideoSdk::new(api.clone(), config.videosdk_keys.clone());
     let is_draining = Arc::new(AtomicBool::new(false));
@@ -211,7 +223,6 @@ pub async fn serve_with(
     let mut tasks = JoinSet::new();
     tasks.spawn(leader_connection.run());
     tasks.spawn(served.api.agents.clone().run(stopped.clone()));
-    notifier.map(|notifier| tasks.spawn(notifier.run(stopped.clone())));
     tasks.spawn(signal_owner.run(stopped.clone()));
     let (http_tls, grpc_tls) = (config.http_tls, config.grpc_tls);
     tasks.spawn(serve_http(http_listener, app, http_tls, stopped.clone()));
@@ -225,6 +236,7 @@ pub async fn serve_with(
         is_draining,
         stop,
         tasks,
+        notifier,
     })
 }
 
@@ -234,7 +246,7 @@ impl Running {
         self.is_draining.store(true, Ordering::Relaxed);
     }
 
-    /// Stops both servers; requests in progress may take this long.
+    /// Stops both servers; requests in progress may take this long, and then the last webhooks.
     pub async fn shutdown(mut self, timeout: Duration) {
         drop(self.served);
         self.stop.send_replace(true);
@@ -242,6 +254,8 @@ impl Running {
         if tokio::time::timeout(timeout, all).await.is_err() {
             self.tasks.shutdown().await;
         }
+        // Last, because clients that leave cause events.
+        self.notifier.shutdown(timeout).await;
     }
 }
 
@@ -250,7 +264,8 @@ fn new_api(
     forwarder: Forwarder,
     rooms: Cluster,
     refused: RefusedNetworks,
-    wait_timeout: Duration,
+    notifier: &NotifierOwner,
+    options: Options,
 ) -> Api {
     Api {
         plane: forwarder.plane.clone(),
@@ -259,7 +274,9 @@ fn new_api(
         rooms,
         reveal_secrets: config.reveal_secrets,
         capture: config.capture.clone(),
-        wait_timeout,
+        events: notifier.events.clone(),
+        webhooks: notifier.webhooks.clone(),
+        wait_timeout: options.wait_timeout,
         refused,
         sounds: Arc::new(config.sounds.clone()),
     }

@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::Input;
+use tandem_control_plane::calls::CallEvent;
 use tandem_model::ReasonCode;
 use tandem_rooms::Data;
 use tandem_rtp_proto::DialString;
@@ -154,6 +155,12 @@ impl Gateway {
                 }
                 Some(RoomParticipant::Remote(participant)) => participant.send_key(key),
                 Some(RoomParticipant::Removed(_)) | None => {}
+            }
+            if call.participant.is_some() {
+                self.services
+                    .plane
+                    .calls()
+                    .tell(&call.id, CallEvent::Dtmf(key));
             }
             self.feed(slot, Input::Digit(key), endpoint, now);
         }

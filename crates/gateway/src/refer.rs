@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
+use tandem_control_plane::calls::{CallEvent, TransferStep};
 use tandem_control_plane::outbound::{
     Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
 };
@@ -282,6 +283,14 @@ impl Gateway {
         let call = self.calls.get_mut(slot);
         let referral = call.and_then(|call| call.referral.as_mut());
         let step = referral.and_then(|referral| referral.state_machine.handle_status(status));
+        if let Some(call) = self
+            .calls
+            .get_mut(slot)
+            .filter(|_| step.is_some() && (200..300).contains(&status))
+        {
+            let completed = CallEvent::Transfer(TransferStep::Completed);
+            self.services.plane.calls().tell(&call.id, completed);
+        }
         self.take_referral_step(slot, step, endpoint, now);
     }
 

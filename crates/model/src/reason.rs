@@ -95,6 +95,8 @@ reasons! {
     Internal = "internal", "An internal error occurred in the gateway.", "Search the gateway's log for the call's id.";
     /// The node that runs the room cannot be reached.
     RoomLost = "room-lost", "The node that runs the room cannot be reached.", "Call again: the room starts again on another node.";
+    /// The call's node was killed or crashed. Only webhooks report this, after its restart.
+    NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; SIGTERM lets calls finish.";
     /// No gateway is known in the regions that serve the called country.
     NoGateway = "no-gateway", "No gateway is known in the regions that serve the called country.", "Add a gateway there, or change the country's regions; tandem region explain shows them.";
     /// No gateway of the allowed regions responds.

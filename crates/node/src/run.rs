@@ -33,7 +33,6 @@ use tandem_sip_proto::{EndpointConfig, HostName, Limits, OwnPort, RefusedNetwork
 use tandem_sip_trace::{Capture, HepOwner};
 use tandem_telemetry::instruments;
 use tandem_telemetry::{LogConfig, LogFormat};
-use tandem_webhooks::{CaError, Networks, Webhooks, WebhooksConfig, WebhooksOwner};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::task::JoinHandle;
 use tonic::service::Routes;
@@ -62,7 +61,6 @@ struct Node {
     trunk_monitor: Option<TrunkPlanner>,
     /// `None` if nothing is sent to Homer.
     hep_owner: Option<HepOwner>,
-    webhooks_owner: WebhooksOwner,
     media: Media,
     media_owner: MediaOwner,
     /// `None` without the role `rooms`.
@@ -156,9 +154,7 @@ async fn build(config: &Config) -> Result<Node> {
     let rooms_here = open_rooms(config, &media, webrtc.as_ref());
     let (rooms, relay_owner) = all_rooms(config, &credentials, &rooms_here, &media)?;
     let (capture, hep_owner) = start_capture(config).context("the capture")?;
-    let (webhooks, webhooks_owner) =
-        Webhooks::start(webhooks_config(config).context("webhooks.ca")?);
-    let mut api = api_config(config, tls.as_ref(), &capture, webhooks, webrtc.as_ref())?;
+    let mut api = api_config(config, tls.as_ref(), &capture, webrtc.as_ref())?;
     let test_phone = start_test_phone(config, &media, &mut api)?;
     let api = tandem_api::serve(api, plane.clone(), rooms.clone(), metrics.clone()).await?;
     let refused =
@@ -199,7 +195,6 @@ async fn build(config: &Config) -> Result<Node> {
         resolver_owner,
         trunk_monitor,
         hep_owner,
-        webhooks_owner,
         media,
         media_owner,
         webrtc,
@@ -422,18 +417,10 @@ fn sip_config(
     }
 }
 
-fn webhooks_config(config: &Config) -> Result<WebhooksConfig, CaError> {
-    let allowed = config.webhooks.allowed_networks.iter();
-    let allowed = allowed.map(|network| network.0.network()).collect();
-    let networks = Networks::public_and(allowed);
-    WebhooksConfig::new(networks, config.webhooks.ca.as_deref())
-}
-
 fn api_config(
     config: &Config,
     tls: Option<&Tls>,
     capture: &Capture,
-    webhooks: Webhooks,
     webrtc: Option<&WebRtc>,
 ) -> Result<ApiConfig> {
     let server = |has_tls: bool, protocols: &[&[u8]]| {
@@ -453,7 +440,8 @@ fn api_config(
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
         capture: capture.clone(),
-        webhooks,
+        webhooks: config.webhook_delivery().context("webhooks.ca")?,
+        livekit_webhooks: config.livekit_webhooks(),
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
         test_phone: None,

@@ -1,11 +1,15 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod webhook;
+
 use std::time::Duration;
 
 use metrics::{
     Unit, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram,
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
+
+pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
 
 const CALLS: &str = "tandem_calls_total";
 const CALLS_ENDED: &str = "tandem_calls_ended_total";
@@ -49,7 +53,6 @@ const PLACEMENTS: &str = "tandem_placements_total";
 const LOG_STOPPED: &str = "tandem_log_stopped";
 const COMMITS: &str = "tandem_commits_total";
 const COMMIT_TIME: &str = "tandem_commit_seconds";
-const WEBHOOKS: &str = "tandem_webhook_deliveries_total";
 const TASKS: &str = "tandem_tasks";
 
 /// Time from an INVITE to its 200, from 100 µs on.
@@ -116,7 +119,7 @@ fn describe() {
     describe_trunks();
     describe_log();
     describe_clients();
-    describe_counter!(WEBHOOKS, Unit::Count, "Webhook deliveries, by outcome");
+    webhook::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 
@@ -533,27 +536,6 @@ pub fn call_placed(outcome: &'static str) {
 pub fn command_answered(outcome: &'static str, took: Duration) {
     counter!(COMMITS, "outcome" => outcome).increment(1);
     histogram!(COMMIT_TIME).record(took.as_secs_f64());
-}
-
-/// Outcome of a webhook event.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WebhookOutcome {
-    /// The receiver has accepted the event.
-    Delivered,
-    /// The receiver has not accepted the event in any attempt.
-    Failed,
-    /// The queue was full.
-    Dropped,
-}
-
-/// Records webhook events with the same outcome.
-pub fn webhooks(outcome: WebhookOutcome, count: u64) {
-    let outcome = match outcome {
-        WebhookOutcome::Delivered => "delivered",
-        WebhookOutcome::Failed => "failed",
-        WebhookOutcome::Dropped => "dropped",
-    };
-    counter!(WEBHOOKS, "outcome" => outcome).increment(count);
 }
 
 /// Sets the number of live asynchronous tasks. A number that only grows indicates a leak.

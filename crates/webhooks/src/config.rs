@@ -15,12 +15,45 @@ use crate::Networks;
 pub struct WebhooksConfig {
     /// Networks that may receive webhooks.
     pub networks: Networks,
-    /// Timeout of one attempt, from the DNS look-up to the end of the response; 5 s.
-    pub timeout: Duration,
-    /// Delay of the second attempt; 1 s. Each further delay is four times as long.
-    pub back_off: Duration,
+    /// The file that keeps deliveries across restarts. Its directory must exist.
+    pub journal: PathBuf,
+    /// The number and timing of attempts.
+    pub retries: RetryPolicy,
     /// TLS settings, with the authorities that sign the certificates of receivers.
     pub(crate) tls: Arc<ClientConfig>,
+}
+
+/// The number and timing of the attempts of a delivery.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RetryPolicy {
+    /// Attempts before a delivery is set aside. Default: 7, which span about a minute.
+    pub attempts: u32,
+    /// Timeout of one attempt, from the DNS look-up to the end of the response. Default: 10 s.
+    pub timeout: Duration,
+    /// Delay of the second attempt. Each further one is twice as long, up to a minute. Default: 1 s.
+    pub back_off: Duration,
+}
+
+impl Default for RetryPolicy {
+    fn default() -> Self {
+        Self {
+            attempts: 7,
+            timeout: Duration::from_secs(10),
+            back_off: Duration::from_secs(1),
+        }
+    }
+}
+
+impl RetryPolicy {
+    const MAX_DELAY: Duration = Duration::from_secs(60);
+
+    /// The delay after a failed attempt, counted from 1; `None` after the last one.
+    pub(crate) fn delay_after(&self, attempt: u32) -> Option<Duration> {
+        let delay = self
+            .back_off
+            .saturating_mul(2_u32.saturating_pow(attempt - 1));
+        (attempt < self.attempts).then_some(delay.min(Self::MAX_DELAY))
+    }
 }
 
 /// Why a file with certificate authorities cannot be used.
@@ -45,7 +78,7 @@ impl WebhooksConfig {
     ///
     /// # Errors
     /// [`CaError`].
-    pub fn new(networks: Networks, ca: Option<&Path>) -> Result<Self, CaError> {
+    pub fn new(journal: PathBuf, networks: Networks, ca: Option<&Path>) -> Result<Self, CaError> {
         let roots = match ca {
             Some(path) => authorities(path)?,
             None => RootCertStore {
@@ -60,8 +93,8 @@ impl WebhooksConfig {
             .with_no_client_auth();
         Ok(Self {
             networks,
-            timeout: Duration::from_secs(5),
-            back_off: Duration::from_secs(1),
+            journal,
+            retries: RetryPolicy::default(),
             tls: Arc::new(tls),
         })
     }

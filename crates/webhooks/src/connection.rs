@@ -16,7 +16,7 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio_rustls::TlsConnector;
 
-use crate::WebhooksConfig;
+use crate::{Target, WebhooksConfig};
 
 /// Maximum number of addresses to try for one name.
 const MAX_ADDRESSES: usize = 4;
@@ -49,10 +49,11 @@ pub(crate) struct Connection {
 impl Connection {
     /// Connects to the host of a URL, with TLS for `https`.
     pub(crate) async fn open(
-        to: &WebhookUrl,
+        target: &Target,
         config: &WebhooksConfig,
     ) -> Result<Self, RequestError> {
-        let stream = connect(to, config).await?;
+        let to = &target.url;
+        let stream = connect(target, config).await?;
         if !to.is_secure() {
             return Self::over(to, stream).await;
         }
@@ -103,12 +104,12 @@ impl Connection {
 }
 
 /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
-async fn connect(to: &WebhookUrl, config: &WebhooksConfig) -> Result<TcpStream, RequestError> {
-    let found = lookup_host((to.host(), to.port())).await?;
+async fn connect(target: &Target, config: &WebhooksConfig) -> Result<TcpStream, RequestError> {
+    let found = lookup_host((target.url.host(), target.url.port())).await?;
     let found: Vec<SocketAddr> = found.collect();
     let allowed = found
         .iter()
-        .filter(|address| config.networks.allows(address.ip()));
+        .filter(|address| target.is_trusted || config.networks.allows(address.ip()));
     let mut fault = match found.is_empty() {
         true => RequestError::Io(io::ErrorKind::NotFound.into()),
         false => RequestError::Refused,

@@ -1,18 +1,29 @@
-//! Delivers webhooks over HTTP: in order for each call, with retries, and only to allowed networks.
+//! Delivers webhooks over HTTP: at least once, in order, across restarts, and only to allowed networks.
 //!
 //! ```text
-//! Webhooks::send ─► dispatch.rs ─► queue.rs (some calls of a webhook) ─► connection.rs (TCP, TLS, HTTP/1.1) ─► receiver
+//! Webhooks::send ─► Outbox (memory) ─► Writer ─► Journal (disk)
+//!                      └─ once written ─► Dispatcher, by its Schedule ─► attempt.rs ─► Connection ─► receiver
 //! ```
 //!
 //! Content and signatures come from the users of this crate. Read [`Webhooks`] and [`Delivery`] first.
 
+mod attempt;
 mod config;
 mod connection;
-mod dispatch;
+mod delivery;
+mod dispatcher;
+mod journal;
 mod networks;
-mod queue;
+mod outbox;
+mod receivers;
+mod record;
+mod schedule;
+mod webhooks;
+mod writer;
 
-pub use config::{CaError, WebhooksConfig};
-pub use dispatch::{DISPATCH_QUEUE, Webhooks, WebhooksOwner};
+pub use config::{CaError, RetryPolicy, WebhooksConfig};
+pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
 pub use networks::Networks;
-pub use queue::{DELIVERY_QUEUE, Delivery, MAX_ATTEMPTS};
+pub use receivers::{Receivers, Target};
+pub use record::Subject;
+pub use webhooks::{Webhooks, WebhooksOwner};

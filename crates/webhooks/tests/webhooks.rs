@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -10,11 +11,12 @@ use rcgen::{CertifiedKey, generate_simple_self_signed};
 use rustls::ServerConfig;
 use rustls::crypto::ring;
 use rustls::pki_types::PrivateKeyDer;
-use tandem_model::{CallId, WebhookId, WebhookUrl};
-use tandem_telemetry::instruments;
+use tandem_model::WebhookUrl;
 use tandem_webhooks::{
-    DELIVERY_QUEUE, DISPATCH_QUEUE, Delivery, MAX_ATTEMPTS, Networks, Webhooks, WebhooksConfig,
+    Delivery, DeliveryState, Networks, Receivers, RetryPolicy, Subject, Target, Webhooks,
+    WebhooksConfig, WebhooksOwner,
 };
+use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
@@ -145,40 +147,68 @@ async fn respond(stream: &mut (impl AsyncWrite + Unpin), status: u16) -> std::io
     stream.write_all(answer.as_bytes()).await
 }
 
-fn loopback() -> Networks {
-    Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")])
-}
+/// The name of a receiver is its URL.
+struct ByUrl;
 
-fn config() -> WebhooksConfig {
-    quick(WebhooksConfig::new(loopback(), None).expect("the web's authorities"))
-}
-
-fn quick(mut config: WebhooksConfig) -> WebhooksConfig {
-    // On a busy machine, a slow receiver must not count as unreachable.
-    config.timeout = TIMEOUT;
-    config.back_off = Duration::from_millis(1);
-    config
-}
-
-fn delivery(url: &str, call: u128, body: &str) -> Delivery {
-    let mut headers = HeaderMap::new();
-    headers.insert("videosdk-signature", HeaderValue::from_static("signed"));
-    Delivery {
-        webhook: WebhookId::from_random(1),
-        call: CallId::from_random(call),
-        to: WebhookUrl::try_new(url).expect("a URL"),
-        headers,
-        body: body.to_owned().into(),
+impl Receivers for ByUrl {
+    fn target(&self, delivery: &Delivery) -> Result<Target, String> {
+        let mut headers = HeaderMap::new();
+        headers.insert("videosdk-signature", HeaderValue::from_static("signed"));
+        let url = WebhookUrl::try_new(&delivery.receiver).expect("a URL");
+        Ok(Target {
+            is_trusted: url.target() == "/trusted",
+            url,
+            headers,
+        })
     }
 }
 
+/// Settings with a journal that lasts as long as this value.
+struct Setup {
+    config: WebhooksConfig,
+    _dir: TempDir,
+}
+
+impl Setup {
+    fn new(ca: Option<&Path>) -> Self {
+        let dir = tempfile::tempdir().expect("a directory");
+        let loopback = Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")]);
+        let mut config =
+            WebhooksConfig::new(dir.path().join("journal"), loopback, ca).expect("authorities");
+        // On a busy machine, a slow receiver must not count as unreachable.
+        config.retries = RetryPolicy {
+            attempts: 4,
+            timeout: TIMEOUT * 2,
+            back_off: Duration::from_millis(1),
+        };
+        Self { config, _dir: dir }
+    }
+
+    async fn open(&self) -> (Webhooks, WebhooksOwner) {
+        Webhooks::open(self.config.clone(), Arc::new(ByUrl))
+            .await
+            .expect("a journal")
+    }
+}
+
+fn send(hooks: &Webhooks, url: &str, room: &str, body: &str) {
+    let delivery = Delivery {
+        receiver: url.to_owned(),
+        room: Some(room.to_owned()),
+        body: body.to_owned().into(),
+        ..Delivery::default()
+    };
+    hooks.send(vec![delivery], None);
+}
+
 #[tokio::test]
-async fn deliveries_of_a_call_share_a_connection() {
+async fn deliveries_of_a_room_share_a_connection() {
     let mut receiver = Receiver::start(&[], None).await;
-    let (hooks, owner) = Webhooks::start(config());
+    let setup = Setup::new(None);
+    let (hooks, owner) = setup.open().await;
     let url = format!("http://{}/hook?a=b", receiver.address);
     for number in 0..20 {
-        hooks.send(delivery(&url, 1, &format!("{number}")));
+        send(&hooks, &url, "a", &format!("{number}"));
     }
     for number in 0..20 {
         let received = receiver.next().await;
@@ -187,7 +217,6 @@ async fn deliveries_of_a_call_share_a_connection() {
         assert_eq!(received.connection, 0);
         for field in [
             &*format!("host: {}", receiver.address),
-            "content-type: application/json",
             "videosdk-signature: signed",
         ] {
             assert!(
@@ -201,23 +230,23 @@ async fn deliveries_of_a_call_share_a_connection() {
 
 #[tokio::test]
 async fn retries_depend_on_status() {
-    let many = usize::try_from(MAX_ATTEMPTS).expect("a few");
     for (answers, tries) in [
         (vec![200], 1),
         (vec![500, 503, 204], 3),
         (vec![429, 200], 2),
         (vec![0, 200], 2),
-        (vec![503; many + 1], many),
+        (vec![503; 5], 4),
         // Redirections are not followed: they could lead anywhere.
         (vec![302], 1),
         (vec![404], 1),
         (vec![410], 1),
     ] {
         let mut receiver = Receiver::start(&answers, None).await;
-        let (hooks, owner) = Webhooks::start(config());
+        let setup = Setup::new(None);
+        let (hooks, owner) = setup.open().await;
         let url = format!("http://{}/", receiver.address);
-        hooks.send(delivery(&url, 1, "first"));
-        hooks.send(delivery(&url, 1, "last"));
+        send(&hooks, &url, "a", "first");
+        send(&hooks, &url, "a", "last");
         for _ in 0..tries {
             assert_eq!(receiver.next().await.body, "first", "{answers:?}");
         }
@@ -232,101 +261,99 @@ async fn networks_that_are_not_allowed() {
     let port = receiver.address.port();
     // The hosts below are all 127.0.0.1, and only 127.0.0.2 is allowed.
     let networks = Networks::public_and(vec!["127.0.0.2/32".parse().expect("a network")]);
-    let mut config = config();
-    config.networks = networks;
-    let (hooks, owner) = Webhooks::start(config);
+    let mut setup = Setup::new(None);
+    setup.config.networks = networks;
+    let (hooks, owner) = setup.open().await;
     for host in ["localhost", "127.0.0.1", "[::ffff:127.0.0.1]"] {
-        hooks.send(delivery(&format!("http://{host}:{port}/"), 1, host));
+        send(&hooks, &format!("http://{host}:{port}/"), "a", host);
     }
+    send(
+        &hooks,
+        &format!("http://127.0.0.1:{port}/trusted"),
+        "a",
+        "trusted",
+    );
     owner.shutdown(TIMEOUT).await;
+    assert_eq!(receiver.next().await.body, "trusted");
     assert!(receiver.received.try_recv().is_err());
 }
 
 #[tokio::test]
-async fn shutdown_delivers_without_retries() {
-    let mut receiver = Receiver::start(&[503, 503, 503], None).await;
-    let mut config = config();
-    config.back_off = TIMEOUT * 1_000;
-    let (hooks, owner) = Webhooks::start(config);
+async fn restart_keeps_pending_and_failed_deliveries() {
+    let mut receiver = Receiver::start(&[200, 404, 503], None).await;
     let url = format!("http://{}/", receiver.address);
-    for body in ["one", "two", "three"] {
-        hooks.send(delivery(&url, 1, body));
+    let mut setup = Setup::new(None);
+    setup.config.retries.back_off = TIMEOUT;
+    let (hooks, owner) = setup.open().await;
+    for body in ["accepted", "refused", "retried", "queued"] {
+        send(&hooks, &url, "a", body);
     }
-    assert_eq!(receiver.next().await.body, "one");
     owner.shutdown(TIMEOUT).await;
-    let rest = [receiver.next().await.body, receiver.next().await.body];
-    assert_eq!(rest, ["two", "three"]);
-    assert!(receiver.received.try_recv().is_err());
-    // Sending after the shutdown has no effect.
-    hooks.send(delivery(&url, 1, "late"));
+
+    let (hooks, owner) = setup.open().await;
+    assert_eq!(
+        hooks
+            .resend(|_, status| status.state() == DeliveryState::Failed)
+            .await,
+        1
+    );
+    for body in [
+        "accepted", "refused", "retried", "retried", "queued", "refused",
+    ] {
+        assert_eq!(receiver.next().await.body, body);
+    }
+    owner.shutdown(TIMEOUT).await;
+    let listed = hooks.list(|_, _| true, usize::MAX);
+    let attempts: Vec<_> = listed.iter().map(|(_, status)| status.attempts).collect();
+    assert_eq!(attempts, [1, 1, 2, 1]);
 }
 
 #[tokio::test]
-async fn full_delivery_queue() {
-    const TOO_MANY: usize = 50;
-    let page = instruments::install().expect("the first recorder");
-    let (hooks, owner) = Webhooks::start(config());
+async fn restart_keeps_unfinished_subjects() {
+    let subject = |(id, event): (&str, Option<&'static str>)| Subject {
+        id: id.to_owned(),
+        final_event: event.map(Into::into),
+    };
+    let setup = Setup::new(None);
+    let (hooks, owner) = setup.open().await;
+    for change in [
+        ("room", Some("old")),
+        ("ann", Some("left")),
+        ("bob", Some("left")),
+        ("room", Some("new")),
+        ("bob", None),
+    ] {
+        hooks.send(Vec::new(), Some(subject(change)));
+    }
+    owner.shutdown(TIMEOUT).await;
+    let (hooks, owner) = setup.open().await;
+    assert_eq!(
+        hooks.unfinished(),
+        [("ann", Some("left")), ("room", Some("new"))].map(subject)
+    );
+    owner.shutdown(TIMEOUT).await;
+}
+
+#[tokio::test]
+async fn slow_response_delays_only_its_room() {
+    let setup = Setup::new(None);
+    let (hooks, owner) = setup.open().await;
     let slow = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let url = format!("http://{}/", slow.local_addr().expect("an address"));
-    hooks.send(delivery(&url, 1, "0"));
-    let (stream, _) = slow.accept().await.expect("a connection");
-    let mut stream = BufReader::new(stream);
-    let first = read_request(&mut stream, 0).await.expect("a request");
-    assert_eq!(first.body, "0");
-
-    // The first request has no response yet, so the others fill the queue.
-    for number in 1..=DELIVERY_QUEUE + TOO_MANY {
-        hooks.send(delivery(&url, 1, &number.to_string()));
+    let mut unanswered = Vec::new();
+    for room in ["a", "b"] {
+        send(&hooks, &url, room, room);
+        send(&hooks, &url, room, "second");
+        let mut stream = BufReader::new(slow.accept().await.expect("a connection").0);
+        assert_eq!(
+            read_request(&mut stream, 0).await.expect("a request").body,
+            room
+        );
+        unanswered.push(stream);
     }
-    // Another receiver does not wait for this one. Its request shows that all deliveries before it were distributed.
     let mut other = Receiver::start(&[], None).await;
-    hooks.send(Delivery {
-        webhook: WebhookId::from_random(2),
-        ..delivery(&format!("http://{}/", other.address), 1, "other")
-    });
+    send(&hooks, &format!("http://{}/", other.address), "a", "other");
     assert_eq!(other.next().await.body, "other");
-    let counted = page.render();
-    let counted = counted.lines().find_map(|line| {
-        line.strip_prefix("tandem_webhook_deliveries_total{outcome=\"dropped\"} ")
-    });
-    let counted: usize = counted.expect("counted").parse().expect("a number");
-    assert!(counted >= TOO_MANY, "{counted}");
-
-    for number in 1..=DELIVERY_QUEUE {
-        respond(&mut stream, 204).await.expect("sent");
-        let received = read_request(&mut stream, 0).await.expect("a request");
-        assert_eq!(received.body, number.to_string());
-    }
-    hooks.send(delivery(&url, 1, "after"));
-    respond(&mut stream, 204).await.expect("sent");
-    let after = read_request(&mut stream, 0).await.expect("a request");
-    assert_eq!(after.body, "after");
-    respond(&mut stream, 204).await.expect("sent");
-    owner.shutdown(TIMEOUT).await;
-}
-
-#[tokio::test]
-async fn full_dispatch_queue() {
-    let mut receiver = Receiver::start(&[], None).await;
-    let (hooks, owner) = Webhooks::start(config());
-    // Deliveries stay in the queue until this test awaits. This address is not allowed.
-    for webhook in (1..=16).cycle().take(DISPATCH_QUEUE) {
-        hooks.send(Delivery {
-            webhook: WebhookId::from_random(webhook),
-            ..delivery("http://10.0.0.1/", 1, "nowhere")
-        });
-    }
-    let url = format!("http://{}/", receiver.address);
-    hooks.send(delivery(&url, 2, "beyond"));
-    let received = loop {
-        // Repeat until the queue has room.
-        hooks.send(delivery(&url, 2, "later"));
-        tokio::task::yield_now().await;
-        if let Ok(received) = receiver.received.try_recv() {
-            break received;
-        }
-    };
-    assert_eq!(received.body, "later");
     owner.shutdown(Duration::ZERO).await;
 }
 
@@ -346,36 +373,42 @@ async fn certificate_is_checked() {
     let dir = tempfile::tempdir().expect("a directory");
     let ca = dir.path().join("ca.pem");
     std::fs::write(&ca, cert.pem()).expect("written");
-    let trusting = WebhooksConfig::new(loopback(), Some(&ca)).expect("an authority");
+    let trusting = Setup::new(Some(&ca));
 
     let mut receiver = Receiver::start(&[], Some(acceptor)).await;
     let port = receiver.address.port();
     // The certificate does not contain the IP address.
-    let (hooks, owner) = Webhooks::start(quick(trusting));
-    hooks.send(delivery(
+    let (hooks, owner) = trusting.open().await;
+    send(
+        &hooks,
         &format!("https://127.0.0.1:{port}/"),
-        1,
+        "a",
         "by address",
-    ));
-    hooks.send(delivery(
+    );
+    send(
+        &hooks,
         &format!("https://localhost:{port}/"),
-        1,
+        "a",
         "by name",
-    ));
+    );
     assert_eq!(receiver.next().await.body, "by name");
     owner.shutdown(TIMEOUT).await;
 
     // The public authorities have not signed the certificate.
-    let (hooks, owner) = Webhooks::start(config());
-    hooks.send(delivery(
+    let setup = Setup::new(None);
+    let (hooks, owner) = setup.open().await;
+    send(
+        &hooks,
         &format!("https://localhost:{port}/"),
-        1,
+        "a",
         "strange",
-    ));
+    );
     owner.shutdown(TIMEOUT).await;
     assert!(receiver.received.try_recv().is_err());
 
     std::fs::write(&ca, "nothing").expect("written");
-    assert!(WebhooksConfig::new(loopback(), Some(&ca)).is_err());
-    assert!(WebhooksConfig::new(loopback(), Some(&dir.path().join("none"))).is_err());
+    for file in [ca, dir.path().join("none")] {
+        let networks = Networks::public_and(Vec::new());
+        assert!(WebhooksConfig::new("journal".into(), networks, Some(&file)).is_err());
+    }
 }

@@ -18,7 +18,7 @@ pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
 
 impl Forwarder {
     /// The addresses of the other nodes. None for a forwarded request, which is not forwarded again.
-    fn other_nodes(&self, context: &Context) -> Vec<String> {
+    pub(crate) fn other_nodes(&self, context: &Context) -> Vec<String> {
         if context.is_forwarded {
             return Vec::new();
         }

@@ -192,6 +192,8 @@ service! {
 service! {
     admin_wire::admin_server::Admin as "tandem.admin.v1.Admin" {
         list_agents as "ListAgents"(admin_wire::ListAgentsRequest) -> admin_wire::ListAgentsResponse;
+        list_webhook_events as "ListWebhookEvents"(admin_wire::ListWebhookEventsRequest) -> admin_wire::ListWebhookEventsResponse;
+        resend_webhook_events as "ResendWebhookEvents"(admin_wire::ResendWebhookEventsRequest) -> admin_wire::ResendWebhookEventsResponse;
         explain as "Explain"(admin_wire::ExplainRequest) -> admin_wire::ExplainResponse;
         list_calls as "ListCalls"(admin_wire::ListCallsRequest) -> admin_wire::ListCallsResponse;
         get_call as "GetCall"(admin_wire::GetCallRequest) -> admin_wire::Call;

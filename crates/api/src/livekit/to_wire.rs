@@ -368,7 +368,7 @@ pub(crate) fn map(map: &BTreeMap<Box<str>, Box<str>>) -> BTreeMap<String, String
         .collect()
 }
 
-fn seconds(at: Timestamp) -> i64 {
+pub(crate) fn seconds(at: Timestamp) -> i64 {
     i64::try_from(at.unix_nanos / 1_000_000_000).unwrap_or(i64::MAX)
 }
 

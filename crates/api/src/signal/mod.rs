@@ -27,7 +27,7 @@ pub(crate) use owner::Signal;
 pub(crate) use request::Parameters;
 pub(crate) use requests::now_ms;
 pub(crate) use route::{ClientAddress, limited, routes};
-pub(crate) use to_wire::server_info;
+pub(crate) use to_wire::{left, server_info};
 pub(crate) use token::grants;
 
 /// The version of LiveKit's server that clients see. Its SDKs choose features by it.

@@ -31,7 +31,9 @@ mod serve;
 mod service;
 mod webhooks;
 
+pub(crate) use answer::time;
 pub use auth::VideoSdkKeys;
 pub(crate) use request::SERVICE;
 pub(crate) use service::VideoSdk;
-pub(crate) use webhooks::notifier::WebhookNotifier;
+pub(crate) use webhooks::payload::call_event;
+pub(crate) use webhooks::receivers::CatalogReceivers;

@@ -22,7 +22,7 @@ use tandem_rooms::{
 use tandem_rtp_io::{LegId, MixId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments::{self, MetricsPage};
-use tandem_webhooks::{Networks, Webhooks, WebhooksConfig, WebhooksOwner};
+use tandem_webhooks::{Networks, WebhooksConfig};
 use tandem_wire::internal::forward_server::ForwardServer;
 use tempfile::TempDir;
 
@@ -39,7 +39,6 @@ static METRICS: LazyLock<MetricsPage> =
 pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
-    webhooks_owner: WebhooksOwner,
     pub(crate) plane: ControlPlane,
     pub(crate) rooms: Rooms,
     client: Client<HttpConnector, Full<Bytes>>,
@@ -102,8 +101,8 @@ impl Servers {
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let loopback = vec!["127.0.0.0/8".parse().expect("a network")];
         let networks = Networks::public_and(loopback);
-        let webhooks = WebhooksConfig::new(networks, None).expect("the web's authorities");
-        let (webhooks, webhooks_owner) = Webhooks::start(webhooks);
+        let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks, None)
+            .expect("the web's authorities");
         let config = ApiConfig {
             http: any,
             grpc: any,
@@ -114,6 +113,7 @@ impl Servers {
             reveal_secrets,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             webhooks,
+            livekit_webhooks: tandem_api::LiveKitWebhooks::default(),
             refused: RefusedNetworks::default(),
             sounds: [].into(),
             rtc: None,
@@ -136,7 +136,6 @@ impl Servers {
             owner,
             plane,
             rooms,
-            webhooks_owner,
             client: Client::builder(TokioExecutor::new()).build_http(),
             dir,
         }
@@ -166,7 +165,6 @@ impl Servers {
 
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
-        self.webhooks_owner.shutdown(TIMEOUT).await;
         drop((self.plane, self.client));
         self.owner.shutdown().await;
     }

@@ -1,13 +1,9 @@
 //! Call events for a single receiver, such as the sender of webhooks.
 
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-
-use tandem_model::Timestamp;
-use tokio::sync::mpsc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::{CallRecord, CallState};
-use crate::clock;
 
 /// A call event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -20,6 +16,8 @@ pub enum CallEvent {
     Answered,
     /// The call has another room or another participant.
     Changed,
+    /// The peer pressed this key while it was in a room. Keys of a PIN come earlier, and cause no event.
+    Dtmf(char),
     /// The call has ended.
     Ended,
     /// A transfer of the peer has reached this step.
@@ -56,29 +54,26 @@ pub enum MoveStep {
     Failed,
 }
 
-/// A call event with its time and the call's record.
-#[derive(Clone, PartialEq, Debug)]
-pub struct CallNotification {
-    /// The event.
-    pub event: CallEvent,
-    /// When the event happened.
-    pub at: Timestamp,
-    /// The record at that time.
-    pub call: Box<CallRecord>,
+/// Receives the events of all calls of a node.
+pub trait CallObserver: Send + Sync {
+    /// Called on the SIP thread while the record is locked, so it must not block.
+    fn call_event(&self, event: CallEvent, call: &CallRecord);
 }
 
-/// Sends events to the receiver while events are turned on.
+/// Sends events to the observer while events are turned on.
 #[derive(Default)]
 pub(super) struct EventSender {
-    channel: OnceLock<mpsc::Sender<CallNotification>>,
+    observer: OnceLock<Box<dyn CallObserver>>,
     is_enabled: AtomicBool,
-    lost: AtomicU64,
+    is_always_enabled: AtomicBool,
 }
 
 impl EventSender {
-    pub(super) fn begin(&self, most: usize) -> Option<mpsc::Receiver<CallNotification>> {
-        let (sender, receiver) = mpsc::channel(most);
-        self.channel.set(sender).ok().map(|()| receiver)
+    pub(super) fn observe(&self, observer: Box<dyn CallObserver>, is_always_enabled: bool) {
+        if self.observer.set(observer).is_ok() {
+            self.is_always_enabled
+                .store(is_always_enabled, Ordering::Relaxed);
+        }
     }
 
     pub(super) fn set_enabled(&self, is_enabled: bool) {
@@ -86,30 +81,13 @@ impl EventSender {
     }
 
     pub(super) fn is_enabled(&self) -> bool {
-        self.is_enabled.load(Ordering::Relaxed)
+        self.is_enabled.load(Ordering::Relaxed) || self.is_always_enabled.load(Ordering::Relaxed)
     }
 
-    pub(super) fn take_lost(&self) -> u64 {
-        self.lost.swap(0, Ordering::Relaxed)
-    }
-
-    /// Sends an event, or counts it as lost if the channel is full. Never waits, because the caller handles SIP calls.
     pub(super) fn send(&self, event: CallEvent, call: &CallRecord) {
-        if !self.is_enabled() {
-            return;
+        if let Some(observer) = self.observer.get().filter(|_| self.is_enabled()) {
+            observer.call_event(event, call);
         }
-        let Some(sender) = self.channel.get() else {
-            return;
-        };
-        let Ok(permit) = sender.try_reserve() else {
-            self.lost.fetch_add(1, Ordering::Relaxed);
-            return;
-        };
-        permit.send(CallNotification {
-            event,
-            at: clock::now(),
-            call: Box::new(call.clone()),
-        });
     }
 }
 

@@ -13,12 +13,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tandem_model::{
     CallId, DispatchRuleId, PhoneNumber, ReasonCode, Revision, RoomName, Timestamp, TrunkId,
 };
-use tokio::sync::mpsc;
 
 use ended_calls::EndedCalls;
 use events::{EventSender, RecordSnapshot};
 
-pub use events::{CallEvent, CallNotification, MoveStep, TransferStep};
+pub use events::{CallEvent, CallObserver, MoveStep, TransferStep};
 
 /// The default number of ended calls that are kept; the oldest are dropped first.
 pub const ENDED_CALLS: usize = 10_000;
@@ -290,22 +289,15 @@ impl CallLog {
         live.insert(record.id.clone(), Box::new(record));
     }
 
-    /// Returns the receiver of call events, with room for `most` events. There can be only one: later calls return
-    /// `None`.
-    #[must_use]
-    pub fn follow(&self, most: usize) -> Option<mpsc::Receiver<CallNotification>> {
-        self.inner.events.begin(most)
+    /// Sets the observer of call events. Only the first call has an effect. `is_always_enabled` overrides
+    /// [`Self::set_events_enabled`], which follows the webhooks of the catalog.
+    pub fn observe(&self, observer: Box<dyn CallObserver>, is_always_enabled: bool) {
+        self.inner.events.observe(observer, is_always_enabled);
     }
 
     /// Turns call events on or off; at first they are off.
     pub fn set_events_enabled(&self, is_enabled: bool) {
         self.inner.events.set_enabled(is_enabled);
-    }
-
-    /// Returns the number of events lost since the last call of this method, because the receiver was too slow.
-    #[must_use]
-    pub fn take_lost_notifications(&self) -> u64 {
-        self.inner.events.take_lost()
     }
 
     /// Sends an event that does not change the record. Ignored if the call is not live.

@@ -1,5 +1,7 @@
 //! Tests of the call log.
 
+use std::sync::mpsc::{SyncSender, sync_channel};
+
 use super::*;
 
 pub(super) fn record(number: u64) -> CallRecord {
@@ -133,11 +135,17 @@ fn latest_calls_are_listed_first() {
     assert_eq!(starts(CallFilter::Ended, 3), [5]);
 }
 
+impl CallObserver for SyncSender<(CallEvent, CallState)> {
+    fn call_event(&self, event: CallEvent, call: &CallRecord) {
+        self.try_send((event, call.state)).expect("few events");
+    }
+}
+
 #[test]
 fn events_are_sent_while_enabled() {
     let calls = CallLog::default();
-    let mut notifications = calls.follow(6).expect("the first receiver");
-    assert!(calls.follow(6).is_none(), "there is one receiver");
+    let (observer, events) = sync_channel(10);
+    calls.observe(Box::new(observer), false);
     let id = record(1).id;
     calls.begin(record(1));
     calls.set_events_enabled(true);
@@ -149,13 +157,8 @@ fn events_are_sent_while_enabled() {
     let transferred = CallEvent::Transfer(TransferStep::Completed);
     calls.tell(&id, transferred);
     calls.end(&id, LATER, |record| record.final_status = Some(200));
-    let mut heard = Vec::new();
-    while let Ok(one) = notifications.try_recv() {
-        assert_eq!(one.call.id, id);
-        heard.push((one.event, one.call.state));
-    }
     assert_eq!(
-        heard,
+        Vec::from_iter(events.try_iter()),
         [
             (CallEvent::Rings, CallState::Ringing),
             (CallEvent::Answered, CallState::Active),
@@ -164,17 +167,7 @@ fn events_are_sent_while_enabled() {
             (CallEvent::Ended, CallState::Ended),
         ]
     );
-    for number in 10..20 {
-        calls.begin(record(number));
-    }
-    assert_eq!(
-        (
-            calls.take_lost_notifications(),
-            calls.take_lost_notifications()
-        ),
-        (4, 0)
-    );
     calls.set_events_enabled(false);
     calls.begin(record(20));
-    assert_eq!(calls.take_lost_notifications(), 0);
+    assert!(events.try_recv().is_err());
 }

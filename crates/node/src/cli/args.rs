@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use super::ClientCommand;
+use crate::config::ReceiverUrl;
 use crate::config::values::{Answer, PortRange};
 
 /// A SIP platform in one binary: trunks, dispatch rules, rooms
@@ -39,6 +40,9 @@ pub struct DevArgs {
     /// When to answer inbound calls
     #[arg(long, value_enum, default_value = "when-heard")]
     pub answer: Answer,
+    /// Send webhooks in LiveKit's form to this URL; repeat for several
+    #[arg(long, value_name = "URL")]
+    pub webhook_url: Vec<ReceiverUrl>,
     /// Port for Twirp, health and metrics; 0 picks a free one
     #[arg(long, value_name = "PORT", default_value_t = 7880)]
     pub http_port: u16,

@@ -19,6 +19,7 @@ mod table;
 mod token;
 mod trace;
 mod trunk;
+mod webhook;
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -144,6 +145,9 @@ pub enum ClientCommand {
     /// List, show, place, transfer and end calls
     #[command(subcommand)]
     Call(args::CallCommand),
+    /// List webhook events, and send them again
+    #[command(subcommand)]
+    Webhook(webhook::WebhookCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(args::ClusterCommand),
@@ -167,6 +171,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Call(command) => call::run(&command, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
         ClientCommand::Agent(command) => agent::run(&command, out),
+        ClientCommand::Webhook(command) => webhook::run(&command, out),
         ClientCommand::Region(command) => region::run(&command, out),
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),

@@ -6,6 +6,7 @@ use super::mistakes::{Mistake, Mistakes};
 use super::nat::check_networks;
 use super::sections::{Config, Transport};
 use super::values::{Role, format_duration};
+use super::webhooks::check_webhooks;
 
 /// Returns all mistakes: those found while reading, and those in relations between keys.
 pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
@@ -14,6 +15,7 @@ pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
     check_listeners(config, &mistakes);
     check_calls(config, &mistakes);
     check_networks(&config.sip, &mistakes);
+    check_webhooks(config, &mistakes);
     check_cluster(config, &mistakes);
     check_certificates(config, &mistakes);
     if let (Some(file), Some(variable)) = (&config.secrets.key_file, &config.secrets.key_env) {

@@ -22,6 +22,7 @@ use std::path::Path;
 pub use mistakes::{ConfigError, Mistake, Position};
 pub use sections::Config;
 use tandem_control_plane::CallsWithoutTrunk;
+pub use webhooks::ReceiverUrl;
 
 use crate::cli::DevArgs;
 use sections::{Listener, Transport};
@@ -84,7 +85,7 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
         DEV_VIDEOSDK_KEY.to_owned(),
         Secret::new(DEV_VIDEOSDK_SECRET),
     );
-    config.webhooks = Webhooks::for_local_receivers();
+    config.webhooks = Webhooks::for_local_receivers(args.webhook_url.clone());
     let first = args.bind.first().copied();
     let first = first.unwrap_or_else(|| config.http.listen.ip());
     config.http.listen = SocketAddr::new(first, args.http_port);

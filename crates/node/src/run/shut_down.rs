@@ -46,7 +46,6 @@ pub(super) async fn shut_down(
     wait_for_byes(&command_sender).await;
     node.periodic_tasks.abort();
     node.api.shutdown(SHUTDOWN_TIMEOUT).await;
-    node.webhooks_owner.shutdown(SHUTDOWN_TIMEOUT).await;
     if let Some((peers, polling)) = node.peers {
         polling.abort();
         peers.shutdown().await;

@@ -155,6 +155,85 @@ pub struct Notice {
     #[prost(string, tag = "3")]
     pub remedy: ::prost::alloc::string::String,
 }
+/// One event for one receiver.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WebhookEvent {
+    /// The same for all receivers and attempts.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The name, such as "room_started".
+    #[prost(string, tag = "2")]
+    pub event: ::prost::alloc::string::String,
+    /// RFC 3339.
+    #[prost(string, tag = "3")]
+    pub created_at: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub room_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The host of a configured URL with a hash of the URL, or the id of a webhook in VideoSDK's API.
+    #[prost(string, tag = "6")]
+    pub receiver: ::prost::alloc::string::String,
+    /// The node that stores and sends the event.
+    #[prost(uint64, tag = "7")]
+    pub node_id: u64,
+    /// "pending", "delivered", or "failed" if the event was set aside.
+    #[prost(string, tag = "8")]
+    pub state: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "9")]
+    pub attempts: u32,
+    /// Why the last attempt failed.
+    #[prost(string, tag = "10")]
+    pub error: ::prost::alloc::string::String,
+    /// Present if the filter has an id.
+    #[prost(string, optional, tag = "11")]
+    pub body: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Selects the events that have all of these values. Empty fields match every event.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WebhookEventFilter {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub state: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub room_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub receiver: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListWebhookEventsRequest {
+    #[prost(message, optional, tag = "1")]
+    pub filter: ::core::option::Option<WebhookEventFilter>,
+    /// 100 by default, and at most 5,000.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListWebhookEventsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub events: ::prost::alloc::vec::Vec<WebhookEvent>,
+    /// The number of nodes whose events are missing.
+    #[prost(uint32, tag = "2")]
+    pub unreachable_nodes: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResendWebhookEventsRequest {
+    /// Must not be empty.
+    #[prost(message, optional, tag = "1")]
+    pub filter: ::core::option::Option<WebhookEventFilter>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResendWebhookEventsResponse {
+    /// The number of events that are pending again. Events stay as they are while their receiver's queue is full.
+    #[prost(uint32, tag = "1")]
+    pub queued: u32,
+    /// The number of nodes that did not answer.
+    #[prost(uint32, tag = "2")]
+    pub unreachable_nodes: u32,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TraceCallRequest {
     /// The id of the call, its Call-ID, or the identity of its participant, which selects the latest call.
@@ -1135,6 +1214,56 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListAgents"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the webhook events of all nodes, the latest first.
+        pub async fn list_webhook_events(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListWebhookEventsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListWebhookEventsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListWebhookEvents",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListWebhookEvents"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sends failed or delivered webhook events of all nodes again, with their ids and in their order.
+        pub async fn resend_webhook_events(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResendWebhookEventsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ResendWebhookEventsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ResendWebhookEvents",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ResendWebhookEvents"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Streams every recorded change once, in order: first past changes, then each new one when this node applies it.
         pub async fn watch(
             &mut self,
@@ -1415,6 +1544,22 @@ pub mod admin_server {
             request: tonic::Request<super::ListAgentsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListAgentsResponse>,
+            tonic::Status,
+        >;
+        /// Lists the webhook events of all nodes, the latest first.
+        async fn list_webhook_events(
+            &self,
+            request: tonic::Request<super::ListWebhookEventsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListWebhookEventsResponse>,
+            tonic::Status,
+        >;
+        /// Sends failed or delivered webhook events of all nodes again, with their ids and in their order.
+        async fn resend_webhook_events(
+            &self,
+            request: tonic::Request<super::ResendWebhookEventsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ResendWebhookEventsResponse>,
             tonic::Status,
         >;
         /// Server streaming response type for the Watch method.
@@ -1986,6 +2131,96 @@ pub mod admin_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAgentsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.admin.v1.Admin/ListWebhookEvents" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListWebhookEventsSvc<T: Admin>(pub Arc<T>);
+                    impl<
+                        T: Admin,
+                    > tonic::server::UnaryService<super::ListWebhookEventsRequest>
+                    for ListWebhookEventsSvc<T> {
+                        type Response = super::ListWebhookEventsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListWebhookEventsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Admin>::list_webhook_events(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListWebhookEventsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.admin.v1.Admin/ResendWebhookEvents" => {
+                    #[allow(non_camel_case_types)]
+                    struct ResendWebhookEventsSvc<T: Admin>(pub Arc<T>);
+                    impl<
+                        T: Admin,
+                    > tonic::server::UnaryService<super::ResendWebhookEventsRequest>
+                    for ResendWebhookEventsSvc<T> {
+                        type Response = super::ResendWebhookEventsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ResendWebhookEventsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Admin>::resend_webhook_events(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ResendWebhookEventsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

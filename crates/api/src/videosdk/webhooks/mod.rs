@@ -1,7 +1,7 @@
 //! Webhooks: HTTP endpoints that receive call events.
 
-pub(super) mod notifier;
-mod payload;
+pub(super) mod payload;
+pub(super) mod receivers;
 pub(super) mod signer;
 
 use serde_json::{Value, json};

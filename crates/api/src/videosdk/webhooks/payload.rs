@@ -1,22 +1,29 @@
 //! The body of a webhook request.
 
-use serde_json::{Value, json};
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallEvent, CallNotification, MoveStep, TransferStep};
+use tandem_control_plane::calls::{CallEvent, MoveStep, TransferStep};
+use tandem_control_plane::{CallRecord, ControlPlane};
 use tandem_model::WebhookEvent;
-use tandem_provisioning::Catalog;
 
-use super::super::answer::time;
 use super::super::call_to_wire::{call, status};
+use crate::webhooks::event::Event;
 
-/// The event's name, and the matching status of the call; `None` if the call matched no trunk and no rule.
-pub(super) fn event_of(notification: &CallNotification) -> Option<(WebhookEvent, &'static str)> {
+/// The event with the call as it was at that time; `None` if VideoSDK's API has no such event.
+pub(crate) fn call_event(
+    event: CallEvent,
+    record: &CallRecord,
+    plane: &ControlPlane,
+) -> Option<Event> {
+    let (name, status) = name_and_status(event, status(record))?;
+    let region = plane.cluster().map(|cluster| &*cluster.own.region);
+    let mut data = call(record, &plane.catalog(), region);
+    data["status"] = status.into();
+    Some(Event::videosdk(name, record.room.as_ref(), data).of_call(&record.id))
+}
+
+fn name_and_status(event: CallEvent, status: &str) -> Option<(WebhookEvent, &str)> {
     use WebhookEvent as Event;
-    if !is_matched(&notification.call) {
-        return None;
-    }
-    let status = status(&notification.call);
-    Some(match notification.event {
+    Some(match event {
+        CallEvent::Dtmf(_) => return None,
         CallEvent::Began => match status {
             "incoming" => (Event::CallStarted, "incoming"),
             _ => (Event::CallStarted, "initiated"),
@@ -41,27 +48,5 @@ pub(super) fn event_of(notification: &CallNotification) -> Option<(WebhookEvent,
             MoveStep::Completed => (Event::SwitchRoomCompleted, "switch-room-completed"),
             MoveStep::Failed => (Event::SwitchRoomFailed, "switch-room-failed"),
         },
-    })
-}
-
-/// Whether the call matched a trunk or a rule. Others come from network scans, which must not load the webhooks.
-fn is_matched(record: &CallRecord) -> bool {
-    let verdict = record.verdict.as_ref();
-    verdict.is_some_and(|verdict| verdict.trunk.is_some() || verdict.rule.is_some())
-}
-
-/// The event's name, and the call as it was at that time.
-pub(super) fn body(
-    notification: &CallNotification,
-    (event, status): (WebhookEvent, &str),
-    catalog: &Catalog,
-    region: Option<&str>,
-) -> Value {
-    let mut data = call(&notification.call, catalog, region);
-    data["status"] = status.into();
-    json!({
-        "webhookType": event.as_str(),
-        "timestamp": time(notification.at),
-        "data": data,
     })
 }

@@ -1,0 +1,35 @@
+use tandem_model::WebhookUrl;
+
+/// The receivers of webhooks in LiveKit's form. By default there are none.
+#[derive(Clone, Default, Debug)]
+pub struct LiveKitWebhooks {
+    /// Each URL receives all selected events.
+    pub urls: Vec<WebhookUrl>,
+    /// The API key whose secret signs the requests.
+    pub api_key: String,
+    /// The selected names of [`Self::EVENTS`].
+    pub events: Vec<&'static str>,
+}
+
+impl LiveKitWebhooks {
+    /// The names of all events.
+    pub const EVENTS: &[&str] = &[
+        "room_started",
+        "room_finished",
+        "participant_joined",
+        "participant_left",
+        "participant_connection_aborted",
+        "track_published",
+        "track_unpublished",
+        "egress_started",
+        "egress_updated",
+        "egress_ended",
+        "call_started",
+        "call_ringing",
+        "call_answered",
+        "call_dtmf",
+        "call_transferred",
+        "call_transfer_failed",
+        "call_ended",
+    ];
+}

@@ -1,0 +1,184 @@
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_control_plane::calls::{CallEvent, CallState};
+use tandem_control_plane::{CallRecord, ControlPlane};
+use tandem_model::{ReasonCode, Timestamp};
+use tandem_rooms::Rooms;
+use tandem_telemetry::instruments::{self, WebhookOutcome};
+use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+
+use super::event::{Event, Format, Report};
+use super::queue::{EventQueue, Input};
+use super::subscribers::Subscribers;
+use super::to_wire;
+use crate::{ApiConfig, ServeError, videosdk};
+
+/// The most inputs between two writes to the journal.
+const BATCH: usize = 64;
+/// How long the final events of a killed process wait for the catalog, which has VideoSDK's webhooks.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Owns the tasks that store and deliver events.
+pub(crate) struct NotifierOwner {
+    pub(crate) events: EventQueue,
+    pub(crate) webhooks: Webhooks,
+    webhooks_owner: WebhooksOwner,
+    stop: watch::Sender<()>,
+    task: JoinSet<()>,
+}
+
+/// Converts the inputs of the queue to deliveries.
+struct Notifier {
+    plane: ControlPlane,
+    events: EventQueue,
+    subscribers: Arc<Subscribers>,
+    webhooks: Webhooks,
+}
+
+impl NotifierOwner {
+    /// Opens the journal, and observes the calls and rooms of this node.
+    pub(crate) async fn start(
+        config: &ApiConfig,
+        plane: &ControlPlane,
+        rooms: &Rooms,
+    ) -> Result<Self, ServeError> {
+        let subscribers = Arc::new(Subscribers::new(config, plane.clone()));
+        let opened = Webhooks::open(config.webhooks.clone(), subscribers.clone()).await;
+        let path = config.webhooks.journal.clone();
+        let (webhooks, webhooks_owner) =
+            opened.map_err(|source| ServeError::Journal { path, source })?;
+        let (events, inputs) = EventQueue::new();
+        let has_urls = subscribers.has_any(Format::LiveKit);
+        plane.calls().observe(Box::new(events.clone()), has_urls);
+        if has_urls {
+            rooms.observe(Arc::new(events.clone()));
+        }
+        let notifier = Notifier {
+            plane: plane.clone(),
+            events: events.clone(),
+            subscribers,
+            webhooks: webhooks.clone(),
+        };
+        let (stop, stopped) = watch::channel(());
+        let task = JoinSet::from_iter([notifier.run(inputs, stopped)]);
+        Ok(Self {
+            events,
+            webhooks,
+            webhooks_owner,
+            stop,
+            task,
+        })
+    }
+
+    /// Stores the waiting events and the ends of the remaining rooms, then delivers for at most `timeout`.
+    pub(crate) async fn shutdown(self, timeout: Duration) {
+        self.stop.send_replace(());
+        self.task.join_all().await;
+        self.webhooks_owner.shutdown(timeout).await;
+    }
+}
+
+impl Notifier {
+    async fn run(
+        self,
+        mut inputs: mpsc::Receiver<(Input, Timestamp)>,
+        mut stop: watch::Receiver<()>,
+    ) {
+        // Before all new events, because a new room may have the name of a lost one.
+        if !self.webhooks.unfinished().is_empty() {
+            self.plane.recovered(RECOVERY_TIMEOUT).await;
+            self.send_final_events();
+        }
+        let mut batch = Vec::new();
+        loop {
+            tokio::select! {
+                count = inputs.recv_many(&mut batch, BATCH) => if count == 0 { break },
+                Ok(()) = stop.changed() => inputs.close(),
+            }
+            for (input, at) in batch.drain(..) {
+                self.handle(input, at).await;
+            }
+            self.webhooks.flush().await;
+            if let dropped @ 1.. = self.events.take_dropped() {
+                instruments::webhooks(WebhookOutcome::Dropped, dropped);
+                tracing::error!(
+                    dropped,
+                    "webhook events were dropped: the disk or the processor is too slow"
+                );
+            }
+        }
+        self.send_final_events();
+    }
+
+    async fn handle(&self, input: Input, at: Timestamp) {
+        match input {
+            Input::Room(event) => self.report(to_wire::room_report(&event), at),
+            Input::Call(event, call) => self.report_call(event, &call, at),
+            Input::Event(event) => self.send(Some(*event), None, at),
+            Input::Report(report) => self.report(*report, at),
+            Input::Flush(done) => {
+                self.webhooks.flush().await;
+                // The requester may have stopped waiting.
+                let _ = done.send(());
+            }
+        }
+    }
+
+    fn report_call(&self, event: CallEvent, call: &CallRecord, at: Timestamp) {
+        let lost = (event != CallEvent::Ended).then(|| CallRecord {
+            state: CallState::Ended,
+            reason: Some(ReasonCode::NodeLost),
+            ..call.clone()
+        });
+        for format in [Format::LiveKit, Format::VideoSdk] {
+            let convert = |event, call| match format {
+                _ if !self.subscribers.has_any(format) => None,
+                Format::LiveKit => to_wire::call_event(event, call),
+                Format::VideoSdk => videosdk::call_event(event, call, &self.plane),
+            };
+            let report = Report {
+                event: convert(event, call),
+                subject: format!("{format:?}/{}", call.id),
+                final_event: lost
+                    .as_ref()
+                    .and_then(|lost| convert(CallEvent::Ended, lost)),
+            };
+            self.report(report, at);
+        }
+    }
+
+    fn report(&self, report: Report, at: Timestamp) {
+        let encode = |event| serde_json::to_vec(&event).expect("an event is JSON").into();
+        let subject = Subject {
+            id: report.subject,
+            final_event: report.final_event.map(encode),
+        };
+        self.send(report.event, Some(subject), at);
+    }
+
+    /// Ends the subjects of a killed process, or those that remain at shutdown.
+    fn send_final_events(&self) {
+        let now = tandem_control_plane::now();
+        for mut subject in self.webhooks.unfinished() {
+            let event = serde_json::from_slice(&subject.final_event.take().unwrap_or_default());
+            if event.is_err() {
+                tracing::error!(
+                    subject = subject.id,
+                    "a stored webhook event cannot be read"
+                );
+            }
+            self.send(event.ok(), Some(subject), now);
+        }
+    }
+
+    fn send(&self, event: Option<Event>, subject: Option<Subject>, at: Timestamp) {
+        let deliveries = event.map(|event| {
+            let receivers = self.subscribers.of(&event);
+            event.into_deliveries(receivers, at)
+        });
+        self.webhooks.send(deliveries.unwrap_or_default(), subject);
+    }
+}

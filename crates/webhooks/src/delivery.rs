@@ -1,0 +1,52 @@
+use bytes::Bytes;
+
+/// One event for one receiver. The field numbers are part of the journal's format.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Delivery {
+    /// The same for all receivers and attempts.
+    #[prost(string, tag = "1")]
+    pub event_id: String,
+    /// The name of the event, such as `room_started`.
+    #[prost(string, tag = "2")]
+    pub event: String,
+    /// A name that [`Receivers`](crate::Receivers) knows. Appears in logs, so it must contain no secret.
+    #[prost(string, tag = "3")]
+    pub receiver: String,
+    /// Deliveries for the same receiver and room arrive in order.
+    #[prost(string, optional, tag = "4")]
+    pub room: Option<String>,
+    /// Deliveries for the same receiver and call arrive in order.
+    #[prost(string, optional, tag = "5")]
+    pub call: Option<String>,
+    /// The time of the event, in nanoseconds since 1970.
+    #[prost(uint64, tag = "6")]
+    pub created_at: u64,
+    /// The body of the request.
+    #[prost(bytes = "bytes", tag = "7")]
+    pub body: Bytes,
+}
+
+/// The progress of a delivery.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct DeliveryStatus {
+    /// A [`DeliveryState`].
+    #[prost(enumeration = "DeliveryState", tag = "1")]
+    pub state: i32,
+    /// Completed attempts.
+    #[prost(uint32, tag = "2")]
+    pub attempts: u32,
+    /// Why the last attempt failed; empty otherwise.
+    #[prost(string, tag = "3")]
+    pub error: String,
+}
+
+/// The state of a delivery.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, prost::Enumeration)]
+pub enum DeliveryState {
+    /// Waiting for an attempt, or for its response.
+    Pending = 0,
+    /// Accepted by the receiver.
+    Delivered = 1,
+    /// Set aside until an operator sends it again.
+    Failed = 2,
+}

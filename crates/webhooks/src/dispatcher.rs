@@ -1,0 +1,188 @@
+use std::collections::HashMap;
+use std::ops::Bound;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tandem_telemetry::instruments::{self, WebhookOutcome};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{interval, sleep_until};
+
+use crate::attempt::{Attempt, Failure};
+use crate::connection::Connection;
+use crate::schedule::Schedule;
+use crate::webhooks::Shared;
+use crate::{DeliveryState, DeliveryStatus, Receivers};
+
+/// The interval of metrics, and of the checks for slow receivers and idle connections.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+/// How long an unused connection stays open.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// A receiver is logged as slow once a delivery has been pending this long.
+const SLOW_AFTER: Duration = Duration::from_secs(10);
+
+/// Starts the attempts that the schedules allow, and records their results.
+pub(crate) struct Dispatcher {
+    shared: Arc<Shared>,
+    receivers: Arc<dyn Receivers>,
+    state_by_receiver: HashMap<String, ReceiverState>,
+    /// The last sequence number that the schedules know.
+    scheduled: u64,
+    attempts: JoinSet<(Attempt, Result<(), Failure>)>,
+}
+
+#[derive(Default)]
+struct ReceiverState {
+    schedule: Schedule,
+    /// With the time of their last use. Never more than the concurrent attempts.
+    idle_connections: Vec<(Connection, Instant)>,
+    is_slow: bool,
+}
+
+impl Dispatcher {
+    pub(crate) fn new(shared: Arc<Shared>, receivers: Arc<dyn Receivers>) -> Self {
+        Self {
+            shared,
+            receivers,
+            state_by_receiver: HashMap::new(),
+            scheduled: 0,
+            attempts: JoinSet::new(),
+        }
+    }
+
+    /// Runs until `stop` has changed and all remaining deliveries wait for a retry.
+    pub(crate) async fn run(mut self, mut stop: watch::Receiver<()>) {
+        let mut released = self.shared.released.subscribe();
+        let mut reports = interval(REPORT_INTERVAL);
+        let mut is_stopping = false;
+        loop {
+            let (last, now) = (*released.borrow_and_update(), Instant::now());
+            self.schedule_up_to(last, now);
+            self.start_attempts(now);
+            if is_stopping
+                && self.attempts.is_empty()
+                && last == self.shared.outbox().last_sequence()
+            {
+                return;
+            }
+            let states = self.state_by_receiver.values();
+            let retry = states
+                .filter_map(|state| state.schedule.poll_timeout())
+                .min();
+            tokio::select! {
+                _ = released.changed() => {}
+                Some(joined) = self.attempts.join_next() => {
+                    let (attempt, result) = joined.expect("an attempt does not panic");
+                    self.record(attempt, result, Instant::now());
+                }
+                () = sleep_until(retry.unwrap_or(now).into()), if retry.is_some() => {}
+                _ = reports.tick() => self.report(Instant::now()),
+                _ = stop.changed(), if !is_stopping => is_stopping = true,
+            }
+        }
+    }
+
+    fn schedule_up_to(&mut self, last: u64, now: Instant) {
+        let new = (Bound::Excluded(self.scheduled), Bound::Included(last));
+        for (sequence, delivery, status) in self.shared.outbox().entries(new) {
+            if status.state() == DeliveryState::Pending {
+                let state = self
+                    .state_by_receiver
+                    .entry(delivery.receiver.clone())
+                    .or_default();
+                state.schedule.add(sequence, delivery, now);
+            }
+        }
+        self.scheduled = last;
+    }
+
+    fn start_attempts(&mut self, now: Instant) {
+        for state in self.state_by_receiver.values_mut() {
+            while let Some(sequence) = state.schedule.poll_attempt(now) {
+                let outbox = self.shared.outbox();
+                let entry = outbox.entries(sequence..=sequence).next();
+                let (_, delivery, status) = entry.expect("the outbox keeps pending deliveries");
+                let mut attempt = Attempt {
+                    sequence,
+                    number: status.attempts + 1,
+                    delivery: delivery.clone(),
+                    connection: state
+                        .idle_connections
+                        .pop()
+                        .map(|(connection, _)| connection),
+                };
+                drop(outbox);
+                let (shared, receivers) = (Arc::clone(&self.shared), Arc::clone(&self.receivers));
+                self.attempts.spawn(async move {
+                    let result = attempt.run(receivers, &shared.config).await;
+                    (attempt, result)
+                });
+            }
+        }
+    }
+
+    fn record(&mut self, attempt: Attempt, result: Result<(), Failure>, now: Instant) {
+        let Attempt {
+            sequence,
+            number,
+            delivery,
+            connection,
+        } = attempt;
+        let receiver = self.state_by_receiver.get_mut(&delivery.receiver);
+        let receiver = receiver.expect("a receiver stays while it has pending deliveries");
+        receiver
+            .idle_connections
+            .extend(connection.map(|connection| (connection, now)));
+        let (state, error) = match (result, self.shared.config.retries.delay_after(number)) {
+            (Ok(()), _) => {
+                receiver.schedule.finish(sequence);
+                instruments::webhooks(WebhookOutcome::Delivered, 1);
+                (DeliveryState::Delivered, String::new())
+            }
+            (Err(Failure::Temporary(error)), Some(delay)) => {
+                receiver.schedule.retry(sequence, now + delay);
+                (DeliveryState::Pending, error)
+            }
+            (Err(Failure::Temporary(error) | Failure::Permanent(error)), _) => {
+                receiver.schedule.finish(sequence);
+                instruments::webhooks(WebhookOutcome::Failed, 1);
+                tracing::warn!(receiver = delivery.receiver, event = delivery.event_id, %error, "a webhook event was set aside: repair the receiver, and run `tandem webhook resend --failed`");
+                (DeliveryState::Failed, error)
+            }
+        };
+        let status = DeliveryStatus {
+            state: state.into(),
+            attempts: number,
+            error,
+        };
+        self.shared
+            .change(|outbox| outbox.set_status(sequence, status));
+    }
+
+    fn report(&mut self, now: Instant) {
+        let (mut pending, mut longest_delay) = (0, Duration::ZERO);
+        self.state_by_receiver.retain(|receiver, state| {
+            let count = state.schedule.pending_count();
+            let delay = now - state.schedule.pending_since().unwrap_or(now);
+            if delay >= SLOW_AFTER && !state.is_slow {
+                tracing::warn!(receiver, pending = count, "a webhook receiver is slow or unreachable: see `tandem webhook list --state pending`");
+            }
+            state.is_slow = delay >= SLOW_AFTER;
+            pending += count;
+            longest_delay = longest_delay.max(delay);
+            state.idle_connections.retain(|(_, used)| now - *used < IDLE_TIMEOUT);
+            count > 0 || !state.idle_connections.is_empty()
+        });
+        let mut outbox = self.shared.outbox();
+        let (failed, dropped) = (outbox.failed_count(), outbox.take_dropped());
+        drop(outbox);
+        instruments::webhook_backlog(pending, failed, longest_delay);
+        if dropped > 0 {
+            instruments::webhooks(WebhookOutcome::Dropped, dropped);
+            tracing::error!(
+                dropped,
+                "too many webhook events are set aside: the oldest were dropped"
+            );
+        }
+    }
+}

@@ -1,0 +1,271 @@
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::RangeBounds;
+
+use prost::Message as _;
+
+use crate::record::{Change, Record};
+use crate::{Delivery, DeliveryState, DeliveryStatus, Subject};
+
+/// The most octets of pending deliveries for one receiver. Further ones are set aside at once.
+const MAX_PENDING: usize = 64 << 20;
+/// The most octets of failed deliveries. The oldest are dropped first.
+const MAX_FAILED: usize = 128 << 20;
+/// The most octets of accepted deliveries, which are kept for the operator. The oldest are dropped first.
+const MAX_DELIVERED: usize = 8 << 20;
+/// The most subjects at once; a call needs up to five. The end of further ones is not reported after a crash.
+const MAX_SUBJECTS: usize = 500_000;
+
+/// All deliveries and unfinished subjects of a node: the sum of the journal's records. Does no I/O.
+#[derive(Default)]
+pub(crate) struct Outbox {
+    entries: BTreeMap<u64, (Delivery, DeliveryStatus)>,
+    pending_by_receiver: HashMap<String, Group>,
+    failed: Group,
+    delivered: Group,
+    subject_by_id: HashMap<String, (u64, Subject)>,
+    last_sequence: u64,
+    /// Records that the writer has not taken yet.
+    unwritten: Vec<Record>,
+    /// Failed deliveries that were dropped since [`Self::take_dropped`].
+    dropped: u64,
+}
+
+/// Deliveries that share a size limit.
+#[derive(Default)]
+struct Group {
+    sequences: BTreeSet<u64>,
+    octets: usize,
+}
+
+impl Group {
+    fn oldest_beyond(&self, limit: usize) -> Option<u64> {
+        self.sequences
+            .first()
+            .copied()
+            .filter(|_| self.octets > limit)
+    }
+}
+
+impl Outbox {
+    /// Applies a record of the journal.
+    pub(crate) fn replay(&mut self, record: Record) {
+        self.apply(record);
+        // The process that wrote the record has reported these.
+        self.dropped = 0;
+    }
+
+    /// Adds a delivery behind all others. Returns its state, which is `Failed` if too many are pending.
+    pub(crate) fn add(&mut self, delivery: Delivery) -> DeliveryState {
+        let (sequence, has_space) = (self.last_sequence + 1, self.has_space(&delivery));
+        self.record(sequence, Change::Added(delivery));
+        if has_space {
+            return DeliveryState::Pending;
+        }
+        let status = DeliveryStatus {
+            state: DeliveryState::Failed.into(),
+            attempts: 0,
+            error: "too many events were waiting for the receiver".to_owned(),
+        };
+        self.set_status(sequence, status);
+        DeliveryState::Failed
+    }
+
+    pub(crate) fn set_status(&mut self, sequence: u64, status: DeliveryStatus) {
+        self.record(sequence, Change::Status(status));
+    }
+
+    /// Begins, updates or ends a subject. An update keeps its position.
+    pub(crate) fn set_subject(&mut self, subject: Subject) {
+        let may_begin = subject.final_event.is_some() && self.subject_by_id.len() < MAX_SUBJECTS;
+        let known = self
+            .subject_by_id
+            .get(&subject.id)
+            .map(|(sequence, _)| *sequence);
+        if let Some(sequence) = known.or(may_begin.then_some(self.last_sequence + 1)) {
+            self.record(sequence, Change::Subject(subject));
+        }
+    }
+
+    /// Adds the selected deliveries again, unless they are pending or their receiver has no space. Returns their number.
+    pub(crate) fn resend(&mut self, selects: impl Fn(&Delivery, &DeliveryStatus) -> bool) -> usize {
+        let selected: Vec<_> = self
+            .entries(..)
+            .filter(|(_, delivery, status)| {
+                status.state() != DeliveryState::Pending && selects(delivery, status)
+            })
+            .map(|(sequence, delivery, _)| (sequence, delivery.clone()))
+            .collect();
+        let mut count = 0;
+        for (sequence, delivery) in selected {
+            if self.has_space(&delivery) {
+                self.record(sequence, Change::Removed(()));
+                self.add(delivery);
+                count += 1;
+            }
+        }
+        count
+    }
+
+    /// The deliveries with these numbers, oldest first.
+    pub(crate) fn entries(
+        &self,
+        range: impl RangeBounds<u64>,
+    ) -> impl DoubleEndedIterator<Item = (u64, &Delivery, &DeliveryStatus)> {
+        self.entries
+            .range(range)
+            .map(|(sequence, (delivery, status))| (*sequence, delivery, status))
+    }
+
+    /// The unfinished subjects, latest first.
+    pub(crate) fn subjects(&self) -> Vec<Subject> {
+        let ordered: BTreeMap<_, _> = self.subject_by_id.values().cloned().collect();
+        ordered.into_values().rev().collect()
+    }
+
+    pub(crate) fn last_sequence(&self) -> u64 {
+        self.last_sequence
+    }
+
+    pub(crate) fn failed_count(&self) -> usize {
+        self.failed.sequences.len()
+    }
+
+    pub(crate) fn take_dropped(&mut self) -> u64 {
+        std::mem::take(&mut self.dropped)
+    }
+
+    pub(crate) fn take_unwritten(&mut self) -> Vec<Record> {
+        std::mem::take(&mut self.unwritten)
+    }
+
+    /// Records whose sum is the present state.
+    pub(crate) fn snapshot(&self) -> Vec<Record> {
+        let deliveries = self.entries(..).flat_map(|(sequence, delivery, status)| {
+            [
+                Change::Added(delivery.clone()),
+                Change::Status(status.clone()),
+            ]
+            .map(|change| Record::new(sequence, change))
+        });
+        let subjects = self.subject_by_id.values().cloned();
+        let subjects =
+            subjects.map(|(sequence, subject)| Record::new(sequence, Change::Subject(subject)));
+        deliveries.chain(subjects).collect()
+    }
+
+    /// The size of all deliveries, in octets.
+    pub(crate) fn octets(&self) -> usize {
+        let groups = self
+            .pending_by_receiver
+            .values()
+            .chain([&self.failed, &self.delivered]);
+        groups.map(|group| group.octets).sum()
+    }
+
+    fn has_space(&self, delivery: &Delivery) -> bool {
+        let pending = self.pending_by_receiver.get(&delivery.receiver);
+        pending.is_none_or(|group| group.octets < MAX_PENDING)
+    }
+
+    fn record(&mut self, sequence: u64, change: Change) {
+        let record = Record::new(sequence, change);
+        self.unwritten.push(record.clone());
+        self.apply(record);
+    }
+
+    fn apply(&mut self, Record { sequence, change }: Record) {
+        self.last_sequence = self.last_sequence.max(sequence);
+        match change {
+            Some(Change::Added(delivery)) => {
+                self.insert(sequence, delivery, DeliveryStatus::default())
+            }
+            Some(Change::Status(status)) => {
+                if let Some(delivery) = self.remove(sequence) {
+                    self.insert(sequence, delivery, status);
+                    self.evict();
+                }
+            }
+            Some(Change::Removed(())) => drop(self.remove(sequence)),
+            Some(Change::Subject(subject)) if subject.final_event.is_some() => {
+                self.subject_by_id
+                    .insert(subject.id.clone(), (sequence, subject));
+            }
+            Some(Change::Subject(subject)) => drop(self.subject_by_id.remove(&subject.id)),
+            // A record of a later version.
+            None => {}
+        }
+    }
+
+    /// Needs no records, because a replay drops the same deliveries.
+    fn evict(&mut self) {
+        while let Some(oldest) = self.delivered.oldest_beyond(MAX_DELIVERED) {
+            self.remove(oldest);
+        }
+        while let Some(oldest) = self.failed.oldest_beyond(MAX_FAILED) {
+            self.remove(oldest);
+            self.dropped += 1;
+        }
+    }
+
+    fn insert(&mut self, sequence: u64, delivery: Delivery, status: DeliveryStatus) {
+        let group = self.group(&delivery, &status);
+        group.sequences.insert(sequence);
+        group.octets += delivery.encoded_len();
+        self.entries.insert(sequence, (delivery, status));
+    }
+
+    fn remove(&mut self, sequence: u64) -> Option<Delivery> {
+        let (delivery, status) = self.entries.remove(&sequence)?;
+        let group = self.group(&delivery, &status);
+        group.sequences.remove(&sequence);
+        group.octets -= delivery.encoded_len();
+        if group.sequences.is_empty() && status.state() == DeliveryState::Pending {
+            self.pending_by_receiver.remove(&delivery.receiver);
+        }
+        Some(delivery)
+    }
+
+    fn group(&mut self, delivery: &Delivery, status: &DeliveryStatus) -> &mut Group {
+        match status.state() {
+            DeliveryState::Pending => self
+                .pending_by_receiver
+                .entry(delivery.receiver.clone())
+                .or_default(),
+            DeliveryState::Delivered => &mut self.delivered,
+            DeliveryState::Failed => &mut self.failed,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn limits_also_hold_in_a_replay() {
+        let large = Delivery {
+            body: vec![0; MAX_PENDING / 2].into(),
+            ..Delivery::default()
+        };
+        let mut outbox = Outbox::default();
+        let states = [(); 7].map(|()| outbox.add(large.clone()));
+        assert_eq!(
+            states[1..3],
+            [DeliveryState::Pending, DeliveryState::Failed]
+        );
+        assert_eq!((outbox.take_dropped(), outbox.resend(|_, _| true)), (2, 0));
+        let other = Delivery {
+            receiver: "other".to_owned(),
+            ..large
+        };
+        assert_eq!(outbox.add(other), DeliveryState::Pending);
+
+        for records in [outbox.snapshot(), outbox.take_unwritten()] {
+            let mut again = Outbox::default();
+            records.into_iter().for_each(|record| again.replay(record));
+            let kept: Vec<_> = again.entries(..).map(|(sequence, ..)| sequence).collect();
+            assert_eq!(kept, [1, 2, 5, 6, 7, 8]);
+            assert_eq!((again.failed_count(), again.take_dropped()), (3, 0));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+use http::HeaderMap;
+use tandem_model::WebhookUrl;
+
+use crate::Delivery;
+
+/// Finds the URLs of receivers and signs their requests, so that the journal contains no credentials.
+pub trait Receivers: Send + Sync + 'static {
+    /// Called before each attempt, because signatures expire. Runs on a thread that may block.
+    ///
+    /// # Errors
+    /// A text for the operator. The attempt counts as failed, and is repeated.
+    fn target(&self, delivery: &Delivery) -> Result<Target, String>;
+}
+
+/// The destination of one attempt.
+pub struct Target {
+    /// The URL with its tokens.
+    pub url: WebhookUrl,
+    /// The content type and the signatures.
+    pub headers: HeaderMap,
+    /// Whether the operator chose the URL, and not an API client. Only then may it lead to any network.
+    pub is_trusted: bool,
+}

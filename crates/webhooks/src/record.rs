@@ -1,0 +1,54 @@
+//! The format of the journal. Stored records must stay readable, so field numbers never change.
+
+use bytes::Bytes;
+
+use crate::{Delivery, DeliveryStatus};
+
+/// Records that are read completely or not at all.
+#[derive(prost::Message)]
+pub(crate) struct Batch {
+    #[prost(message, repeated, tag = "1")]
+    pub(crate) records: Vec<Record>,
+}
+
+/// One change of the outbox.
+#[derive(Clone, prost::Message)]
+pub(crate) struct Record {
+    /// The number of the delivery or subject. Numbers increase in the order of the events.
+    #[prost(uint64, tag = "1")]
+    pub(crate) sequence: u64,
+    #[prost(oneof = "Change", tags = "2, 3, 4, 5")]
+    pub(crate) change: Option<Change>,
+}
+
+#[derive(Clone, prost::Oneof)]
+pub(crate) enum Change {
+    #[prost(message, tag = "2")]
+    Added(Delivery),
+    #[prost(message, tag = "3")]
+    Status(DeliveryStatus),
+    #[prost(message, tag = "4")]
+    Removed(()),
+    #[prost(message, tag = "5")]
+    Subject(Subject),
+}
+
+impl Record {
+    pub(crate) fn new(sequence: u64, change: Change) -> Self {
+        Self {
+            sequence,
+            change: Some(change),
+        }
+    }
+}
+
+/// A room, call or other object whose end must be reported, even if this process is killed.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Subject {
+    /// Unique among all subjects.
+    #[prost(string, tag = "1")]
+    pub id: String,
+    /// The data for reporting its end; not interpreted. `None` once the subject has ended.
+    #[prost(bytes = "bytes", optional, tag = "2")]
+    pub final_event: Option<Bytes>,
+}

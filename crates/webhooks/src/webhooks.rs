@@ -1,0 +1,159 @@
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tandem_telemetry::instruments::{self, WebhookOutcome};
+use tokio::sync::{Notify, watch};
+use tokio::task::{JoinSet, spawn_blocking};
+
+use crate::dispatcher::Dispatcher;
+use crate::journal::Journal;
+use crate::outbox::Outbox;
+use crate::writer::Writer;
+use crate::{Delivery, DeliveryState, DeliveryStatus, Receivers, Subject, WebhooksConfig};
+
+/// The webhook deliveries of a node. Clones share them.
+#[derive(Clone)]
+pub struct Webhooks {
+    shared: Arc<Shared>,
+}
+
+/// Owns the tasks that store and deliver.
+#[must_use = "dropping it aborts the tasks: call shutdown"]
+pub struct WebhooksOwner {
+    dispatcher: JoinSet<()>,
+    stop_dispatcher: watch::Sender<()>,
+    writer: JoinSet<()>,
+    stop_writer: watch::Sender<()>,
+}
+
+pub(crate) struct Shared {
+    pub(crate) config: WebhooksConfig,
+    /// Never locked during I/O.
+    outbox: Mutex<Outbox>,
+    /// Wakes the writer.
+    pub(crate) changed: Notify,
+    /// The last sequence number that the writer has handled. Later deliveries wait: after a crash, their receiver would
+    /// know of a subject that the journal lacks, and never learn of its end.
+    pub(crate) released: watch::Sender<u64>,
+}
+
+impl Webhooks {
+    /// Reads the journal, and continues its pending deliveries.
+    ///
+    /// # Errors
+    /// The system's error if the journal cannot be opened or read.
+    pub async fn open(
+        config: WebhooksConfig,
+        receivers: Arc<dyn Receivers>,
+    ) -> io::Result<(Self, WebhooksOwner)> {
+        let path = config.journal.clone();
+        let reading = spawn_blocking(move || {
+            let mut outbox = Outbox::default();
+            Journal::open(&path, |record| outbox.replay(record)).map(|journal| (journal, outbox))
+        });
+        let (journal, outbox) = reading.await??;
+        let shared = Arc::new(Shared {
+            config,
+            released: watch::Sender::new(outbox.last_sequence()),
+            outbox: Mutex::new(outbox),
+            changed: Notify::new(),
+        });
+        let (stop_dispatcher, stop_writer) = (watch::Sender::new(()), watch::Sender::new(()));
+        let dispatcher =
+            Dispatcher::new(Arc::clone(&shared), receivers).run(stop_dispatcher.subscribe());
+        let writer = Writer::new(Arc::clone(&shared), journal).run(stop_writer.subscribe());
+        let owner = WebhooksOwner {
+            dispatcher: JoinSet::from_iter([dispatcher]),
+            stop_dispatcher,
+            writer: JoinSet::from_iter([writer]),
+            stop_writer,
+        };
+        Ok((Self { shared }, owner))
+    }
+
+    /// Queues the deliveries of an event, and stores the new state of its subject in the same write. Does not wait for the
+    /// disk; a sender that could outrun it calls [`Self::flush`] regularly.
+    pub fn send(&self, deliveries: Vec<Delivery>, subject: Option<Subject>) {
+        self.shared.change(|outbox| {
+            if let Some(subject) = subject {
+                outbox.set_subject(subject);
+            }
+            for delivery in deliveries {
+                if outbox.add(delivery) == DeliveryState::Failed {
+                    instruments::webhooks(WebhookOutcome::Failed, 1);
+                }
+            }
+        });
+    }
+
+    /// Waits until the queued deliveries would survive this process, or until their write has failed. Must not be called
+    /// after the shutdown.
+    pub async fn flush(&self) {
+        let last = self.shared.outbox().last_sequence();
+        let mut released = self.shared.released.subscribe();
+        // Cannot fail, because `self` keeps the sender.
+        let _ = released.wait_for(|released| *released >= last).await;
+    }
+
+    /// The subjects that have not ended, including those of earlier processes. The latest comes first, so that a track
+    /// precedes its participant, and a participant its room.
+    #[must_use]
+    pub fn unfinished(&self) -> Vec<Subject> {
+        self.shared.outbox().subjects()
+    }
+
+    /// Up to `limit` selected deliveries, latest first.
+    #[must_use]
+    pub fn list(
+        &self,
+        selects: impl Fn(&Delivery, &DeliveryStatus) -> bool,
+        limit: usize,
+    ) -> Vec<(Delivery, DeliveryStatus)> {
+        let outbox = self.shared.outbox();
+        let selected = outbox
+            .entries(..)
+            .rev()
+            .filter(|(_, delivery, status)| selects(delivery, status));
+        selected
+            .take(limit)
+            .map(|(_, delivery, status)| (delivery.clone(), status.clone()))
+            .collect()
+    }
+
+    /// Queues the selected deliveries again, in their order and behind all others, and returns their number. Skips pending
+    /// ones, and those for which their receiver's queue has no space.
+    pub async fn resend(&self, selects: impl Fn(&Delivery, &DeliveryStatus) -> bool) -> usize {
+        let count = self.shared.change(|outbox| outbox.resend(selects));
+        self.flush().await;
+        count
+    }
+}
+
+impl WebhooksOwner {
+    /// Delivers for at most `timeout`, without waiting for retries. The remaining deliveries stay in the journal.
+    pub async fn shutdown(mut self, timeout: Duration) {
+        self.stop_dispatcher.send_replace(());
+        if tokio::time::timeout(timeout, self.dispatcher.join_next())
+            .await
+            .is_err()
+        {
+            self.dispatcher.shutdown().await;
+        }
+        self.stop_writer.send_replace(());
+        self.writer.join_all().await;
+    }
+}
+
+impl Shared {
+    pub(crate) fn outbox(&self) -> MutexGuard<'_, Outbox> {
+        self.outbox.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Changes the outbox, and wakes the writer.
+    pub(crate) fn change<T>(&self, change: impl FnOnce(&mut Outbox) -> T) -> T {
+        let result = change(&mut self.outbox());
+        self.changed.notify_one();
+        result
+    }
+}
