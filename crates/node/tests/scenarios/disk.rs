@@ -16,7 +16,7 @@ use crate::{direct, tool};
 const DISK: &str = "size=32m";
 
 /// Runs a shell script that ends by executing the node.
-fn shell(script: &str, data: &Path) -> Command {
+pub(crate) fn shell(script: &str, data: &Path) -> Command {
     let mut command = Command::new("sh");
     command.args(["-c", script]).arg(data).arg(TANDEM);
     command

@@ -37,6 +37,7 @@ mod videosdk;
 mod videosdk_cluster;
 mod waiting;
 mod web_clients;
+mod webhooks;
 
 use std::net::SocketAddr;
 use std::path::Path;

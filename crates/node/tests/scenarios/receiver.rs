@@ -3,7 +3,7 @@
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
 use std::sync::mpsc::{Receiver as EventReceiver, SyncSender, sync_channel};
 use std::thread::{JoinHandle, spawn};
 
@@ -14,10 +14,11 @@ use crate::support::TIMEOUT;
 /// More events than any test causes.
 const MAX_EVENTS: usize = 1_000;
 
-/// Accepts every request.
+/// Records every request, and by default accepts it.
 pub(crate) struct Receiver {
     address: SocketAddr,
     events: EventReceiver<Value>,
+    status: Arc<AtomicU16>,
     is_over: Arc<AtomicBool>,
     listening: Option<JoinHandle<()>>,
 }
@@ -29,6 +30,8 @@ impl Receiver {
         let (sender, events) = sync_channel(MAX_EVENTS);
         let is_over = Arc::new(AtomicBool::new(false));
         let over = Arc::clone(&is_over);
+        let status = Arc::new(AtomicU16::new(204));
+        let shared_status = Arc::clone(&status);
         let listening = spawn(move || {
             let mut connections = Vec::new();
             for stream in listener.incoming() {
@@ -36,12 +39,14 @@ impl Receiver {
                     break;
                 }
                 let (stream, sender) = (stream.expect("a connection"), sender.clone());
-                connections.push(spawn(move || take(&stream, &sender)));
+                let status = Arc::clone(&shared_status);
+                connections.push(spawn(move || take(&stream, &sender, &status)));
             }
         });
         Self {
             address,
             events,
+            status,
             is_over,
             listening: Some(listening),
         }
@@ -49,6 +54,10 @@ impl Receiver {
 
     pub(crate) fn url(&self) -> String {
         format!("http://{}/hook", self.address)
+    }
+
+    pub(crate) fn answer_with(&self, status: u16) {
+        self.status.store(status, Ordering::Relaxed);
     }
 
     /// Waits for the next event.
@@ -69,7 +78,7 @@ impl Drop for Receiver {
 }
 
 /// Reads the requests of one connection until it closes.
-fn take(stream: &TcpStream, sender: &SyncSender<Value>) {
+fn take(stream: &TcpStream, sender: &SyncSender<Value>, status: &AtomicU16) {
     let mut reader = BufReader::new(stream);
     loop {
         let mut length = 0;
@@ -91,10 +100,11 @@ fn take(stream: &TcpStream, sender: &SyncSender<Value>) {
             return;
         }
         let event = serde_json::from_slice(&body).expect("JSON");
+        let status = status.load(Ordering::Relaxed);
+        let answer = format!("HTTP/1.1 {status} Test\r\nContent-Length: 0\r\n\r\n");
         // The test may have ended.
         let _ = sender.try_send(event);
-        let answer = b"HTTP/1.1 204 No Content\r\n\r\n";
-        if reader.get_mut().write_all(answer).is_err() {
+        if reader.get_mut().write_all(answer.as_bytes()).is_err() {
             return;
         }
     }

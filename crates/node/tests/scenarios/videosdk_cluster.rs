@@ -221,4 +221,26 @@ fn call_managed_through_another_node() {
     );
     let (status, ended) = v2(far, "POST", "call/end", &json!({"callId": call}));
     assert_eq!((status, &ended["data"]["status"]), (200, &json!("ended")));
+    check_resending(&cluster, &receiver, call.as_str().expect("an id"));
+}
+
+/// The first node has the eight events of the call, and the operator asks the others.
+fn check_resending(cluster: &Cluster, receiver: &Receiver, call: &str) {
+    let resend = |state: &str, status: u16| {
+        until(state, || {
+            let list = cluster.tandem(1, &["webhook", "list", "--state", state]);
+            (list.matches("EV_").count() == 8).then_some(())
+        });
+        receiver.answer_with(status);
+        cluster.tandem(2, &["webhook", "resend", "--state", state, "--call", call]);
+        [(); 8].map(|()| receiver.next())
+    };
+    let refused = resend("delivered", 404);
+    assert_eq!(resend("failed", 204), refused);
+    let id = refused[0]["id"].as_str().expect("an id");
+    assert!(
+        cluster
+            .tandem(0, &["webhook", "show", id])
+            .contains(r#""webhookType":"call-started""#)
+    );
 }

@@ -1,0 +1,147 @@
+//! Webhooks in LiveKit's form, and webhooks of both forms across restarts.
+
+use std::process::Command;
+
+use serde_json::{Value, json};
+use tandem_rtp_proto::Codec;
+
+use crate::receiver::Receiver;
+use crate::support::{Node, Phone, TANDEM, talk_until, until};
+use crate::videosdk::manager;
+use crate::{direct, tool};
+
+/// Expects exactly these events next, and returns the last one.
+fn expect(receiver: &Receiver, names: &[&str]) -> Value {
+    let mut last = Value::Null;
+    for name in names {
+        last = receiver.next();
+        assert_eq!(last["event"], *name, "{last}");
+    }
+    last
+}
+
+#[test]
+fn call_with_pin_and_keys() {
+    let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
+    let node = Node::start(
+        data.path(),
+        "28100-28149",
+        &["--webhook-url", &receiver.url()],
+    );
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", "1234"));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    expect(&receiver, &["call_started", "call_answered"]);
+    talk_until("the prompt", &mut [&mut anna], |phones| {
+        phones[0].loudest() > 5000
+    });
+    anna.dial("1234#");
+    talk_until("the room", &mut [&mut anna], |_| !node.rooms().is_empty());
+    let joined = expect(&receiver, &["room_started", "participant_joined"]);
+    assert_eq!(joined["participant"]["kind"], "SIP");
+    assert_eq!(joined["room"]["numParticipants"], 1);
+    anna.dial("7");
+    assert_eq!(
+        expect(&receiver, &["track_published", "call_dtmf"])["dtmf"]["digit"],
+        "7"
+    );
+    anna.bye();
+    let left = expect(&receiver, &["track_unpublished", "participant_left"]);
+    assert_eq!(left["participant"]["disconnectReason"], "CLIENT_INITIATED");
+    let ended = expect(&receiver, &["room_finished", "call_ended"]);
+    assert_eq!(ended["call"]["reason"], "caller-hangup");
+    assert_eq!(ended["room"]["name"], "meeting");
+}
+
+#[test]
+fn killed_node_ends_videosdk_calls() {
+    let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
+    let start = || Node::start(data.path(), "28150-28199", &["--answer", "at-once"]);
+    let node = start();
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    let webhook = json!({"url": receiver.url(), "events": ["call-answered", "call-hangup"]});
+    assert_eq!(
+        node.post_as(&manager(), "/v2/sip/webhooks", &webhook).0,
+        200
+    );
+    receiver.answer_with(503);
+    Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0).call();
+    let refused = receiver.next();
+    drop(node);
+
+    receiver.answer_with(204);
+    let _node = start();
+    assert_eq!(receiver.next(), refused);
+    let ended = until("the end", || {
+        Some(receiver.next()).filter(|next| *next != refused)
+    });
+    assert_eq!(ended["webhookType"], "call-hangup");
+    assert_eq!(ended["data"]["additionalDetails"]["reason"], "node-lost");
+}
+
+#[test]
+fn failing_disk_loses_no_event() {
+    if !tool("prlimit") {
+        return;
+    }
+    let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
+    let options = ["--webhook-url", &receiver.url()];
+    let command = crate::disk::shell("trap '' XFSZ; exec \"$@\"", data.path());
+    let node = Node::start_by(command, data.path(), "28200-28249", &options);
+    let limit_files = |option: &str| {
+        let status = Command::new("prlimit")
+            .args(["--pid", &node.pid().to_string(), option])
+            .status();
+        assert!(status.expect("prlimit runs").success());
+    };
+    let wait_for_metric = |line: &str| {
+        until(line, || {
+            node.get_as("", "/metrics")
+                .1
+                .as_str()?
+                .contains(line)
+                .then_some(())
+        })
+    };
+    limit_files("--fsize=10:");
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    expect(&receiver, &["room_started"]);
+    wait_for_metric("\ntandem_webhook_storage_failed 1");
+    limit_files("--fsize=unlimited:");
+    wait_for_metric("\ntandem_webhook_storage_failed 0");
+    drop(node);
+
+    let _node = Node::start(data.path(), "28200-28249", &options);
+    let finished = until("the end", || {
+        Some(receiver.next()).filter(|next| next["event"] == "room_finished")
+    });
+    assert_eq!(finished["roomEndReason"], "ROOM_END_SERVER_SHUTDOWN");
+}
+
+#[test]
+fn sdks_accept_all_events_across_restarts() {
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+    let python = format!("{root}/target/tools/python/bin/python");
+    if !tool(&python) || !tool("node") {
+        return;
+    }
+    let ran = Command::new(python)
+        .args([
+            &format!("{root}/tests/interop/webhook_restarts.py"),
+            "2",
+            "20",
+        ])
+        .env("SDK", format!("{root}/target/tools/node"))
+        .env("TANDEM", TANDEM)
+        .output()
+        .expect("it runs");
+    println!("{}", String::from_utf8_lossy(&ran.stdout));
+    assert!(
+        ran.status.success(),
+        "{}",
+        String::from_utf8_lossy(&ran.stderr)
+    );
+}
