@@ -34,12 +34,14 @@ pub fn protect(config: &Config) -> io::Result<()> {
         // A volume may belong to another user. The log inside is protected in any case.
         tracing::warn!(%error, "other users may be able to list storage.dir: run chmod 700 on it");
     }
-    let log = config.log_dir();
-    match fs::symlink_metadata(&log) {
-        Ok(_) => restrict_all(&log),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(error),
+    for path in [config.log_dir(), config.webhook_journal()] {
+        match fs::symlink_metadata(&path) {
+            Ok(_) => restrict_all(&path)?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(error) => return Err(error),
+        }
     }
+    Ok(())
 }
 
 /// Removes access for group and others from a file, or from a directory and its content. Links are not followed.

@@ -68,6 +68,12 @@ impl Webhooks {
 }
 
 impl Config {
+    /// The file with the webhook events of this node.
+    #[must_use]
+    pub fn webhook_journal(&self) -> PathBuf {
+        self.storage.dir.join("webhooks.journal")
+    }
+
     /// Returns the settings for storage and delivery of webhook events.
     ///
     /// # Errors
@@ -75,7 +81,7 @@ impl Config {
     pub fn webhook_delivery(&self) -> Result<WebhooksConfig, CaError> {
         let allowed = self.webhooks.allowed_networks.iter();
         let networks = Networks::public_and(allowed.map(|network| network.0.network()).collect());
-        let journal = self.storage.dir.join("webhooks.journal");
+        let journal = self.webhook_journal();
         let mut config = WebhooksConfig::new(journal, networks, self.webhooks.ca.as_deref())?;
         config.retries.attempts = self.webhooks.attempts;
         config.retries.timeout = self.webhooks.timeout;
