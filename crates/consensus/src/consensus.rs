@@ -284,6 +284,17 @@ impl Consensus {
             // The submission would only be refused after waiting in the queue.
             return Err(SubmitError::NotApplied(NotApplied::NotLeader { leader }));
         }
+        if self
+            .context
+            .raft
+            .metrics()
+            .borrow_watched()
+            .running_state
+            .is_err()
+        {
+            // Raft reports its failure before it closes its queue. A write in between would have an unknown outcome.
+            return Err(SubmitError::NotApplied(NotApplied::Stopped));
+        }
         let span = spans::command();
         let (proposal, answer) = proposal(event_id, span.clone(), decide);
         let sent = self.submissions.send(proposal).await;
