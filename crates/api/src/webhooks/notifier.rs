@@ -8,7 +8,7 @@ use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
 use tokio::sync::{mpsc, watch};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, yield_now};
 
 use super::event::{Event, Format, Report};
 use super::queue::{EventQueue, Input};
@@ -16,7 +16,9 @@ use super::subscribers::Subscribers;
 use super::to_wire;
 use crate::{ApiConfig, ServeError, videosdk};
 
-/// The most inputs between two writes to the journal.
+/// The most inputs that may wait for the disk in the outbox. Further ones stay in the queue.
+const MAX_UNFLUSHED: usize = 4_096;
+/// The most inputs that are converted before other tasks, such as the writer, get this thread.
 const BATCH: usize = 64;
 /// How long the final events of a killed process wait for the catalog, which has VideoSDK's webhooks.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -92,16 +94,21 @@ impl Notifier {
             self.plane.recovered(RECOVERY_TIMEOUT).await;
             self.send_final_events();
         }
-        let mut batch = Vec::new();
+        let (mut batch, mut unflushed) = (Vec::new(), 0);
         loop {
             tokio::select! {
                 count = inputs.recv_many(&mut batch, BATCH) => if count == 0 { break },
                 Ok(()) = stop.changed() => inputs.close(),
             }
+            unflushed += batch.len();
             for (input, at) in batch.drain(..) {
-                self.handle(input, at).await;
+                self.handle(input, at);
             }
-            self.webhooks.flush().await;
+            if unflushed >= MAX_UNFLUSHED {
+                self.webhooks.flush().await;
+                unflushed = 0;
+            }
+            yield_now().await;
             if let dropped @ 1.. = self.events.take_dropped() {
                 instruments::webhooks(WebhookOutcome::Dropped, dropped);
                 tracing::error!(
@@ -113,16 +120,15 @@ impl Notifier {
         self.send_final_events();
     }
 
-    async fn handle(&self, input: Input, at: Timestamp) {
+    fn handle(&self, input: Input, at: Timestamp) {
         match input {
             Input::Room(event) => self.report(to_wire::room_report(&event), at),
             Input::Call(event, call) => self.report_call(event, &call, at),
             Input::Event(event) => self.send(Some(*event), None, at),
             Input::Report(report) => self.report(*report, at),
             Input::Flush(done) => {
-                self.webhooks.flush().await;
                 // The requester may have stopped waiting.
-                let _ = done.send(());
+                let _ = done.send(self.webhooks.clone());
             }
         }
     }

@@ -6,6 +6,7 @@ use tandem_control_plane::CallRecord;
 use tandem_control_plane::calls::{CallEvent, CallObserver, Direction};
 use tandem_model::Timestamp;
 use tandem_rooms::{LifecycleEvent, RoomObserver};
+use tandem_webhooks::Webhooks;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::timeout;
 
@@ -29,8 +30,8 @@ pub(crate) enum Input {
     Call(CallEvent, Box<CallRecord>),
     Event(Box<Event>),
     Report(Box<Report>),
-    /// Answered when all earlier inputs are stored.
-    Flush(oneshot::Sender<()>),
+    /// Answered when all earlier inputs are in the outbox. The requester then waits for the disk, so that later inputs need not.
+    Flush(oneshot::Sender<Webhooks>),
 }
 
 impl From<Event> for Input {
@@ -82,8 +83,13 @@ impl RoomObserver for EventQueue {
     async fn flush(&self) {
         let (done, is_done) = oneshot::channel();
         self.send(Input::Flush(done));
+        let stored = async {
+            if let Ok(webhooks) = is_done.await {
+                webhooks.flush().await;
+            }
+        };
         // The request succeeds in any case.
-        let _ = timeout(FLUSH_TIMEOUT, is_done).await;
+        let _ = timeout(FLUSH_TIMEOUT, stored).await;
     }
 }
 
