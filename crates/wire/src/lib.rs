@@ -5,6 +5,7 @@
 //! is in `tandem-consensus`.
 
 mod canonical;
+mod dtmf;
 mod json;
 mod room_egress;
 pub mod well_known;

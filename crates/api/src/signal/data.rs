@@ -6,9 +6,6 @@ use tandem_rooms::{Data, Sender};
 use tandem_wire::livekit_rtc as wire;
 use wire::data_packet::Value;
 
-/// DTMF keys in the order of their event numbers (RFC 4733 §3.2).
-const KEYS: &str = "0123456789*#ABCD";
-
 /// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription of no agent.
 pub(super) fn from_client(
     octets: &[u8],
@@ -61,11 +58,7 @@ pub(super) fn from_client(
         Some(_) | None => &[],
     };
     let key = match &packet.value {
-        Some(Value::SipDtmf(dtmf)) => dtmf
-            .digit
-            .chars()
-            .next()
-            .or_else(|| KEYS.chars().nth(dtmf.code as usize)),
+        Some(Value::SipDtmf(dtmf)) => dtmf.key(),
         Some(_) | None => None,
     };
     let to = packet.destination_identities.iter().chain(sids);
@@ -83,15 +76,10 @@ pub(super) fn packet(data: &Data) -> Bytes {
     let Some(key) = data.key.filter(|_| data.packet.is_empty()) else {
         return data.packet.clone();
     };
-    let code = KEYS.find(key).and_then(|code| u32::try_from(code).ok());
-    let dtmf = wire::SipDtmf {
-        code: code.unwrap_or_default(),
-        digit: key.to_string(),
-    };
     let packet = wire::DataPacket {
         participant_sid: data.from.sid.to_string(),
         participant_identity: data.from.identity.to_string(),
-        value: Some(Value::SipDtmf(dtmf)),
+        value: Some(Value::SipDtmf(wire::SipDtmf::of_key(key))),
         ..wire::DataPacket::default()
     };
     packet.encode_to_vec().into()

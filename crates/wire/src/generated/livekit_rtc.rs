@@ -50,7 +50,7 @@ pub mod signal_request {
 pub struct SignalResponse {
     #[prost(
         oneof = "signal_response::Message",
-        tags = "1, 2, 3, 5, 6, 8, 9, 10, 11, 12, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25"
+        tags = "1, 2, 3, 4, 5, 6, 8, 9, 10, 11, 12, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25"
     )]
     pub message: ::core::option::Option<signal_response::Message>,
 }
@@ -65,6 +65,9 @@ pub mod signal_response {
         /// Only to older clients.
         #[prost(message, tag = "3")]
         Offer(super::SessionDescription),
+        /// Only from LiveKit's server: Tandem's answers contain its candidates.
+        #[prost(message, tag = "4")]
+        Trickle(super::TrickleRequest),
         #[prost(message, tag = "5")]
         Update(super::ParticipantUpdate),
         #[prost(message, tag = "6")]
@@ -770,6 +773,11 @@ pub struct RpcRequest {
     pub response_timeout_ms: u32,
     #[prost(uint32, tag = "5")]
     pub version: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RpcAck {
+    #[prost(string, tag = "1")]
+    pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RpcResponse {
