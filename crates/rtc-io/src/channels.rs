@@ -1,17 +1,17 @@
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use rtc::data_channel::RTCDataChannelId;
+use rtc::data_channel::{RTCDataChannelId, RTCDataChannelInit};
 use rtc::peer_connection::RTCPeerConnection;
 use rtc::peer_connection::message::RTCMessage;
 use rtc::sansio::Protocol as _;
+use rtc::shared::error::Error;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::{Budget, Channel};
 
 /// The labels of LiveKit's data channels.
-pub(crate) const LABELS: [(&str, Channel); 2] =
-    [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
+const LABELS: [(&str, Channel); 2] = [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
 /// The most octets of messages that wait for a slow client.
 const MAX_BUFFERED: usize = 8 << 20;
 /// From this many waiting octets on, their senders are slowed down.
@@ -139,6 +139,16 @@ impl Channels {
         })
     }
 
+    /// Whether the reliable channel is open, and the other side has acknowledged all its messages.
+    pub(crate) fn is_delivered(&self, connection: &mut RTCPeerConnection) -> bool {
+        let open = self
+            .open
+            .iter()
+            .find(|(_, kind)| *kind == Channel::Reliable);
+        open.and_then(|(id, _)| connection.data_channel(*id))
+            .is_some_and(|channel| channel.outstanding_bytes() == 0)
+    }
+
     /// Reads the client's messages more slowly for a while.
     pub(crate) fn slow_down(&mut self, now: Instant) {
         self.slow_until = now + SLOW_TIME;
@@ -147,4 +157,20 @@ impl Channels {
     pub(crate) fn paused_until(&self, now: Instant) -> Option<Instant> {
         self.budget.overdrawn_until(now)
     }
+}
+
+/// Creates the channels, which is up to the side that offers.
+pub(crate) fn create_channels(connection: &mut RTCPeerConnection) -> Result<(), Error> {
+    for (label, channel) in LABELS {
+        let options = match channel {
+            Channel::Reliable => RTCDataChannelInit::default(),
+            Channel::Lossy => RTCDataChannelInit {
+                ordered: false,
+                max_retransmits: Some(0),
+                ..Default::default()
+            },
+        };
+        connection.create_data_channel(label, Some(options))?;
+    }
+    Ok(())
 }

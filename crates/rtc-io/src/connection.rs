@@ -16,7 +16,7 @@ use rtc::peer_connection::configuration::interceptor_registry::configure_rtcp_re
 use rtc::peer_connection::configuration::media_engine::{
     MIME_TYPE_OPUS, MIME_TYPE_VP8, MediaEngine,
 };
-use rtc::peer_connection::configuration::setting_engine::SettingEngineBuilder;
+use rtc::peer_connection::configuration::setting_engine::{SettingEngine, SettingEngineBuilder};
 use rtc::peer_connection::transport::{
     CandidateConfig, CandidateHostConfig, RTCDtlsRole, RTCIceCandidate, RTCIceCandidateInit,
 };
@@ -83,26 +83,13 @@ pub(crate) struct Candidates {
 }
 
 pub(crate) fn connection(candidates: Candidates, now: Instant) -> Result<RTCPeerConnection, Error> {
-    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
-    let generator = NackGeneratorBuilder::new().with_max_nacks_per_packet(MAX_NACKS);
-    let registry = configure_rtcp_reports(Registry::new())
-        .with(Slot::NackResponder, responder.build())
-        .with(Slot::NackGenerator, generator.build())
-        .with(Slot::TwccReceiver, TwccReceiverBuilder::new().build())
-        .with(Slot::IntervalPli, FeedbackFilter::default());
     let settings = SettingEngineBuilder::new()
         .with_lite(true)
         .with_answering_dtls_role(RTCDtlsRole::Server)
         .with_multicast_dns_mode(MulticastDnsMode::Disabled)
         .with_ice_timeouts(Some(DISCONNECTED_TIMEOUT), Some(FAILED_TIMEOUT), None)
         .build();
-    let configuration = RTCConfigurationBuilder::new().with_certificates(vec![CERTIFICATE.clone()]);
-    let mut connection = RTCPeerConnectionBuilder::new()
-        .with_configuration(configuration.build())
-        .with_media_engine(media_engine()?)
-        .with_interceptor_registry(registry)
-        .with_setting_engine(settings)
-        .build(now)?;
+    let mut connection = build(settings, now)?;
     for (port, network) in [(candidates.udp_port, "udp"), (candidates.tcp_port, "tcp")] {
         let address = SocketAddr::new(candidates.ip, port);
         connection.add_local_candidate(host_candidate(address, network)?)?;
@@ -110,6 +97,24 @@ pub(crate) fn connection(candidates: Candidates, now: Instant) -> Result<RTCPeer
     // An empty candidate ends the list.
     connection.add_local_candidate(RTCIceCandidateInit::default())?;
     Ok(connection)
+}
+
+/// A connection without candidates, for either side.
+pub(crate) fn build(settings: SettingEngine, now: Instant) -> Result<RTCPeerConnection, Error> {
+    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
+    let generator = NackGeneratorBuilder::new().with_max_nacks_per_packet(MAX_NACKS);
+    let registry = configure_rtcp_reports(Registry::new())
+        .with(Slot::NackResponder, responder.build())
+        .with(Slot::NackGenerator, generator.build())
+        .with(Slot::TwccReceiver, TwccReceiverBuilder::new().build())
+        .with(Slot::IntervalPli, FeedbackFilter::default());
+    let configuration = RTCConfigurationBuilder::new().with_certificates(vec![CERTIFICATE.clone()]);
+    RTCPeerConnectionBuilder::new()
+        .with_configuration(configuration.build())
+        .with_media_engine(media_engine()?)
+        .with_interceptor_registry(registry)
+        .with_setting_engine(settings)
+        .build(now)
 }
 
 fn media_engine() -> Result<MediaEngine, Error> {

@@ -2,19 +2,18 @@
 
 use std::time::Instant;
 
-use rtc::data_channel::RTCDataChannelInit;
 use rtc::peer_connection::configuration::RTCOfferOptions;
 use rtc::peer_connection::sdp::RTCSessionDescription;
 use rtc::rtp_transceiver::RTCRtpTransceiverDirection;
 use rtc::shared::error::Error;
 
 use crate::answering::mid_of;
-use crate::channels::LABELS;
+use crate::channels::create_channels;
 use crate::connection::codec;
 use crate::ice::Credentials;
 use crate::peer::Peer;
 use crate::subscription::SentTrack;
-use crate::{Channel, Description, Offer};
+use crate::{Description, Offer};
 
 /// The offers of a connection. The next one follows when the client has answered.
 #[derive(Default)]
@@ -27,17 +26,7 @@ pub(crate) struct Offers {
 impl Peer {
     /// Makes this the side that offers, with the data channels that the client expects.
     pub(crate) fn begin_offering(&mut self) -> Result<(), Error> {
-        for (label, channel) in LABELS {
-            let options = match channel {
-                Channel::Reliable => RTCDataChannelInit::default(),
-                Channel::Lossy => RTCDataChannelInit {
-                    ordered: false,
-                    max_retransmits: Some(0),
-                    ..Default::default()
-                },
-            };
-            self.connection.create_data_channel(label, Some(options))?;
-        }
+        create_channels(&mut self.connection)?;
         self.offers = Some(Offers::default());
         self.needs_offer = true;
         Ok(())

@@ -71,20 +71,35 @@ impl Subscription {
     /// The track as the client sees it. Its stream names the publisher.
     pub(crate) fn media_track(&self, ssrc: u32) -> MediaStreamTrack {
         let track = self.track.as_str();
-        let encoding = RTCRtpEncodingParameters {
-            rtp_coding_parameters: RTCRtpCodingParameters {
-                ssrc: Some(ssrc),
-                ..Default::default()
-            },
-            codec: codec(self.kind).rtp_codec,
-            ..Default::default()
-        };
-        MediaStreamTrack::new(
+        media_track(
             format!("{}|{track}", self.publisher),
-            track.to_owned(),
-            track.to_owned(),
+            track,
             self.kind,
-            vec![encoding],
+            ssrc,
         )
     }
+}
+
+/// A track to send; `stream` and `track` are the parts of its `a=msid`.
+pub(crate) fn media_track(
+    stream: String,
+    track: &str,
+    kind: RtpCodecKind,
+    ssrc: u32,
+) -> MediaStreamTrack {
+    let encoding = RTCRtpEncodingParameters {
+        rtp_coding_parameters: RTCRtpCodingParameters {
+            ssrc: Some(ssrc),
+            ..Default::default()
+        },
+        codec: codec(kind).rtp_codec,
+        ..Default::default()
+    };
+    MediaStreamTrack::new(
+        stream,
+        track.to_owned(),
+        track.to_owned(),
+        kind,
+        vec![encoding],
+    )
 }
