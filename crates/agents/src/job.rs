@@ -10,15 +10,15 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The pause before workers that have not taken a job are asked again.
 const RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// How long an agent may take to join. Starting a process and loading its models takes seconds.
-const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long an agent may be out of its room, as while it reconnects.
 const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a worker may take to connect again and claim its jobs. Its first attempt is immediate.
 const RECLAIM_TIMEOUT: Duration = Duration::from_millis(500);
 /// Assignments of one job at most, so that an agent that always crashes is not started for ever.
-const MAX_ASSIGNMENTS: u32 = 5;
+pub(crate) const MAX_ASSIGNMENTS: u32 = 5;
 /// The value of LiveKit's `JRP_NEVER`.
-const RESTART_NEVER: i32 = 1;
+pub(crate) const RESTART_NEVER: i32 = 1;
 
 /// The work of one agent in one room.
 #[derive(Clone, Debug)]
