@@ -15,6 +15,7 @@ mod admin;
 mod agents;
 mod api;
 mod auth;
+mod backend;
 mod call;
 mod context;
 mod error;

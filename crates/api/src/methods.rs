@@ -15,6 +15,7 @@ use tandem_wire::internal::signal_frame::Frame;
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
+use crate::backend::needs_own_rooms;
 use crate::call::{Call, Encoding, Reply};
 use crate::context::Context;
 use crate::forward::answer::LocalMethods;
@@ -244,7 +245,7 @@ impl Api {
     /// Names the request in its span, and checks that this node need not leave it to the leader.
     ///
     /// # Errors
-    /// As [`Api::check_can_decide`].
+    /// As [`Api::check_can_decide`] and [`Api::check_own_rooms`].
     pub(crate) async fn check_served_here(
         &self,
         method: MethodName<'_>,
@@ -253,6 +254,10 @@ impl Api {
         let served_by = served_by(method);
         if served_by.is_some() {
             spans::method(method.0, method.1);
+        }
+        // Anonymous requests are refused later, and do not learn the URL.
+        if needs_own_rooms(method) && context.caller.is_known() {
+            self.check_own_rooms()?;
         }
         match served_by {
             Some(ServedBy::Leader) => self.check_can_decide(context).await,

@@ -272,8 +272,12 @@ impl Gateway {
                 outbound.end(reason);
             }
         }
-        if let Some(RoomParticipant::Local(handle)) = call.participant.take() {
-            self.services.rooms.depart(&handle, departure(reason));
+        match call.participant.take() {
+            Some(RoomParticipant::Local(handle)) => {
+                self.services.rooms.depart(&handle, departure(reason))
+            }
+            Some(RoomParticipant::Remote(handle)) => handle.depart(departure(reason)),
+            Some(RoomParticipant::Removed(_)) | None => {}
         }
         call.media.reservation = None;
         call.closing = Some(reason);
@@ -343,7 +347,7 @@ impl crate::Services {
             Some(RoomParticipant::Local(handle)) => {
                 self.rooms.attributes(handle).unwrap_or_default()
             }
-            Some(RoomParticipant::Remote(handle)) => handle.attributes().clone(),
+            Some(RoomParticipant::Remote(handle)) => handle.attributes(),
             Some(RoomParticipant::Removed(attributes)) => attributes.clone(),
             None => tandem_model::Attributes::new(),
         };

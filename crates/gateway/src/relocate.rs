@@ -55,7 +55,7 @@ impl Gateway {
                 .rooms
                 .attributes(handle)
                 .ok_or(MoveError::CallGone)?,
-            RoomParticipant::Remote(handle) => handle.attributes().clone(),
+            RoomParticipant::Remote(handle) => handle.attributes(),
             RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
         };
         let join = Join {

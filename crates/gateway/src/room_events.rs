@@ -27,6 +27,12 @@ impl Gateway {
             RoomEvent::NotEntered(NotEntered::Unreachable) | RoomEvent::Lost => {
                 Input::NotEntered(ReasonCode::RoomLost)
             }
+            RoomEvent::NotEntered(NotEntered::BackendUnreachable) => {
+                Input::NotEntered(ReasonCode::LiveKitUnreachable)
+            }
+            RoomEvent::NotEntered(NotEntered::BackendRefused) => {
+                Input::NotEntered(ReasonCode::LiveKitRefused)
+            }
             RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
         };
         self.feed(slot, input, endpoint, now);

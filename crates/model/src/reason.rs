@@ -97,6 +97,10 @@ reasons! {
     RoomLost = "room-lost", "The node that runs the room cannot be reached.", "Call again: the room starts again on another node.";
     /// The call's node was killed or crashed. Only webhooks report this, after its restart.
     NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; SIGTERM lets calls finish.";
+    /// The external LiveKit server cannot be reached.
+    LiveKitUnreachable = "livekit-unreachable", "The LiveKit server, or its media port, cannot be reached.", "Check rooms.livekit.url, and that the gateway reaches the server's UDP ports; the gateway's log has the cause.";
+    /// The external LiveKit server refused the participant.
+    LiveKitRefused = "livekit-refused", "The LiveKit server refused the key or the participant.", "Check rooms.livekit.api_key and api_secret; the gateway's log has the server's answer.";
     /// No gateway is known in the regions that serve the called country.
     NoGateway = "no-gateway", "No gateway is known in the regions that serve the called country.", "Add a gateway there, or change the country's regions; tandem region explain shows them.";
     /// No gateway of the allowed regions responds.

@@ -5,6 +5,7 @@
 //! of other nodes. `tandem-room` decides what happens in a room, and `tandem-rtp-io` mixes the audio and is reached
 //! through [`Bridge`]; `tandem-dispatch` decides which room a call enters. Read [`Rooms`] and [`Join`] first.
 
+mod backend;
 mod changed_rooms;
 mod cluster;
 mod hosted_room;
@@ -13,10 +14,11 @@ mod router;
 mod rpc;
 mod sink;
 
+pub use backend::{Backend, BackendError};
 pub use changed_rooms::ChangedRooms;
 pub use cluster::{
-    Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, PlainDial,
-    REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
+    Change, Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, ParticipantLink,
+    PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
 };
 pub use registry::{
     Client, Join, Joined, NoSuchRoom, ParticipantHandle, RoomDefaults, RoomObserver, Rooms,

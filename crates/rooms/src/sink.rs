@@ -110,4 +110,8 @@ pub enum NotEntered {
     Full,
     /// No node that may host the room answers.
     Unreachable,
+    /// The external server does not answer, or has been lost for too long.
+    BackendUnreachable,
+    /// The external server refuses the key or the participant.
+    BackendRefused,
 }

@@ -28,6 +28,11 @@ impl Api {
         if let Some(Fallback::Agent(name)) = &policy.fallback {
             agents.push((name, ""));
         }
+        // An external server does not show its workers.
+        let is_external = self.rooms.backend().is_some();
+        if is_external {
+            agents.clear();
+        }
         self.agents.read(|dispatcher| {
             for (_, worker) in dispatcher.workers() {
                 agents.retain(|agent| *agent != (&*worker.agent_name, &*worker.deployment));
@@ -44,7 +49,21 @@ impl Api {
                 let name = quoted(name);
                 format!("the sound {name} is unknown: add it to [sounds] of every gateway")
             });
-        let warnings: Vec<_> = agents.chain(sounds).take(MAX_WARNINGS).collect();
+        let is_unrecorded = is_external
+            && rule
+                .spec
+                .terms
+                .as_ref()
+                .is_some_and(|terms| terms.recording);
+        let recording = is_unrecorded.then(|| {
+            "recording has no effect while rooms.backend is \"livekit\": use room_config.egress"
+                .to_owned()
+        });
+        let warnings: Vec<_> = agents
+            .chain(sounds)
+            .chain(recording)
+            .take(MAX_WARNINGS)
+            .collect();
         for warning in &warnings {
             tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
         }

@@ -37,6 +37,7 @@ impl Api {
         let (room, destination) = two_rooms(from, to)?;
         let participant = self.participant_of(&room, &request.identity).await?;
         if participant.kind != ParticipantKind::Sip {
+            self.check_own_rooms()?;
             if !self.rooms.here().has(&room) {
                 return self.at_room(context, (SERVICE, METHOD), &request).await;
             }

@@ -47,6 +47,7 @@ fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::GatewaysAway,
         ReasonCode::GatewaysDraining,
         ReasonCode::GatewaysFull,
+        ReasonCode::LiveKitUnreachable,
     ]) {
         Code::Unavailable
     } else if is(&[

@@ -105,7 +105,7 @@ fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest,
 }
 
 impl Http {
-    /// The claims of the client's token; none without a token.
+    /// The claims of the client's token; none without a token. Clients and workers of an external server are refused.
     pub(crate) fn claims(
         &self,
         headers: &HeaderMap,
@@ -116,6 +116,11 @@ impl Http {
         let authorization = authorization.unwrap_or_default();
         let claims = self.keys.claims(authorization, &parameters.access_token);
         let claims = claims.map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
+        if claims.is_some()
+            && let Err(error) = self.api.check_own_rooms()
+        {
+            return Err((error.code.status(), error.message));
+        }
         Ok(claims.unwrap_or_default())
     }
 }

@@ -16,7 +16,6 @@ use super::service::VideoSdk;
 use crate::auth::Grant;
 use crate::forward::other_nodes::unknown_call;
 use crate::livekit::from_wire::room_name;
-use crate::livekit::room_service::room_unreachable;
 use crate::{ApiError, Code};
 
 /// The most calls of each node in a list, beginning with the newest.
@@ -137,8 +136,7 @@ impl VideoSdk {
         // Ending a call that is over succeeds, even if it ended during this request.
         if record.state != CallState::Ended {
             let (room, identity) = room_and_identity(&record)?;
-            let removed = self.api.rooms.remove_participant(room, identity).await;
-            let _ = removed.map_err(room_unreachable)?;
+            self.api.remove_caller(room, identity).await?;
         }
         let mut shown = call(&record, &self.api.plane.catalog(), self.region().as_deref());
         shown["status"] = "ended".into();
@@ -154,7 +152,7 @@ impl VideoSdk {
         let record = self.record(fields.required_text("callId")?)?;
         let to = room_name("roomId", fields.required_text("roomId")?)?;
         let (room, identity) = room_and_identity(&record)?;
-        if self.api.rooms.list_rooms(&[to.as_str()]).await.is_empty() {
+        if !self.api.has_room(&to).await? {
             return Err(wrong("roomId", "must be the name of an active room"));
         }
         let move_request = wire::MoveParticipantRequest {

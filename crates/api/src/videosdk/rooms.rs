@@ -26,6 +26,7 @@ impl VideoSdk {
     /// Creates a room, or returns the existing one with this `customRoomId`.
     pub(super) async fn create_room(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::RoomCreate)?;
+        self.api.check_own_rooms()?;
         let body = object(request.body)?;
         let fields = Fields::new(&body);
         if fields.has_any(&["allowedParticipantIds"]) {
@@ -50,6 +51,7 @@ impl VideoSdk {
 
     pub(super) async fn list_rooms(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::RoomList)?;
+        self.api.check_own_rooms()?;
         let page = request.query.page()?;
         let names: Vec<&str> = request.query.get("query").into_iter().collect();
         let rooms = self.api.rooms.list_rooms(&names).await;
@@ -58,6 +60,7 @@ impl VideoSdk {
 
     pub(super) async fn get_room(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::RoomList)?;
+        self.api.check_own_rooms()?;
         let rooms = self.api.rooms.list_rooms(&[request.id]).await;
         let found = rooms.first().ok_or_else(not_found)?;
         Ok((room(found), None))
@@ -66,6 +69,7 @@ impl VideoSdk {
     /// Ends a room for all participants.
     pub(super) async fn end_room(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::RoomCreate)?;
+        self.api.check_own_rooms()?;
         let body = object(request.body)?;
         let name: RoomName = room_name("roomId", Fields::new(&body).required_text("roomId")?)?;
         let rooms = self.api.rooms.list_rooms(&[name.as_str()]).await;

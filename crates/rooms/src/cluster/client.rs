@@ -1,13 +1,14 @@
 //! Joins a caller of this node to a room that may be on another node.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::mpsc;
+use tokio::sync::mpsc::error::TrySendError;
 use tokio::task::AbortHandle;
 use tonic::{Status, Streaming};
 use tracing::{Instrument as _, Span};
@@ -16,7 +17,9 @@ use super::RelayedAudio;
 use super::locate::RoomLocation;
 use super::view::RoomNode;
 use super::{ENTER_TIMEOUT, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
-use crate::{Data, Join, JoinError, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms};
+use crate::{
+    Data, Departure, Join, JoinError, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
+};
 
 /// Nodes asked in one round, not counting redirects.
 const MAX_NODES_ASKED: usize = 3;
@@ -30,60 +33,95 @@ const MAX_REDIRECTS: usize = 2;
 const CHANGE_BOUND: usize = 64;
 
 /// Input of a caller for its room.
-enum Change {
+pub enum Change {
+    /// The call has ended. Only an external server learns the reason.
+    Depart(Departure),
+    /// An empty value removes the attribute.
     Attributes(Vec<(String, String)>),
     Key(char),
+    /// See [`Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
 }
 
 /// A participant that is joining, or has joined, a room that may be on another node. Dropping it leaves the room.
 pub struct RemoteParticipant {
-    attributes: Attributes,
+    attributes: Arc<Mutex<Attributes>>,
     changes: mpsc::Sender<Change>,
     /// Set when the leg moves to another room, so that leaving does not remove it from its mix.
     keeps_leg: Arc<AtomicBool>,
     /// Set before `RoomEvent::Entered`.
     participant: Arc<OnceLock<ParticipantSid>>,
-    task: AbortHandle,
+    /// `None` if a backend owns the task.
+    task: Option<AbortHandle>,
+}
+
+/// The end of a [`RemoteParticipant`] at the task that serves it.
+pub struct ParticipantLink {
+    /// Closes when the participant is dropped.
+    pub changes: mpsc::Receiver<Change>,
+    /// To be set before `RoomEvent::Entered`.
+    pub participant: Arc<OnceLock<ParticipantSid>>,
+    attributes: Arc<Mutex<Attributes>>,
+}
+
+impl ParticipantLink {
+    /// The attributes that the gateway reads. Its SIP thread waits while they are locked.
+    pub fn attributes(&self) -> MutexGuard<'_, Attributes> {
+        locked(&self.attributes)
+    }
+}
+
+fn locked(attributes: &Mutex<Attributes>) -> MutexGuard<'_, Attributes> {
+    attributes.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl RemoteParticipant {
+    /// A participant whose task belongs to a [`Backend`](crate::Backend).
+    #[must_use]
+    pub fn new(attributes: Attributes) -> (Self, ParticipantLink) {
+        let (changes, inbox) = mpsc::channel(CHANGE_BOUND);
+        let remote = Self {
+            attributes: Arc::new(Mutex::new(attributes)),
+            changes,
+            keeps_leg: Arc::default(),
+            participant: Arc::default(),
+            task: None,
+        };
+        let link = ParticipantLink {
+            changes: inbox,
+            participant: Arc::clone(&remote.participant),
+            attributes: Arc::clone(&remote.attributes),
+        };
+        (remote, link)
+    }
+
     pub(super) fn join(
         local: &Arc<LocalNode>,
         rooms: &Rooms,
         join: Join,
         audio: RelayedAudio,
     ) -> Self {
-        let (changes, inbox) = mpsc::channel(CHANGE_BOUND);
-        let attributes = join.attributes.clone();
-        let keeps_leg = Arc::new(AtomicBool::new(false));
-        let participant = Arc::default();
+        let (mut remote, link) = Self::new(join.attributes.clone());
         let join_task = JoinTask {
-            keeps_leg: Arc::clone(&keeps_leg),
-            participant: Arc::clone(&participant),
+            keeps_leg: Arc::clone(&remote.keeps_leg),
+            participant: link.participant,
             local: Arc::clone(local),
             rooms: rooms.clone(),
             join,
             audio,
         };
-        let joining = join_task.run(inbox, Span::current());
-        let task = local.runtime.spawn(joining).abort_handle();
-        Self {
-            attributes,
-            changes,
-            keeps_leg,
-            participant,
-            task,
-        }
+        let joining = join_task.run(link.changes, Span::current());
+        remote.task = Some(local.runtime.spawn(joining).abort_handle());
+        remote
     }
 
     /// Merges attributes into the participant's: here at once, and soon on the node of the room.
     pub fn set_attributes(&mut self, attributes: &[(&str, &str)]) {
         for (name, value) in attributes {
             if value.is_empty() {
-                self.attributes.remove(*name);
+                locked(&self.attributes).remove(*name);
             } else {
-                self.attributes.insert((*name).into(), (*value).into());
+                locked(&self.attributes).insert((*name).into(), (*value).into());
             }
         }
         let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
@@ -101,9 +139,15 @@ impl RemoteParticipant {
     }
 
     fn send(&self, change: Change) {
-        if self.changes.try_send(change).is_err() {
+        if let Err(TrySendError::Full(_)) = self.changes.try_send(change) {
             tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
+    }
+
+    /// Leaves the room with the reason that the other participants learn.
+    pub fn depart(self, reason: Departure) {
+        // Without the message, the participant leaves without a reason.
+        let _ = self.changes.try_send(Change::Depart(reason));
     }
 
     /// Leaves the room, but keeps the leg, which moves to another room.
@@ -118,16 +162,18 @@ impl RemoteParticipant {
         self.participant.get()
     }
 
-    /// The participant's attributes as set by this node. Changes made by API clients are not included.
+    /// The participant's attributes as set by this node. Only an external server adds the changes of API clients.
     #[must_use]
-    pub fn attributes(&self) -> &Attributes {
-        &self.attributes
+    pub fn attributes(&self) -> Attributes {
+        locked(&self.attributes).clone()
     }
 }
 
 impl Drop for RemoteParticipant {
     fn drop(&mut self) {
-        self.task.abort();
+        if let Some(task) = &self.task {
+            task.abort();
+        }
     }
 }
 
@@ -171,6 +217,7 @@ struct LocalParticipant {
 impl LocalParticipant {
     fn apply(&self, change: Change) {
         match change {
+            Change::Depart(_) => {}
             Change::Attributes(pairs) => {
                 let pairs: Vec<_> = pairs
                     .iter()
@@ -276,6 +323,7 @@ impl JoinTask {
         let (session, node) = (stream.session, stream.node.id);
         let sending = async {
             match change {
+                Change::Depart(_) => Ok(tonic::Response::new(wire::Done {})),
                 Change::Attributes(pairs) => {
                     let message = wire::SetAttributesRequest {
                         session,

@@ -25,8 +25,8 @@ use tandem_rtp_proto::Codec;
 use tandem_wire::internal::rooms_server::RoomsServer;
 use tokio::runtime::Handle;
 
-use crate::{Join, JoinError, Joined, ParticipantHandle, Rooms};
-pub use client::RemoteParticipant;
+use crate::{Backend, Join, JoinError, Joined, ParticipantHandle, Rooms};
+pub use client::{Change, ParticipantLink, RemoteParticipant};
 use dial::Connections;
 pub use dial::{Dial, PlainDial};
 pub use requests::NodeUnreachable;
@@ -55,6 +55,7 @@ const REPORT_VALIDITY: Duration = Duration::from_secs(5);
 pub struct Cluster {
     rooms: Rooms,
     local: Option<Arc<LocalNode>>,
+    backend: Option<Arc<dyn Backend>>,
 }
 
 /// State that only a node in a cluster needs.
@@ -91,7 +92,11 @@ impl Cluster {
     /// The rooms of a single node without a cluster.
     #[must_use]
     pub fn alone(rooms: Rooms) -> Self {
-        Self { rooms, local: None }
+        Self {
+            rooms,
+            local: None,
+            backend: None,
+        }
     }
 
     /// The rooms of a node in a cluster. The other nodes are unknown until [`Self::set_nodes`]. Must be called within
@@ -112,7 +117,23 @@ impl Cluster {
         Self {
             rooms,
             local: Some(Arc::new(local)),
+            backend: None,
         }
+    }
+
+    /// Sends all callers to the rooms of an external server. `rooms` stay empty.
+    #[must_use]
+    pub fn external(rooms: Rooms, backend: Arc<dyn Backend>) -> Self {
+        Self {
+            backend: Some(backend),
+            ..Self::alone(rooms)
+        }
+    }
+
+    /// The external server, if one has the rooms.
+    #[must_use]
+    pub fn backend(&self) -> Option<&dyn Backend> {
+        self.backend.as_deref()
     }
 
     /// Sets the nodes that may host rooms, including this one if it may, and which of them are alive. Call it on each
@@ -192,6 +213,9 @@ impl Cluster {
 
     /// Joins a caller, whose leg is on this node, to a room. Never blocks.
     pub fn enter(&self, join: Join, audio: RelayedAudio) -> Entering {
+        if let Some(backend) = &self.backend {
+            return Entering::Later(backend.join(join));
+        }
         match &self.local {
             Some(local) if !local.decides_alone(&self.rooms, &join.room) => {
                 Entering::Later(RemoteParticipant::join(local, &self.rooms, join, audio))
