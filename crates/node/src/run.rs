@@ -1,6 +1,7 @@
 //! A running node: assembled from its configuration, and drained before it stops.
 
 mod banner;
+mod livekit;
 mod own_ports;
 mod rooms;
 mod shut_down;
@@ -152,7 +153,7 @@ async fn build(config: &Config) -> Result<Node> {
     let tls = sip_tls(config).context("sip.tls")?;
     let webrtc = WebRtc::start(config, tls.as_ref()).await?;
     let rooms_here = open_rooms(config, &media, webrtc.as_ref());
-    let (rooms, relay_owner) = all_rooms(config, &credentials, &rooms_here, &media)?;
+    let (rooms, relay_owner) = all_rooms(config, &credentials, &plane, &rooms_here, &media)?;
     let (capture, hep_owner) = start_capture(config).context("the capture")?;
     let mut api = api_config(config, tls.as_ref(), &capture, webrtc.as_ref())?;
     let test_phone = start_test_phone(config, &media, &mut api)?;
@@ -221,7 +222,7 @@ fn start_test_phone(
     media: &Media,
     api: &mut ApiConfig,
 ) -> Result<Option<SipIo<Infallible>>> {
-    if !config.api.keys.contains_key(DEV_KEY) {
+    if !config.api.keys.contains_key(DEV_KEY) || config.rooms.livekit.is_some() {
         return Ok(None);
     }
     let phone = TestPhone::start(media.clone()).context("the test phone")?;
@@ -280,9 +281,13 @@ async fn open_log(
 fn all_rooms(
     config: &Config,
     credentials: &Credentials,
+    plane: &ControlPlane,
     here: &Rooms,
     media: &Media,
 ) -> Result<(Cluster, Option<RelayOwner>)> {
+    if let Some(backend) = livekit::start(config, plane, media)? {
+        return Ok((Cluster::external(here.clone(), backend), None));
+    }
     let Some(cluster) = &config.cluster else {
         return Ok((Cluster::alone(here.clone()), None));
     };

@@ -40,6 +40,7 @@ const WAIT_FALLBACKS: &str = "tandem_wait_fallbacks_total";
 const SIPREC_SESSIONS: &str = "tandem_siprec_sessions_total";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
 const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
+const LIVEKIT_RECONNECTS: &str = "tandem_livekit_reconnects_total";
 const TURN_ALLOCATIONS: &str = "tandem_turn_allocations";
 const TURN_REFUSED: &str = "tandem_turn_refused_total";
 const WEBRTC_ENDED: &str = "tandem_webrtc_ended_total";
@@ -187,6 +188,11 @@ fn describe_clients() {
         WEBRTC_LIMITED,
         Unit::Count,
         "Input of WebRTC clients that was refused, dropped or delayed, by limit"
+    );
+    describe_counter!(
+        LIVEKIT_RECONNECTS,
+        Unit::Count,
+        "Calls that returned to an external LiveKit server, by method"
     );
     describe_gauge!(TURN_ALLOCATIONS, Unit::Count, "Open TURN allocations");
     describe_counter!(
@@ -472,6 +478,11 @@ pub fn turn_allocations(allocations: usize) {
 /// Sets the total of TURN requests that were refused for a reason.
 pub fn turn_refused(reason: &'static str, total: u64) {
     counter!(TURN_REFUSED, "reason" => reason).absolute(total);
+}
+
+/// Counts a call that has returned to an external LiveKit server. Methods: `resumed` and `rejoined`.
+pub fn livekit_reconnected(method: &'static str) {
+    counter!(LIVEKIT_RECONNECTS, "method" => method).increment(1);
 }
 
 /// Sets the number of agent workers, and of jobs without and with one.

@@ -42,6 +42,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "turn",
             "rooms",
             "webhooks",
+            "livekit",
         ],
     ),
     ("application", &["control-plane", "api", "gateway"]),

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use super::livekit::check_backend;
 use super::mistakes::{Mistake, Mistakes};
 use super::nat::check_networks;
 use super::sections::{Config, Transport};
@@ -16,6 +17,7 @@ pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
     check_calls(config, &mistakes);
     check_networks(&config.sip, &mistakes);
     check_webhooks(config, &mistakes);
+    check_backend(&config.rooms, &mistakes);
     check_cluster(config, &mistakes);
     check_certificates(config, &mistakes);
     if let (Some(file), Some(variable)) = (&config.secrets.key_file, &config.secrets.key_env) {

@@ -4,6 +4,7 @@
 //! socket and no directory.
 
 mod check;
+mod livekit;
 mod mistakes;
 mod nat;
 mod outbound;

@@ -8,6 +8,7 @@ use tandem_model::Region;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+use super::livekit::livekit;
 use super::mistakes::{Mistake, Mistakes};
 use super::nat::{advertised_host, advertised_ip, peer_network};
 use super::outbound::outbound;
@@ -298,6 +299,8 @@ fn rtp(mut section: Section<'_>) -> Rtp {
 
 fn rooms(mut section: Section<'_>) -> Rooms {
     let mut rooms = Rooms::default();
+    section.set("backend", &mut rooms.backend, parse_text);
+    rooms.livekit = section.optional("livekit").map(livekit);
     let of_a_room: RangeInclusive<Duration> = Duration::ZERO..=DAY;
     section.set("empty_timeout", &mut rooms.empty_timeout, |value| {
         duration(value, of_a_room.clone())

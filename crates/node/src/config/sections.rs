@@ -8,6 +8,7 @@ use std::time::Duration;
 use serde::Serialize;
 use tandem_control_plane::{CallsWithoutTrunk, calls};
 
+use super::livekit::{Backend, LiveKit};
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
 use super::siprec::Siprec;
@@ -418,6 +419,11 @@ pub const MAX_MEDIA_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Rooms {
+    /// `tandem` by default, or `livekit`; the same on all nodes.
+    pub backend: Backend,
+    /// The server of the backend `livekit`, whose own timeouts then apply.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub livekit: Option<LiveKit>,
     /// How long a room waits for its first participant.
     #[serde(serialize_with = "serialize_duration")]
     pub empty_timeout: Duration,
@@ -429,6 +435,8 @@ pub struct Rooms {
 impl Default for Rooms {
     fn default() -> Self {
         Self {
+            backend: Backend::default(),
+            livekit: None,
             empty_timeout: Duration::from_secs(5 * 60),
             departure_timeout: Duration::from_secs(20),
         }

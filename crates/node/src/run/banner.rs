@@ -25,6 +25,9 @@ pub(super) fn print(config: &Config, node: &Node) {
     if let Some((peers, _)) = &node.peers {
         text.push_str(&format!("  nodes  {}\n", peers.address));
     }
+    if let Some(backend) = node.rooms.backend() {
+        text.push_str(&format!("  rooms  {}\n", backend.url()));
+    }
     if let Some(address) = node.api.webrtc {
         text.push_str(&format!("  WebRTC {address}\n"));
     }
@@ -32,7 +35,7 @@ pub(super) fn print(config: &Config, node: &Node) {
         "  RTP    {}-{}\n\n",
         config.rtp.ports.first, config.rtp.ports.last
     ));
-    if config.api.keys.contains_key(DEV_KEY) {
+    if node.test_phone.is_some() {
         text.push_str(&format!(
             "Open {url} in a browser to talk with callers.\n\n"
         ));

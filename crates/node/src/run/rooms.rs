@@ -22,9 +22,9 @@ pub(super) struct WebRtc {
 }
 
 impl WebRtc {
-    /// Binds the ports; `None` without the role `rooms`.
+    /// Binds the ports; `None` without the role `rooms`, or if an external server has them.
     pub(super) async fn start(config: &Config, tls: Option<&Tls>) -> Result<Option<Self>> {
-        if !config.node.roles.contains(&Role::Rooms) {
+        if !config.node.roles.contains(&Role::Rooms) || config.rooms.livekit.is_some() {
             return Ok(None);
         }
         let webrtc = &config.webrtc;

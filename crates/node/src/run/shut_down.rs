@@ -50,6 +50,9 @@ pub(super) async fn shut_down(
         polling.abort();
         peers.shutdown().await;
     }
+    if let Some(backend) = node.rooms.backend() {
+        backend.shutdown(SHUTDOWN_TIMEOUT).await;
+    }
     drop(node.rooms);
     if let Some((_, turn)) = node.webrtc.as_mut().and_then(|webrtc| webrtc.turn.take()) {
         turn.shutdown().await;

@@ -1,0 +1,150 @@
+use std::io;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use tandem_model::RoomName;
+use tandem_rooms::{Backend, BackendError, Join, ParticipantInfo, RemoteParticipant};
+use tandem_rtp_io::{Media, MixId};
+use tokio::runtime::Handle;
+use tokio::task::JoinSet;
+use tracing::Span;
+
+use crate::caller::Caller;
+use crate::error::found;
+use crate::server::Server;
+use crate::{ServerUrl, from_wire, to_wire};
+
+/// The server, and how long calls wait for it.
+pub struct LiveKitConfig {
+    pub url: ServerUrl,
+    pub api_key: String,
+    pub api_secret: String,
+    /// How long a call continues without its room.
+    pub reconnect_timeout: Duration,
+    /// How long an agent may give no sign of life, at least 1 s. `None` leaves agents to the server.
+    pub agent_timeout: Option<Duration>,
+    /// Looks up the dispatch rule with an id. Must not block.
+    pub rule_settings: Box<RuleLookup>,
+}
+
+type RuleLookup = dyn Fn(&str) -> Option<RuleSettings> + Send + Sync;
+
+/// The settings of a dispatch rule that only the server interprets.
+#[derive(Default)]
+pub struct RuleSettings {
+    /// The name of a room configuration of the server; empty for none.
+    pub preset: Box<str>,
+    /// A `livekit.RoomEgress`, with its passwords.
+    pub egress: Option<Vec<u8>>,
+}
+
+/// The rooms of a LiveKit server. Owns a task for each call.
+pub struct LiveKit {
+    shared: Arc<Shared>,
+    runtime: Handle,
+    tasks: Mutex<JoinSet<()>>,
+    /// The node has no rooms of its own, whose mixes could have the same numbers.
+    next_mix: AtomicU64,
+}
+
+/// The parts that all calls use.
+pub(crate) struct Shared {
+    pub(crate) config: LiveKitConfig,
+    pub(crate) server: Server,
+    pub(crate) media: Media,
+}
+
+impl LiveKit {
+    /// Checks the URL and the key in the background, and logs the result. Must be called within the Tokio runtime that
+    /// is to run the calls.
+    ///
+    /// # Errors
+    /// The URL needs TLS, and the machine has no certificates of authorities.
+    pub fn start(config: LiveKitConfig, media: Media) -> io::Result<Self> {
+        let shared = Arc::new(Shared {
+            server: Server::new(&config)?,
+            config,
+            media,
+        });
+        let mut tasks = JoinSet::new();
+        tasks.spawn(check(Arc::clone(&shared)));
+        Ok(Self {
+            shared,
+            runtime: Handle::current(),
+            tasks: Mutex::new(tasks),
+            next_mix: AtomicU64::new(1),
+        })
+    }
+
+    fn tasks(&self) -> MutexGuard<'_, JoinSet<()>> {
+        self.tasks.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Tells the operator of a wrong setting before the first call fails.
+async fn check(shared: Arc<Shared>) {
+    let (url, room) = (
+        shared.config.url.as_str(),
+        RoomName::try_new("tandem").expect("a short name"),
+    );
+    match shared.server.room(&room).await {
+        Ok(_) => tracing::info!(url, "calls join the rooms of a LiveKit server"),
+        Err(error) => tracing::warn!(url, %error, "calls cannot join rooms now"),
+    }
+}
+
+#[tonic::async_trait]
+impl Backend for LiveKit {
+    fn url(&self) -> &str {
+        self.shared.config.url.as_str()
+    }
+
+    fn join(&self, join: Join) -> RemoteParticipant {
+        let (participant, link) = RemoteParticipant::new(join.attributes.clone());
+        let mix = MixId(self.next_mix.fetch_add(1, Ordering::Relaxed));
+        let caller = Caller::new(Arc::clone(&self.shared), join, link, mix, Span::current());
+        let mut tasks = self.tasks();
+        while tasks.try_join_next().is_some() {}
+        tasks.spawn_on(caller.run(), &self.runtime);
+        participant
+    }
+
+    async fn has_room(&self, room: &RoomName) -> Result<bool, BackendError> {
+        Ok(self.shared.server.room(room).await?.is_some())
+    }
+
+    async fn participant(
+        &self,
+        room: &RoomName,
+        identity: &str,
+    ) -> Result<Option<ParticipantInfo>, BackendError> {
+        let request = to_wire::identity(room, identity);
+        let info = self
+            .shared
+            .server
+            .call("RoomService/GetParticipant", room, &request)
+            .await;
+        Ok(found(info)?.and_then(from_wire::participant))
+    }
+
+    async fn remove_participant(
+        &self,
+        room: &RoomName,
+        identity: &str,
+    ) -> Result<(), BackendError> {
+        Ok(self
+            .shared
+            .server
+            .remove_participant(room, identity)
+            .await?)
+    }
+
+    async fn shutdown(&self, timeout: Duration) {
+        let mut tasks = std::mem::take(&mut *self.tasks());
+        let all = async { while tasks.join_next().await.is_some() {} };
+        if tokio::time::timeout(timeout, all).await.is_err() {
+            tasks.shutdown().await;
+        }
+    }
+}

@@ -1,0 +1,283 @@
+use std::collections::{BTreeMap, VecDeque};
+use std::panic::AssertUnwindSafe;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::FutureExt as _;
+use serde_json::Value;
+use tandem_model::{AgentDispatch, Attributes, ParticipantSid};
+use tandem_rooms::{Change, Departure, Join, ParticipantLink, RemovalReason, RoomEvent};
+use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
+use tandem_telemetry::instruments;
+use tandem_wire::livekit as wire;
+use tokio::sync::mpsc;
+use tracing::Span;
+
+use crate::backend::Shared;
+use crate::error::ServerError;
+use crate::session::Session;
+use crate::signal::{Signal, retry_pause};
+use crate::{from_wire, to_wire};
+
+/// Packets of the caller that may wait for its task: half a second.
+const AUDIO_BOUND: usize = 25;
+/// Keys that may wait for a connection.
+const KEY_BOUND: usize = 64;
+/// The attribute with the dispatch rule of an inbound call.
+pub(crate) const RULE_ID: &str = "sip.ruleID";
+
+/// One call in one room. Keeps the state that outlasts a session with the server.
+pub(crate) struct Caller {
+    pub(crate) shared: Arc<Shared>,
+    pub(crate) join: Join,
+    pub(crate) link: ParticipantLink,
+    /// Contains the caller's leg and the tracks that it hears.
+    pub(crate) mix: MixId,
+    pub(crate) audio: mpsc::Receiver<TrackPacket>,
+    /// Changes of attributes that the server has not shown yet.
+    pub(crate) unconfirmed: BTreeMap<String, String>,
+    /// Keys that have not been sent yet.
+    pub(crate) keys: VecDeque<char>,
+    /// Whether an API client has muted the caller.
+    pub(crate) is_muted: bool,
+    /// The start of the current interruption.
+    pub(crate) lost_at: Option<Instant>,
+    /// Whether a fallback has changed the agents in `join`, and the server does not know yet.
+    pub(crate) has_new_agents: bool,
+    permission: Option<wire::ParticipantPermission>,
+    /// The span of the first join, until it has succeeded.
+    joining: Option<Span>,
+    is_heard: bool,
+}
+
+/// Why a session ends.
+pub(crate) enum End {
+    /// The call has ended or moved.
+    Left(Departure),
+    Removed(RemovalReason),
+    /// A new session may succeed.
+    Failed(ServerError),
+}
+
+impl<E: Into<ServerError>> From<E> for End {
+    fn from(error: E) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+struct AudioSender(mpsc::Sender<TrackPacket>);
+
+impl TrackSink for AudioSender {
+    fn track_packet(&self, packet: TrackPacket) {
+        // A media thread must not wait.
+        let _ = self.0.try_send(packet);
+    }
+}
+
+impl Caller {
+    /// Takes over the leg. The task never changes it, because the call may be in its next room by then.
+    pub(crate) fn new(
+        shared: Arc<Shared>,
+        join: Join,
+        link: ParticipantLink,
+        mix: MixId,
+        joining: Span,
+    ) -> Self {
+        let (sender, audio) = mpsc::channel(AUDIO_BOUND);
+        if let Some(leg) = join.leg {
+            shared
+                .media
+                .set_track(leg, Some(Arc::new(AudioSender(sender))));
+            shared.media.join(leg, mix);
+        }
+        Self {
+            shared,
+            join,
+            link,
+            mix,
+            audio,
+            unconfirmed: BTreeMap::new(),
+            keys: VecDeque::new(),
+            is_muted: false,
+            lost_at: None,
+            has_new_agents: false,
+            permission: None,
+            joining: Some(joining),
+            is_heard: false,
+        }
+    }
+
+    /// Stays in the room until the call ends, or ends the call.
+    pub(crate) async fn run(mut self) {
+        // The WebRTC library reads the bytes of strangers. Its panic must not leave a silent call behind.
+        let event = match AssertUnwindSafe(self.stay()).catch_unwind().await {
+            Ok(End::Left(_)) => return,
+            Ok(End::Removed(reason)) => RoomEvent::Removed(reason),
+            Ok(End::Failed(error)) => {
+                tracing::warn!(call = self.call_id(), %error, "a call ends without its room");
+                RoomEvent::NotEntered(error.reason())
+            }
+            Err(_) => RoomEvent::Lost,
+        };
+        self.report(event);
+    }
+
+    async fn stay(&mut self) -> End {
+        let mut pause = Duration::ZERO;
+        loop {
+            let end = match self.connect(pause).await {
+                Ok(signal) => Session::run(self, signal).await,
+                Err(end) => end,
+            };
+            // A new call is refused at once, so that its carrier can try another route.
+            let (End::Failed(error), None) = (&end, &self.joining) else {
+                return end;
+            };
+            if self.lost_at.get_or_insert_with(Instant::now).elapsed()
+                >= self.shared.config.reconnect_timeout
+            {
+                return end;
+            }
+            tracing::debug!(call = self.call_id(), %error, "a call joins its room again");
+            pause = retry_pause();
+        }
+    }
+
+    /// Opens the signalling after a pause, and follows the call meanwhile.
+    async fn connect(&mut self, pause: Duration) -> Result<Signal, End> {
+        let (shared, claims) = (Arc::clone(&self.shared), self.claims());
+        let room = self.join.room.clone();
+        let mut connecting = std::pin::pin!(async {
+            tokio::time::sleep(pause).await;
+            let connected = Signal::connect(Arc::clone(&shared), claims).await;
+            // The server's refusal does not name this cause.
+            if matches!(connected, Err(ServerError::Status(..)))
+                && shared.server.is_full(&room).await.unwrap_or(false)
+            {
+                return Err(ServerError::Full);
+            }
+            connected
+        });
+        loop {
+            tokio::select! {
+                signal = &mut connecting => return Ok(signal?),
+                change = self.link.changes.recv() => self.apply(change)?,
+            }
+        }
+    }
+
+    fn claims(&self) -> Value {
+        let rule = self.join.attributes.get(RULE_ID);
+        let rule = rule.and_then(|id| (self.shared.config.rule_settings)(id));
+        to_wire::claims(
+            &self.join,
+            &self.link.attributes(),
+            self.permission.as_ref(),
+            &rule.unwrap_or_default(),
+        )
+    }
+
+    /// Keeps a change by the gateway until a session sends it. `None` is the end of the call.
+    pub(crate) fn apply(&mut self, change: Option<Change>) -> Result<(), End> {
+        match change.unwrap_or(Change::Depart(Departure::Left)) {
+            Change::Attributes(pairs) => self.unconfirmed.extend(pairs),
+            Change::Key(key) => {
+                self.keys.push_back(key);
+                self.keys.truncate(KEY_BOUND);
+            }
+            Change::Agents(name, _) => self.replace_agents(name),
+            Change::Depart(reason) => return Err(End::Left(reason)),
+        }
+        self.overlay_unconfirmed(&mut self.link.attributes());
+        Ok(())
+    }
+
+    /// The new agent gets the metadata and attributes of the first one, as in Tandem's own rooms.
+    fn replace_agents(&mut self, name: Option<String>) {
+        let agents = &mut self.join.room_config.get_or_insert_default().agents;
+        let first = agents.drain(..).next().unwrap_or_default();
+        agents.extend(name.map(|name| AgentDispatch {
+            agent_name: name.into(),
+            deployment: "".into(),
+            ..first
+        }));
+        self.has_new_agents = true;
+    }
+
+    /// The agents of the rule, or of its fallback.
+    pub(crate) fn agents(&self) -> &[AgentDispatch] {
+        self.join
+            .room_config
+            .as_ref()
+            .map_or(&[], |config| &config.agents)
+    }
+
+    /// Takes the server's view of the caller, which API clients may have changed.
+    pub(crate) fn update(&mut self, own: wire::ParticipantInfo) {
+        self.unconfirmed
+            .retain(|name, value| own.attributes.get(name).map_or("", String::as_str) != value);
+        let mut attributes = from_wire::attributes(own.attributes);
+        self.overlay_unconfirmed(&mut attributes);
+        *self.link.attributes() = attributes;
+        self.join.name = own.name.into();
+        self.join.metadata = own.metadata.into();
+        self.permission = own.permission;
+        if let Ok(sid) = ParticipantSid::try_new(own.sid) {
+            self.link.participant.get_or_init(|| sid);
+        }
+    }
+
+    fn overlay_unconfirmed(&self, attributes: &mut Attributes) {
+        attributes.extend(from_wire::attributes(self.unconfirmed.clone()));
+        attributes.retain(|_, value| !value.is_empty());
+    }
+
+    /// Whether the call has been answered.
+    pub(crate) fn is_answered(&self) -> bool {
+        let attributes = self.link.attributes();
+        attributes
+            .get("sip.callStatus")
+            .is_some_and(|status| matches!(&**status, "active" | "automation"))
+    }
+
+    /// Reports that media flows.
+    pub(crate) fn mark_connected(&mut self) {
+        if self.joining.take().is_some() {
+            self.report(RoomEvent::Entered {
+                heard: self.is_heard,
+            });
+        } else {
+            self.mark_reconnected("rejoined");
+        }
+    }
+
+    /// Ends an interruption; `method` is the label of the metric.
+    pub(crate) fn mark_reconnected(&mut self, method: &'static str) {
+        if let Some(lost_at) = self.lost_at.take() {
+            tracing::info!(call = self.call_id(), method, after = ?lost_at.elapsed(), "a call is back in its room");
+            instruments::livekit_reconnected(method);
+        }
+    }
+
+    /// Reports a change, but not before media flows.
+    pub(crate) fn set_heard(&mut self, is_heard: bool) {
+        if std::mem::replace(&mut self.is_heard, is_heard) != is_heard && self.joining.is_none() {
+            self.report(if is_heard {
+                RoomEvent::Heard
+            } else {
+                RoomEvent::Unattended
+            });
+        }
+    }
+
+    pub(crate) fn report(&self, event: RoomEvent) {
+        // After a move, the gateway would take the event for one of the next room.
+        if !self.link.changes.is_closed() {
+            self.join.sink.room_event(event);
+        }
+    }
+
+    pub(crate) fn call_id(&self) -> &str {
+        self.join.attributes.get("sip.callID").map_or("", |id| id)
+    }
+}

@@ -1,0 +1,155 @@
+use std::collections::BTreeMap;
+
+use tandem_model::{Attributes, ParticipantSid, WaitPolicy};
+use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
+use tandem_wire::livekit as wire;
+use wire::participant_info::{Kind, State};
+
+use crate::from_wire;
+
+/// The other participants of a room, and their audio in the caller's mix.
+pub(crate) struct Roster {
+    media: Media,
+    mix: MixId,
+    members: BTreeMap<ParticipantSid, Member>,
+    tracks: BTreeMap<String, Track>,
+}
+
+struct Member {
+    identity: String,
+    version: u32,
+    is_listener: bool,
+    /// Whether its audio ends the wait of a caller. A phone that rings or waits itself does not.
+    may_attend: bool,
+}
+
+struct Track {
+    publisher: ParticipantSid,
+    is_requested: bool,
+    /// The SSRC and its leg, from the first packet on.
+    input: Option<(u32, TrackInput)>,
+}
+
+impl Roster {
+    pub(crate) fn new(media: Media, mix: MixId) -> Self {
+        Self {
+            media,
+            mix,
+            members: BTreeMap::new(),
+            tracks: BTreeMap::new(),
+        }
+    }
+
+    /// Adds or changes a participant. The server batches some updates, so an older one may follow a newer one.
+    pub(crate) fn update(&mut self, sid: &ParticipantSid, info: &wire::ParticipantInfo) {
+        if self
+            .members
+            .get(sid)
+            .is_some_and(|known| known.version > info.version)
+        {
+            return;
+        }
+        // Audio with end-to-end encryption would be noise.
+        let audio = info
+            .tracks
+            .iter()
+            .filter(|track| track.r#type() == wire::TrackType::Audio && track.encryption == 0);
+        self.tracks
+            .retain(|id, track| track.publisher != *sid || audio.clone().any(|one| one.sid == *id));
+        for track in audio {
+            self.tracks
+                .entry(track.sid.clone())
+                .or_insert_with(|| Track {
+                    publisher: sid.clone(),
+                    is_requested: false,
+                    input: None,
+                });
+        }
+        let can_subscribe = info.permission.as_ref().is_none_or(|one| one.can_subscribe);
+        let attributes = from_wire::attributes(info.attributes.clone());
+        let is_active = attributes
+            .get("sip.callStatus")
+            .is_some_and(|status| &**status == "active");
+        let member = Member {
+            may_attend: info.kind() != Kind::Sip || (is_active && !has_wait_policy(&attributes)),
+            identity: info.identity.clone(),
+            version: info.version,
+            is_listener: can_subscribe
+                && info.state() == State::Active
+                && info.kind() != Kind::Egress,
+        };
+        self.members.insert(sid.clone(), member);
+    }
+
+    pub(crate) fn remove(&mut self, sid: &ParticipantSid) {
+        self.members.remove(sid);
+        self.tracks.retain(|_, track| track.publisher != *sid);
+    }
+
+    /// The participants that are gone without notice: `infos` have their identity under another id, or are the complete
+    /// room without them.
+    pub(crate) fn vanished(
+        &self,
+        infos: &[wire::ParticipantInfo],
+        is_complete: bool,
+    ) -> Vec<ParticipantSid> {
+        let gone = self.members.iter().filter(|(sid, member)| {
+            let is_replaced = infos
+                .iter()
+                .any(|one| one.identity == member.identity && one.state() != State::Disconnected);
+            (is_complete || is_replaced) && infos.iter().all(|one| one.sid != sid.as_str())
+        });
+        gone.map(|(sid, _)| sid.clone()).collect()
+    }
+
+    pub(crate) fn has_listener(&self) -> bool {
+        self.members.values().any(|member| member.is_listener)
+    }
+
+    /// Whether a participant can talk to a caller with a [`WaitPolicy`].
+    pub(crate) fn has_attendant(&self) -> bool {
+        self.tracks
+            .values()
+            .filter_map(|track| self.members.get(&track.publisher))
+            .any(|member| member.may_attend)
+    }
+
+    /// Returns each track once, to be subscribed to.
+    pub(crate) fn take_unrequested(&mut self) -> Vec<String> {
+        let tracks = self.tracks.iter_mut();
+        tracks
+            .filter_map(|(id, track)| {
+                (!std::mem::replace(&mut track.is_requested, true)).then(|| id.clone())
+            })
+            .collect()
+    }
+
+    /// Counts the requests for tracks without audio as lost.
+    pub(crate) fn forget_requests(&mut self) {
+        for track in self.tracks.values_mut() {
+            track.is_requested = track.input.is_some();
+        }
+    }
+
+    /// Gives a packet to the mix, and returns its publisher; `None` if the track has ended.
+    pub(crate) fn play(
+        &mut self,
+        track: &str,
+        ssrc: u32,
+        packet: &TrackPacket,
+    ) -> Option<&ParticipantSid> {
+        let track = self.tracks.get_mut(track)?;
+        track.input.take_if(|(known, _)| *known != ssrc);
+        let (_, input) = track.input.get_or_insert_with(|| {
+            let input = self.media.open_track();
+            self.media.join(input.leg(), self.mix);
+            (ssrc, input)
+        });
+        input.push(packet);
+        Some(&track.publisher)
+    }
+}
+
+pub(crate) fn has_wait_policy(attributes: &Attributes) -> bool {
+    matches!(WaitPolicy::of(attributes), Ok(Some(_)))
+}

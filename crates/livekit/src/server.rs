@@ -1,0 +1,271 @@
+use std::io;
+use std::str::FromStr;
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::{STANDARD, URL_SAFE};
+use bytes::Bytes;
+use http::{Request, Response, StatusCode, Uri, header};
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::body::Incoming;
+use hyper::upgrade::Upgraded;
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use jsonwebtoken::{EncodingKey, Header, get_current_timestamp};
+use prost::Message;
+use rustls::{ClientConfig, RootCertStore};
+use serde_json::{Value, json};
+use tandem_model::RoomName;
+use tandem_wire::{livekit as wire, livekit_rtc as rtc};
+use tokio_tungstenite::WebSocketStream;
+use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
+
+use crate::error::{ServerError, found};
+use crate::{LiveKitConfig, to_wire};
+
+/// How long the server may take for the head of a response, and again for its body.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a token is valid, in seconds. Every request has a new one; the rest allows for wrong clocks.
+const TOKEN_VALIDITY_S: u64 = 60 * 60;
+/// The longest response or signalling message, in octets.
+const LONGEST_MESSAGE: usize = 8 << 20;
+/// The characters of the server's error text that are kept.
+const LONGEST_ERROR: usize = 200;
+/// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
+const READ_BUFFER: usize = 4 << 10;
+/// The most connections that wait for further requests.
+const MAX_IDLE_CONNECTIONS: usize = 8;
+
+pub(crate) type WebSocket = WebSocketStream<TokioIo<Upgraded>>;
+
+/// The URL of a LiveKit server: `ws`, `wss`, `http` or `https`, with an optional path.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ServerUrl(String);
+
+impl FromStr for ServerUrl {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let is_valid = text.parse::<Uri>().is_ok_and(|uri| {
+            matches!(uri.scheme_str(), Some("ws" | "wss" | "http" | "https"))
+                && uri.host().is_some_and(|host| !host.is_empty())
+        });
+        match is_valid && !text.contains(['?', '#', '@']) {
+            true => Ok(Self(text.trim_end_matches('/').to_owned())),
+            false => Err(format!(
+                "{text:?} is not the URL of a server: write one such as \"wss://livekit.example.com\""
+            )),
+        }
+    }
+}
+
+impl ServerUrl {
+    /// The URL without a final slash.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    fn to_http(&self) -> String {
+        self.0
+            .strip_prefix("ws")
+            .map_or_else(|| self.0.clone(), |rest| format!("http{rest}"))
+    }
+}
+
+/// The HTTP client of the server, which signs each request.
+pub(crate) struct Server {
+    base: String,
+    key: String,
+    secret: EncodingKey,
+    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+}
+
+impl Server {
+    pub(crate) fn new(config: &LiveKitConfig) -> io::Result<Self> {
+        let (base, provider) = (
+            config.url.to_http(),
+            rustls::crypto::ring::default_provider(),
+        );
+        let tls = if base.starts_with("http:") {
+            // Without TLS, the machine needs no certificates.
+            let tls = ClientConfig::builder_with_provider(provider.into())
+                .with_safe_default_protocol_versions();
+            let tls = tls
+                .map_err(io::Error::other)?
+                .with_root_certificates(RootCertStore::empty());
+            HttpsConnectorBuilder::new().with_tls_config(tls.with_no_client_auth())
+        } else {
+            HttpsConnectorBuilder::new().with_provider_and_native_roots(provider)?
+        };
+        let mut tcp = HttpConnector::new();
+        tcp.enforce_http(false);
+        tcp.set_nodelay(true);
+        let connector = tls.https_or_http().enable_http1().wrap_connector(tcp);
+        Ok(Self {
+            base,
+            key: config.api_key.clone(),
+            secret: EncodingKey::from_secret(config.api_secret.as_bytes()),
+            client: Client::builder(TokioExecutor::new())
+                .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
+                .build(connector),
+        })
+    }
+
+    /// Opens the signalling of a participant (RFC 6455 §4.1).
+    pub(crate) async fn connect(
+        &self,
+        claims: Value,
+        request: &rtc::WrappedJoinRequest,
+    ) -> Result<WebSocket, ServerError> {
+        let request = URL_SAFE.encode(request.encode_to_vec());
+        let head = Request::get(format!("{}/rtc/v1?join_request={request}", self.base))
+            .header(header::CONNECTION, "Upgrade")
+            .header(header::UPGRADE, "websocket")
+            .header(header::SEC_WEBSOCKET_VERSION, "13")
+            .header(
+                header::SEC_WEBSOCKET_KEY,
+                STANDARD.encode(rand::random::<[u8; 16]>()),
+            );
+        let response = self
+            .send(head, claims, Vec::new(), StatusCode::SWITCHING_PROTOCOLS)
+            .await?;
+        let stream = TokioIo::new(in_time(hyper::upgrade::on(response)).await?);
+        let limits = WebSocketConfig::default()
+            .read_buffer_size(READ_BUFFER)
+            .max_message_size(Some(LONGEST_MESSAGE));
+        Ok(WebSocketStream::from_raw_socket(stream, Role::Client, Some(limits)).await)
+    }
+
+    /// Calls a Twirp method, such as `RoomService/ListRooms`, as the administrator of a room.
+    pub(crate) async fn call<T: Message + Default>(
+        &self,
+        method: &str,
+        room: &RoomName,
+        request: &impl Message,
+    ) -> Result<T, ServerError> {
+        let head = Request::post(format!("{}/twirp/livekit.{method}", self.base))
+            .header(header::CONTENT_TYPE, "application/protobuf");
+        let claims = json!({"video": {"roomList": true, "roomAdmin": true, "room": room.as_str()}});
+        let response = self
+            .send(head, claims, request.encode_to_vec(), StatusCode::OK)
+            .await?;
+        T::decode(body(response).await?).map_err(ServerError::unreachable)
+    }
+
+    pub(crate) async fn room(&self, room: &RoomName) -> Result<Option<wire::Room>, ServerError> {
+        let request = wire::ListRoomsRequest {
+            names: vec![room.to_string()],
+        };
+        let listed: wire::ListRoomsResponse =
+            self.call("RoomService/ListRooms", room, &request).await?;
+        Ok(listed.rooms.into_iter().next())
+    }
+
+    /// Counts the participants itself, because the number in a listed room lags by seconds.
+    pub(crate) async fn is_full(&self, room: &RoomName) -> Result<bool, ServerError> {
+        let most = self
+            .room(room)
+            .await?
+            .map_or(0, |room| room.max_participants as usize);
+        let request = wire::ListParticipantsRequest {
+            room: room.to_string(),
+        };
+        let listed: wire::ListParticipantsResponse = self
+            .call("RoomService/ListParticipants", room, &request)
+            .await?;
+        Ok((1..=listed.participants.len()).contains(&most))
+    }
+
+    /// Removing a missing participant succeeds.
+    pub(crate) async fn remove_participant(
+        &self,
+        room: &RoomName,
+        identity: &str,
+    ) -> Result<(), ServerError> {
+        found(
+            self.call::<()>(
+                "RoomService/RemoveParticipant",
+                room,
+                &to_wire::identity(room, identity),
+            )
+            .await,
+        )
+        .map(drop)
+    }
+
+    async fn send(
+        &self,
+        head: http::request::Builder,
+        mut claims: Value,
+        octets: Vec<u8>,
+        expected: StatusCode,
+    ) -> Result<Response<Incoming>, ServerError> {
+        claims["iss"] = json!(self.key);
+        claims["exp"] = json!(get_current_timestamp() + TOKEN_VALIDITY_S);
+        let token = jsonwebtoken::encode(&Header::default(), &claims, &self.secret)
+            .expect("HS256 takes any secret");
+        let request = head
+            .header(header::AUTHORIZATION, format!("Bearer {token}"))
+            .body(octets.into());
+        let response = in_time(
+            self.client
+                .request(request.map_err(ServerError::unreachable)?),
+        )
+        .await?;
+        match response.status() {
+            status if status == expected => Ok(response),
+            // The text is dropped, because it may repeat the token.
+            StatusCode::UNAUTHORIZED => Err(ServerError::Unauthorized),
+            status => {
+                let text = body(response).await?;
+                let text = String::from_utf8_lossy(&text);
+                let text = text
+                    .chars()
+                    .filter(|one| !one.is_control())
+                    .take(LONGEST_ERROR);
+                Err(ServerError::Status(status, text.collect()))
+            }
+        }
+    }
+}
+
+async fn body(response: Response<Incoming>) -> Result<Bytes, ServerError> {
+    let body = Limited::new(response.into_body(), LONGEST_MESSAGE).collect();
+    let body = tokio::time::timeout(REQUEST_TIMEOUT, body)
+        .await
+        .map_err(ServerError::unreachable)?;
+    Ok(body.map_err(ServerError::unreachable)?.to_bytes())
+}
+
+/// Limits an exchange with the server to [`REQUEST_TIMEOUT`].
+pub(crate) async fn in_time<T, E: std::error::Error + Send + Sync + 'static>(
+    exchange: impl Future<Output = Result<T, E>>,
+) -> Result<T, ServerError> {
+    let result = tokio::time::timeout(REQUEST_TIMEOUT, exchange).await;
+    result
+        .map_err(ServerError::unreachable)?
+        .map_err(ServerError::unreachable)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn urls() {
+        for (text, expected) in [
+            ("ws://[::1]:7880", Some("http://[::1]:7880")),
+            ("wss://ws.test/livekit/", Some("https://ws.test/livekit")),
+            ("https://ws.test", Some("https://ws.test")),
+            ("ws.test:7880", None),
+            ("sip://ws.test", None),
+            ("ws://ws.test?token=1", None),
+        ] {
+            let url = text.parse::<ServerUrl>().ok();
+            assert_eq!(url.map(|url| url.to_http()).as_deref(), expected, "{text}");
+        }
+    }
+}

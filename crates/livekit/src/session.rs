@@ -1,0 +1,327 @@
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_model::ParticipantSid;
+use tandem_rooms::{Change, Data, Departure, RemovalReason, RoomEvent, RoomUpdate};
+use tandem_rtc_io::ClientEvent;
+use tandem_rtp_io::TrackPacket;
+use tandem_wire::livekit::ParticipantInfo;
+use tandem_wire::livekit::participant_info::{Kind, State};
+use tokio::time::MissedTickBehavior;
+
+use crate::agents::Agents;
+use crate::caller::{Caller, End};
+use crate::error::ServerError;
+use crate::from_wire::{self, Packet};
+use crate::roster::{Roster, has_wait_policy};
+use crate::sent_track::SentTrack;
+use crate::signal::{Request, Response, Signal, SignalEvent, closed};
+use crate::to_wire;
+use crate::transport::Transport;
+
+/// How often deadlines, silence and agents are checked.
+const TICK: Duration = Duration::from_millis(100);
+/// How long ICE and DTLS may take.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a session outlasts its media. The server closes both at once, and the reason arrives by signalling.
+const LEAVE_DELAY: Duration = Duration::from_secs(2);
+/// The method with which other participants hang up, as in LiveKit's SIP service.
+const END_CALL: &str = "lk.sip.EndCall";
+
+/// One participation in a room. A caller that joins again has a new one.
+pub(crate) struct Session<'a> {
+    caller: &'a mut Caller,
+    signal: Signal,
+    transport: Transport,
+    roster: Roster,
+    track: SentTrack,
+    agents: Agents,
+    /// Whether only an attendant hears the caller, and not every listener.
+    needs_attendant: bool,
+    /// When the session fails for lack of media; `None` while media flows.
+    media_deadline: Option<Instant>,
+    /// Whether the next update lists the whole room, as after a resume.
+    expects_all: bool,
+}
+
+impl<'a> Session<'a> {
+    pub(crate) async fn run(caller: &'a mut Caller, signal: Signal) -> End {
+        let transport = match Transport::bind().await {
+            Ok(transport) => transport,
+            Err(error) => return error.into(),
+        };
+        let mut session = Self {
+            signal,
+            transport,
+            roster: Roster::new(caller.shared.media.clone(), caller.mix),
+            track: SentTrack::new(),
+            agents: Agents::of(caller),
+            needs_attendant: has_wait_policy(&caller.join.attributes),
+            media_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
+            expects_all: false,
+            caller,
+        };
+        let Err(end) = session.serve().await;
+        // A failed session does not leave: agents would take that for the end of the call.
+        if let End::Left(departure) = end {
+            session.leave(departure).await;
+        }
+        end
+    }
+
+    async fn leave(mut self, departure: Departure) {
+        self.transport.flush();
+        self.signal.leave(to_wire::leave(departure)).await;
+    }
+
+    async fn serve(&mut self) -> Result<Infallible, End> {
+        let mut ticks = tokio::time::interval(TICK);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        loop {
+            tokio::select! {
+                event = self.transport.next() => self.handle_media(event),
+                Some(packet) = self.caller.audio.recv() => self.send_voice(packet),
+                event = self.signal.next() => self.handle_signal(event)?,
+                change = self.caller.link.changes.recv() => self.handle_change(change)?,
+                _ = ticks.tick() => self.tick(Instant::now())?,
+            }
+        }
+    }
+
+    fn tick(&mut self, now: Instant) -> Result<(), End> {
+        if self.media_deadline.is_some_and(|deadline| deadline <= now) {
+            return Err(ServerError::NoMedia.into());
+        }
+        let timeout = self.caller.shared.config.reconnect_timeout;
+        if self
+            .caller
+            .lost_at
+            .is_some_and(|lost_at| lost_at + timeout <= now)
+        {
+            return Err(closed().into());
+        }
+        self.send_due(now);
+        // Without signalling, an agent that has left would seem lost.
+        if self.caller.lost_at.is_none() && !self.expects_all {
+            let is_alone = !self.has_company();
+            self.agents
+                .tick(self.caller, &mut self.transport.connection, is_alone, now);
+        }
+        Ok(())
+    }
+
+    fn handle_change(&mut self, change: Option<Change>) -> Result<(), End> {
+        self.caller.apply(change)?;
+        self.send_attributes();
+        self.subscribe();
+        self.send_due(Instant::now());
+        Ok(())
+    }
+
+    fn handle_signal(&mut self, event: SignalEvent) -> Result<(), End> {
+        match event {
+            SignalEvent::Message(response) => self.handle_response(*response)?,
+            SignalEvent::Interrupted => {
+                self.caller.lost_at.get_or_insert_with(Instant::now);
+            }
+            SignalEvent::Failed(error) => return Err(error.into()),
+        }
+        if let Some(offer) = self.transport.poll_offer()? {
+            self.signal.send(Request::Offer(offer));
+        }
+        Ok(())
+    }
+
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "the other messages are for clients with a screen"
+    )]
+    fn handle_response(&mut self, response: Response) -> Result<(), End> {
+        match response {
+            Response::Join(mut join) => {
+                self.signal.send(to_wire::add_track(
+                    &self.caller.join.identity,
+                    self.caller.is_muted,
+                ));
+                self.transport.request_offer(0);
+                join.other_participants.extend(join.participant);
+                self.update_participants(join.other_participants);
+                self.send_attributes();
+            }
+            Response::Reconnect(_) => self.resume(),
+            Response::Answer(answer) => self.transport.take_answer(answer)?,
+            Response::Trickle(trickle) => {
+                if let Some(candidate) = from_wire::candidate(&trickle) {
+                    self.transport.connection.add_candidate(candidate);
+                }
+            }
+            Response::MediaSectionsRequirement(needed) => {
+                self.transport.request_offer(needed.num_audios)
+            }
+            Response::Update(update) => self.update_participants(update.participants),
+            // Comes up to 3 s before the update that shows a participant without tracks.
+            Response::TrackSubscribed(_) if !self.needs_attendant => self.caller.set_heard(true),
+            Response::Mute(request) => self.caller.is_muted = request.muted,
+            Response::Leave(leave) => return Err(from_wire::end(&leave)),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Repeats the requests that the interruption may have lost. Media has its own socket, so ICE needs no restart.
+    fn resume(&mut self) {
+        if self.media_deadline.is_none() {
+            self.caller.mark_reconnected("resumed");
+        }
+        self.expects_all = true;
+        self.roster.forget_requests();
+        self.send_attributes();
+        if let Some(offer) = self.transport.pending_offer.clone() {
+            self.signal.send(Request::Offer(offer));
+        }
+        self.transport.request_offer(0);
+    }
+
+    fn update_participants(&mut self, infos: Vec<ParticipantInfo>) {
+        let now = Instant::now();
+        let has_own = infos
+            .iter()
+            .any(|info| *info.identity == *self.caller.join.identity);
+        for sid in self
+            .roster
+            .vanished(&infos, has_own && std::mem::take(&mut self.expects_all))
+        {
+            self.remove_participant(&sid, false, now);
+        }
+        let has_lost_agent = infos
+            .iter()
+            .any(|info| info.state() == State::Disconnected && info.kind() == Kind::Agent);
+        for info in infos {
+            let Ok(sid) = ParticipantSid::try_new(&info.sid) else {
+                continue;
+            };
+            if info.state() == State::Disconnected {
+                tracing::debug!(call = self.caller.call_id(), %sid, reason = ?info.disconnect_reason(), "a participant has left");
+                self.remove_participant(&sid, from_wire::has_failed(&info), now);
+            } else if *info.identity == *self.caller.join.identity {
+                self.caller.update(info);
+            } else {
+                self.roster.update(&sid, &info);
+                if let Some(name) = from_wire::agent_name(&info) {
+                    self.agents.supervise(|supervisor| {
+                        supervisor.add_agent(&sid, &info.identity, name, now)
+                    });
+                }
+            }
+        }
+        if self.has_company() {
+            self.caller.set_heard(true);
+        } else if self.needs_attendant && has_lost_agent {
+            self.caller.set_heard(false);
+        }
+        self.subscribe();
+    }
+
+    fn has_company(&self) -> bool {
+        match self.needs_attendant {
+            true => self.roster.has_attendant(),
+            false => self.roster.has_listener(),
+        }
+    }
+
+    fn remove_participant(&mut self, sid: &ParticipantSid, has_failed: bool, now: Instant) {
+        self.roster.remove(sid);
+        self.agents
+            .supervise(|supervisor| supervisor.remove_agent(sid, has_failed, now));
+    }
+
+    /// Subscribes only after the answer, because agents begin to speak when their track has a subscriber.
+    fn subscribe(&mut self) {
+        if self.caller.is_answered() {
+            let tracks = self.roster.take_unrequested();
+            if !tracks.is_empty() {
+                self.signal.send(to_wire::subscription(tracks));
+            }
+        }
+    }
+
+    fn send_attributes(&self) {
+        if !self.caller.unconfirmed.is_empty() {
+            self.signal
+                .send(to_wire::attributes(self.caller.unconfirmed.clone()));
+        }
+    }
+
+    fn handle_media(&mut self, event: ClientEvent) {
+        let now = Instant::now();
+        match event {
+            ClientEvent::Connected => {
+                self.media_deadline = None;
+                self.caller.mark_connected();
+                self.send_due(now);
+            }
+            ClientEvent::Failed => {
+                self.media_deadline.get_or_insert(now + LEAVE_DELAY);
+            }
+            ClientEvent::Audio {
+                track,
+                ssrc,
+                packet,
+            } => {
+                if let Some(publisher) = self.roster.play(&track, ssrc, &packet) {
+                    self.agents
+                        .supervise(|supervisor| supervisor.audio_received(publisher, now));
+                }
+            }
+            ClientEvent::Data(octets) => self.handle_data(octets, now),
+        }
+    }
+
+    fn handle_data(&mut self, octets: Bytes, now: Instant) {
+        match from_wire::packet(octets) {
+            Some(Packet::Key(key)) => self
+                .caller
+                .join
+                .sink
+                .room_update(&RoomUpdate::Data(Arc::new(Data::key(key)))),
+            Some(Packet::RpcAck { from }) => self
+                .agents
+                .supervise(|supervisor| supervisor.probe_answered(&from, now)),
+            Some(Packet::RpcRequest { from, request }) => {
+                let ends_call = request.method == END_CALL;
+                for answer in to_wire::rpc_answers(&from, request.id, ends_call) {
+                    self.transport.connection.send_data(answer, now);
+                }
+                if ends_call {
+                    self.caller
+                        .report(RoomEvent::Removed(RemovalReason::ParticipantRemoved));
+                }
+            }
+            None => {}
+        }
+    }
+
+    fn send_voice(&mut self, packet: TrackPacket) {
+        if self.media_deadline.is_none() && !self.caller.is_muted {
+            let now = Instant::now();
+            self.transport
+                .connection
+                .send_audio(self.track.voice(packet, now), now);
+        }
+    }
+
+    /// Sends waiting keys, and silence in a pause.
+    fn send_due(&mut self, now: Instant) {
+        if self.media_deadline.is_some() {
+            return;
+        }
+        for key in self.caller.keys.drain(..) {
+            self.transport.connection.send_data(to_wire::key(key), now);
+        }
+        if let Some(silence) = self.track.poll_silence(now) {
+            self.transport.connection.send_audio(silence, now);
+        }
+    }
+}
