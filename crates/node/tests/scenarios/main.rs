@@ -14,6 +14,7 @@ mod explain;
 mod fields;
 mod hostile;
 mod ipv6;
+mod livekit;
 mod nat;
 mod noise;
 mod outbound;

@@ -82,7 +82,7 @@ impl Drop for Provider {
 }
 
 pub(crate) struct Testbed {
-    data: tempfile::TempDir,
+    pub(crate) data: tempfile::TempDir,
     pub(crate) node: Node,
 }
 
