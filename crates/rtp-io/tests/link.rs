@@ -284,6 +284,10 @@ const LOSSY: Network = Network {
     seed: 0,
 };
 
+/// The longest delay that the test itself adds without a stall: the network polls for a packet before the engine and
+/// after it. The phase between phone and engine is left to chance, and at its worst the engine needs its whole limit.
+const POLLING_MS: u128 = 2 * PUNCTUAL.as_millis();
+
 #[test]
 fn clean_stream_is_forwarded_within_45_ms() {
     let clean = Network {
@@ -292,7 +296,9 @@ fn clean_stream_is_forwarded_within_45_ms() {
         ..LOSSY
     };
     check(clean, [Codec::Pcmu; 2], 22_500..=22_599, |figures| {
-        hears_the_other(figures) && figures.gap == 0 && figures.delay_ms <= 45 + figures.held_up_ms
+        hears_the_other(figures)
+            && figures.gap == 0
+            && figures.delay_ms <= 45 + POLLING_MS + figures.held_up_ms
     });
 }
 
@@ -302,7 +308,7 @@ fn forwarding_with_loss_and_jitter() {
         hears_the_other(figures)
             && figures.gap <= 3
             && figures.quiet_ms <= 60
-            && figures.delay_ms <= 60 + figures.held_up_ms
+            && figures.delay_ms <= 60 + POLLING_MS + figures.held_up_ms
     });
 }
 
