@@ -3,7 +3,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_model::{JobId, RoomName, WorkerId};
-use tandem_room::{Dispatch, ParticipantInfo, ParticipantKind, RoomSnapshot};
+use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
 
 use crate::{Job, JobFault, JobKind, JobState, Worker, WorkerStatus};
 
@@ -310,7 +310,7 @@ impl Pool {
                 let people = room
                     .participants
                     .iter()
-                    .filter(|one| one.kind != ParticipantKind::Agent);
+                    .filter(|one| !one.kind.is_dependent());
                 let job = |participant| (dispatch, kind, Some(participant));
                 match kind {
                     JobKind::Room => wanted.push((dispatch, kind, None)),

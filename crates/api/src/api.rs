@@ -14,8 +14,9 @@ use tandem_webhooks::Webhooks;
 use crate::agents::Agents;
 use crate::auth::Grant;
 use crate::context::Context;
+use crate::egress::Recordings;
 use crate::forward::forwarder::Forwarder;
-use crate::webhooks::EventQueue;
+
 use crate::{ApiError, Code, targets};
 
 /// How long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -27,9 +28,9 @@ pub struct Api {
     pub(crate) plane: ControlPlane,
     pub(crate) rooms: Cluster,
     pub(crate) agents: Agents,
+    pub(crate) recordings: Recordings,
     pub(crate) capture: Capture,
-    #[expect(dead_code, reason = "only rooms and calls have events so far")]
-    pub(crate) events: EventQueue,
+
     pub(crate) webhooks: Webhooks,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,

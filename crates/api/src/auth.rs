@@ -225,6 +225,7 @@ pub(crate) struct VideoGrant {
     room_create: bool,
     room_list: bool,
     room_admin: bool,
+    room_record: bool,
     room: String,
     destination_room: String,
 }
@@ -256,6 +257,8 @@ pub(crate) enum Grant<'a> {
     RoomCreate,
     /// List rooms.
     RoomList,
+    /// Start, stop and read the recordings of all rooms.
+    RoomRecord,
     /// Manage this room.
     RoomAdmin(&'a str),
     /// Move participants of one room to another.
@@ -279,9 +282,17 @@ impl Caller {
             video: VideoGrant {
                 room_create: true,
                 room_list: true,
+                room_record: true,
                 ..VideoGrant::default()
             },
         }
+    }
+
+    /// The holder of a verified link to a recording.
+    pub(crate) fn of_recording_link() -> Self {
+        let mut caller = Self::default();
+        caller.video.room_record = true;
+        caller
     }
 
     /// Adds the grant to manage this room.
@@ -328,6 +339,7 @@ impl Caller {
             sip_call: self.sip.call,
             room_create: self.video.room_create,
             room_list: self.video.room_list,
+            room_record: self.video.room_record,
             room_admin: self.video.room_admin,
             room: self.video.room.clone(),
             destination_room: self.video.destination_room.clone(),
@@ -341,6 +353,7 @@ impl Caller {
             video: VideoGrant {
                 room_create: claims.room_create,
                 room_list: claims.room_list,
+                room_record: claims.room_record,
                 room_admin: claims.room_admin,
                 room: claims.room,
                 destination_room: claims.destination_room,
@@ -362,6 +375,7 @@ impl Caller {
             Grant::SipCall => self.sip.call,
             Grant::RoomCreate => self.video.room_create,
             Grant::RoomList => self.video.room_list,
+            Grant::RoomRecord => self.video.room_record,
             Grant::RoomAdmin(room) => self.video.room_admin && self.video.room == room,
             Grant::MoveTo { from, to } => {
                 let is_admin = self.video.room_admin && self.video.room == from;

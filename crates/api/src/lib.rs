@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! servers     http  grpc               Twirp and gRPC call the same methods, by the table in `methods.rs`
-//! protocols   livekit  signal  admin  videosdk  webhooks
+//! protocols   livekit  signal  agents  egress  admin  videosdk  webhooks
 //! cluster     forward                  requests that another node has to serve
 //! shared      api  call  context  auth  error
 //! ```
@@ -18,6 +18,7 @@ mod auth;
 mod backend;
 mod call;
 mod context;
+mod egress;
 mod error;
 mod forward;
 mod grpc;
@@ -38,6 +39,7 @@ mod webhooks;
 pub use admin::watch::WatchBounds;
 pub use api::{Answer, Api};
 pub use auth::{Caller, Keys};
+pub use egress::{CallLayout, RecordingsConfig};
 pub use error::{ApiError, Code};
 pub use forward::service::ForwardService;
 pub use serve::{ApiConfig, Options, Running, ServeError, serve, serve_with};

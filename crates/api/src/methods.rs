@@ -155,6 +155,16 @@ methods! {
         AnyNode "MoveParticipant" => move_participant,
         AnyNode "PerformRpc" => perform_rpc,
     }
+    "livekit.Egress" {
+        AnyNode "StartRoomCompositeEgress" => start_room_composite_egress,
+        AnyNode "StartParticipantEgress" => start_participant_egress,
+        AnyNode "StartTrackEgress" => start_track_egress,
+        AnyNode "ListEgress" => list_egress,
+        AnyNode "StopEgress" => stop_egress,
+        AnyNode "PauseEgress" => pause_egress,
+        AnyNode "DeleteEgress" => delete_egress,
+        AnyNode "ReadEgress" => read_egress,
+    }
     "livekit.AgentDispatchService" {
         AnyNode "CreateDispatch" => create_dispatch,
         AnyNode "DeleteDispatch" => delete_dispatch,

@@ -17,6 +17,7 @@ use tandem_wire::DESCRIPTORS;
 use tandem_wire::admin::admin_server::AdminServer;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tandem_wire::livekit::agent_dispatch_service_server::AgentDispatchServiceServer;
+use tandem_wire::livekit::egress_server::EgressServer;
 use tandem_wire::livekit::room_service_server::RoomServiceServer;
 use tandem_wire::livekit::sip_server::SipServer;
 use tokio::net::TcpListener;
@@ -33,6 +34,7 @@ use crate::admin::watch::{WatchBounds, Watchers};
 use crate::agents::Agents;
 use crate::api::WAIT_TIMEOUT;
 use crate::auth::Keys;
+use crate::egress::{Recordings, RecordingsConfig};
 use crate::forward::forwarder::{FORWARD_TIMEOUT, Forwarder};
 use crate::forward::leader_client::LeaderConnection;
 use crate::forward::service::ForwardService;
@@ -76,6 +78,7 @@ pub struct ApiConfig {
     pub timeout: Duration,
     /// Whether responses contain passwords.
     pub reveal_secrets: bool,
+    pub recordings: RecordingsConfig,
     /// SIP traces of calls.
     pub capture: Capture,
     /// Storage and delivery of all webhook events.
@@ -181,18 +184,27 @@ pub async fn serve_with(
 ) -> Result<Running, ServeError> {
     let (http_listener, http) = bind(config.http).await?;
     let (grpc_listener, grpc) = bind(config.grpc).await?;
-    let own_ports = [http, grpc].map(OwnPort::not_sip);
+
     let (stop, stopped) = watch::channel(false);
     let (leader_client, leader_connection) = LeaderConnection::new(plane.clone());
     let notifier = NotifierOwner::start(&config, &plane, rooms.here()).await?;
     let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
+    let (recordings, recorder) =
+        Recordings::new(&config, http, &plane, &rooms, &notifier, &stopped);
     let forwarder = Forwarder {
-        plane: plane.clone(),
+        plane,
         leader_client,
         timeout: options.forward_timeout,
     };
-    let refused = config.refused.clone().with_own_ports(own_ports);
-    let api = new_api(&config, forwarder, rooms, refused, &notifier, options);
+    let api = new_api(
+        &config,
+        forwarder,
+        rooms,
+        recordings,
+        [http, grpc],
+        &notifier,
+        options,
+    );
     let (signal, signal_owner) = Signal::new(&config, &api, &stopped);
     let videosdk = VideoSdk::new(api.clone(), config.videosdk_keys.clone());
     let is_draining = Arc::new(AtomicBool::new(false));
@@ -205,23 +217,24 @@ pub async fn serve_with(
         signal: signal.clone(),
     });
     let forward = forward_service(&served, config.max_body);
-    let limits = RequestLimits {
-        max_body: config.max_body,
-        timeout: config.timeout,
-    };
+
     let app = router(Http {
         api,
         videosdk,
         watchers,
         keys: config.keys,
         metrics,
-        limits,
+        limits: RequestLimits {
+            max_body: config.max_body,
+            timeout: config.timeout,
+        },
         readiness,
         test_phone: config.test_phone,
         signal,
     });
     let mut tasks = JoinSet::new();
     tasks.spawn(leader_connection.run());
+    tasks.spawn(recorder);
     tasks.spawn(served.api.agents.clone().run(stopped.clone()));
     tasks.spawn(signal_owner.run(stopped.clone()));
     let (http_tls, grpc_tls) = (config.http_tls, config.grpc_tls);
@@ -263,7 +276,8 @@ fn new_api(
     config: &ApiConfig,
     forwarder: Forwarder,
     rooms: Cluster,
-    refused: RefusedNetworks,
+    recordings: Recordings,
+    own_addresses: [SocketAddr; 2],
     notifier: &NotifierOwner,
     options: Options,
 ) -> Api {
@@ -272,12 +286,16 @@ fn new_api(
         forwarder,
         agents: Agents::new(rooms.here().clone(), config.keys.clone()),
         rooms,
+        recordings,
         reveal_secrets: config.reveal_secrets,
         capture: config.capture.clone(),
-        events: notifier.events.clone(),
+
         webhooks: notifier.webhooks.clone(),
         wait_timeout: options.wait_timeout,
-        refused,
+        refused: config
+            .refused
+            .clone()
+            .with_own_ports(own_addresses.map(OwnPort::not_sip)),
         sounds: Arc::new(config.sounds.clone()),
     }
 }
@@ -330,6 +348,7 @@ fn grpc_services(
             RoomServiceServer::new(service.clone()).max_decoding_message_size(config.max_body),
         )
         .add_service(AgentDispatchServiceServer::new(service.clone()))
+        .add_service(EgressServer::new(service.clone()))
         .add_service(AdminServer::new(service).max_decoding_message_size(config.max_body));
     Ok(server)
 }

@@ -28,6 +28,12 @@ impl Sound {
         SOUND.clone()
     }
 
+    /// "This call is being recorded."
+    #[must_use]
+    pub fn recording() -> Self {
+        decoded(include_bytes!("../prompts/recording.alaw")).into()
+    }
+
     /// Four bars of broken chords, made to be repeated.
     #[must_use]
     pub fn music() -> Self {

@@ -47,6 +47,7 @@ struct Keys {
     tagging: Hmac<Sha256>,
     nonces: Hmac<Sha256>,
     digest: [u8; 32],
+    recordings: [u8; 32],
 }
 
 /// The error for a text that is not a valid key.
@@ -72,6 +73,7 @@ impl Vault {
                 tagging: mac(&tagging),
                 nonces: mac(&nonces),
                 digest: derived(&key, b"tandem vault digest nonces 1"),
+                recordings: derived(&key, b"tandem vault recordings 1"),
             }),
         }
     }
@@ -143,6 +145,12 @@ impl Vault {
     #[must_use]
     pub fn digest_nonce_key(&self) -> [u8; 32] {
         self.keys.digest
+    }
+
+    /// The key that encrypts recordings and signs the links to them.
+    #[must_use]
+    pub fn recording_key(&self) -> [u8; 32] {
+        self.keys.recordings
     }
 
     /// Seals a password.

@@ -1,7 +1,7 @@
 use sha2::{Digest as _, Sha256};
 use tandem_model::{
     Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName, MediaConfig,
-    RoomName, RuleKind,
+    RECORDING_ATTRIBUTE, RoomName, RuleKind,
 };
 
 use crate::Attempt;
@@ -53,6 +53,12 @@ pub fn entry(
     set("sip.callID", call_id.as_str());
     set("sip.trunkID", trunk.map_or("", |trunk| trunk.id.as_str()));
     set("sip.ruleID", rule.id.as_str());
+    let trunk_terms = trunk.and_then(|trunk| trunk.spec.terms.as_ref());
+    if spec.terms.as_ref().is_some_and(|terms| terms.recording)
+        || trunk_terms.is_some_and(|terms| terms.recording)
+    {
+        set(RECORDING_ATTRIBUTE, "true");
+    }
     if !is_hidden {
         set("sip.phoneNumber", attempt.caller);
         set("sip.hostname", caller_host);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tandem_control_plane::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
-use tandem_model::{CallId, SipTransport};
+use tandem_model::{CallId, RECORDING_ATTRIBUTE, SipTransport};
 use tandem_sip_proto::{HostName, Invitation};
 
 use crate::session;
@@ -104,6 +104,14 @@ pub(crate) fn entry(request: &OutboundRequest, call: &CallId) -> Entry {
         dial.trunk_id.as_ref().map_or("", |id| id.as_str()),
     );
     set("sip.callStatus", "dialing");
+    if dial
+        .trunk
+        .terms
+        .as_ref()
+        .is_some_and(|terms| terms.recording)
+    {
+        set(RECORDING_ATTRIBUTE, "true");
+    }
     if !participant.hide_phone_number {
         set("sip.phoneNumber", dial.number.as_str());
         set("sip.hostname", &dial.trunk.address);

@@ -8,9 +8,10 @@ use serde_json::{Value, json};
 use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
 use tandem_rooms::{Departure, Join, RpcError};
 use tandem_rtc_io::ClientConnection;
+use tandem_wire::livekit::RoomEgress;
 use tandem_wire::livekit::{self as wire, DisconnectReason};
+use tandem_wire::livekit_rtc as rtc;
 use tandem_wire::livekit_rtc::data_packet::Value as Content;
-use tandem_wire::{RoomEgress, livekit_rtc as rtc};
 
 use crate::RuleSettings;
 use crate::signal::Request;

@@ -32,7 +32,7 @@ pub use place::{CountryCode, InvalidPlace, Region};
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use revision::{Revision, Timestamp};
-pub use room::{AgentDispatch, InvalidRoomName, RoomConfig, RoomName};
+pub use room::{AgentDispatch, InvalidRoomName, RECORDING_ATTRIBUTE, RoomConfig, RoomName};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use secret::{Pin, PinTag, Sealed, SealedPin};

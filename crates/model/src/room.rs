@@ -2,6 +2,9 @@ use std::fmt;
 
 use crate::{Attributes, Sealed};
 
+/// The attribute of a caller that requests a recording of the call, with the value `true`.
+pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
+
 /// The name of a room: 1 to 256 bytes of text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RoomName(Box<str>);
@@ -65,8 +68,8 @@ pub struct RoomConfig {
     pub departure_timeout_s: u32,
     /// Maximum number of participants; 0 sets no limit.
     pub max_participants: u32,
-    /// LiveKit's `RoomEgress` message, stored for clients only. Sealed, because it contains the passwords of storage
-    /// services.
+    /// LiveKit's `RoomEgress` message: the recordings of the room. Sealed, because it contains the passwords of
+    /// storage services.
     pub egress: Option<Sealed>,
     /// In milliseconds; stored for clients only.
     pub min_playout_delay_ms: u32,

@@ -19,7 +19,7 @@ pub struct RuleTerms {
     pub headers: HeaderRules,
     /// Labels for people.
     pub tags: Vec<Box<str>>,
-    /// Requests a recording. Stored for clients only: calls are not recorded.
+    /// Whether the rule's calls are recorded.
     pub recording: bool,
     /// Requests DTMF events. Stored for clients only: none are sent.
     pub dtmf: bool,
@@ -48,7 +48,7 @@ pub struct TrunkTerms {
     pub geo_region: Box<str>,
     /// Labels for people.
     pub tags: Vec<Box<str>>,
-    /// Requests recordings. Stored for clients only: calls are not recorded.
+    /// Whether the trunk's calls are recorded.
     pub recording: bool,
     /// Requests DTMF events. Stored for clients only: none are sent.
     pub dtmf: bool,

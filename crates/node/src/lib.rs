@@ -9,4 +9,5 @@ pub mod cli;
 pub mod config;
 pub mod member;
 pub mod private_data;
+pub mod secrets;
 pub mod sounds;

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_api::{ApiConfig, Keys, Running, VideoSdkKeys};
-use tandem_control_plane::{CallPlaced, ControlPlane, ControlPlaneOwner, Metrics, Vault};
+use tandem_control_plane::{CallPlaced, ControlPlane, ControlPlaneOwner, Metrics};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Originator, RedirectPolicy,
     Services, TestPhone, TrunkPlanner,
@@ -23,7 +23,7 @@ use tandem_node::certificates::{Reloader, reload, sip_tls};
 use tandem_node::config::DEV_KEY;
 use tandem_node::config::sections::Config;
 use tandem_node::config::values::{Answer, LogFormat as ConfigLogFormat, Role, Secret};
-use tandem_node::sounds::load_sounds;
+use tandem_node::sounds::{load_recording_announcement, load_sounds};
 use tandem_node::{member, private_data};
 use tandem_rooms::{Cluster, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, Relay, RelayOwner};
@@ -259,7 +259,7 @@ async fn open_log(
     private_data::restrict_new_files();
     private_data::protect(config)
         .with_context(|| format!("storage.dir {}", config.storage.dir.display()))?;
-    let vault = vault(config)?;
+    let vault = tandem_node::secrets::vault(config)?;
     let log = tandem_control_plane::Config {
         dir: config.log_dir(),
         node_id: config.node.id,
@@ -323,18 +323,6 @@ async fn start_peers(
     let listener = PeerListener::start(cluster.listen, credentials, services).await?;
     let polling = poll_nodes(plane.clone(), rooms.clone());
     Ok(Some((listener, tokio::spawn(polling))))
-}
-
-/// Loads the key for secrets from the environment variable that the configuration names, or else from its file.
-fn vault(config: &Config) -> Result<Vault> {
-    if let Some(name) = &config.secrets.key_env {
-        let text = std::env::var(name).with_context(|| {
-            format!("secrets.key_env is {name:?}: set this environment variable")
-        })?;
-        return Vault::from_hex(&text).with_context(|| format!("the key in {name}"));
-    }
-    let file = config.key_file();
-    Vault::open_or_create(&file).with_context(|| format!("the key file {}", file.display()))
 }
 
 fn media_config(config: &Config) -> MediaConfig {
@@ -444,6 +432,7 @@ fn api_config(
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
+        recordings: config.recordings_config(load_recording_announcement(config)?),
         capture: capture.clone(),
         webhooks: config.webhook_delivery().context("webhooks.ca")?,
         livekit_webhooks: config.livekit_webhooks(),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
 
 use crate::config::Config;
@@ -27,4 +27,20 @@ pub fn load_sounds(config: &Config) -> Result<BTreeMap<String, Sound>> {
     files
         .map(|(name, file)| Ok((name.clone(), load_sound(&format!("sounds.{name}"), file)?)))
         .collect()
+}
+
+/// Reads the sound that `recordings.announcement` names; `None` if it names none.
+///
+/// # Errors
+/// The name is unknown, or as [`load_sound`].
+pub fn load_recording_announcement(config: &Config) -> Result<Option<Sound>> {
+    let name = config.recordings.announcement.as_str();
+    match (name, config.sounds.get(name)) {
+        ("", _) => Ok(None),
+        (_, Some(file)) => load_sound(&format!("sounds.{name}"), file).map(Some),
+        ("recording", None) => Ok(Some(Sound::recording())),
+        (_, None) => {
+            bail!("recordings.announcement is {name:?}: write \"recording\" or a name in [sounds]")
+        }
+    }
 }

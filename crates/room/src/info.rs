@@ -17,10 +17,12 @@ pub struct RoomInfo {
     pub created_at: Timestamp,
     /// Set by API clients; not interpreted.
     pub metadata: Box<str>,
-    /// The number of participants.
+    /// The number of participants, without recorders.
     pub participants: u32,
     /// The number of participants that publish a track.
     pub publishers: u32,
+    /// Whether a recorder is in the room.
+    pub is_recorded: bool,
 }
 
 /// A snapshot of a participant.
@@ -55,4 +57,14 @@ pub enum ParticipantKind {
     Sip,
     /// An agent.
     Agent,
+    /// A recorder.
+    Egress,
+}
+
+impl ParticipantKind {
+    /// Whether the participant only serves others. It then neither keeps a room alive nor counts towards its maximum.
+    #[must_use]
+    pub fn is_dependent(self) -> bool {
+        matches!(self, Self::Agent | Self::Egress)
+    }
 }

@@ -364,11 +364,15 @@ impl Room {
         }
     }
 
-    /// Whether a track is plain audio that all participants with the mix may hear.
+    /// Whether a track is plain audio that all participants with the mix may hear. Recorders need no permission,
+    /// as in LiveKit.
     fn can_mix(&self, publisher: usize, position: usize) -> bool {
         let publisher = &self.participants[publisher];
         let (audience, info) = (&publisher.audience, &publisher.tracks[position].info);
-        let mut listeners = self.participants.iter().filter(|one| one.hears_mix);
+        let mut listeners = self
+            .participants
+            .iter()
+            .filter(|one| one.hears_mix && !one.is_recorder());
         info.kind == TrackKind::Audio
             && info.features.encryption == 0
             && (*audience == Audience::All

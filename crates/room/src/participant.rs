@@ -148,9 +148,17 @@ impl Participant {
         matches!(self.profile.reception, Reception::Tracks { .. })
     }
 
-    /// Agents neither keep a room alive nor count towards its maximum.
-    pub(crate) fn is_agent(&self) -> bool {
-        self.profile.kind == ParticipantKind::Agent
+    pub(crate) fn is_dependent(&self) -> bool {
+        self.profile.kind.is_dependent()
+    }
+
+    pub(crate) fn is_recorder(&self) -> bool {
+        self.profile.kind == ParticipantKind::Egress
+    }
+
+    /// Whether a ringing call is answered for this participant.
+    pub(crate) fn is_listener(&self) -> bool {
+        self.can_subscribe() && !self.is_recorder()
     }
 
     pub(crate) fn can_subscribe(&self) -> bool {

@@ -1,13 +1,14 @@
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp};
+use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp};
 
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo,
-    ParticipantKind, Profile, RemovalReason, RoomInfo, Timeouts, TrackInfo,
+    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo, Profile,
+    RemovalReason, RoomInfo, Subject, Timeouts, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -24,9 +25,12 @@ pub struct Room {
     timeouts: Timeouts,
     pub(crate) participants: Vec<Participant>,
     pub(crate) dispatches: Vec<Arc<Dispatch>>,
-    /// `None` while a participant other than an agent is in the room.
+    pub(crate) egress: Option<Sealed>,
+    /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
+    pub(crate) known_subjects: BTreeSet<Subject>,
+    /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
-    has_been_entered: bool,
+    pub(crate) has_been_entered: bool,
     has_ended: bool,
     pub(crate) is_observed: bool,
     pub(crate) outputs: Outputs,
@@ -71,6 +75,8 @@ impl Room {
             timeouts: Timeouts::from_config(config, defaults),
             participants: Vec::new(),
             dispatches: Vec::new(),
+            egress: config.egress.clone(),
+            known_subjects: BTreeSet::new(),
             empty_since: Some(now),
             has_been_entered: false,
             has_ended: false,
@@ -91,11 +97,11 @@ impl Room {
         let replaced = self
             .position_by_identity(&profile.identity)
             .filter(|_| !self.is_echo());
-        let is_agent = profile.kind == ParticipantKind::Agent;
+        let is_dependent = profile.kind.is_dependent();
         let people = self.participants.iter().enumerate();
-        let others = people.filter(|(index, one)| !one.is_agent() && Some(*index) != replaced);
+        let others = people.filter(|(index, one)| !one.is_dependent() && Some(*index) != replaced);
         let most = usize::try_from(self.max_participants).unwrap_or(usize::MAX);
-        if most > 0 && !is_agent && others.count() >= most {
+        if most > 0 && !is_dependent && others.count() >= most {
             return Err(JoinError::Full {
                 most: self.max_participants,
             });
@@ -106,11 +112,11 @@ impl Room {
         let is_heard = self.is_echo()
             || match profile.has_wait_policy() {
                 true => self.has_attendant(),
-                false => self.participants.iter().any(Participant::can_subscribe),
+                false => self.participants.iter().any(Participant::is_listener),
             };
         let index = self.participants.len();
         self.participants.push(Participant::new(profile, is_heard));
-        if !is_agent {
+        if !is_dependent {
             self.empty_since = None;
             self.has_been_entered = true;
         }
@@ -119,6 +125,9 @@ impl Room {
         self.update_mix();
         self.notify_heard(index);
         self.show(index);
+        if self.participants[index].is_recorder() {
+            self.show_room();
+        }
         if !self.participants[index].sees_room() {
             self.set_connected_at(index);
         }
@@ -215,14 +224,18 @@ impl Room {
     /// Replaces the metadata of the room.
     pub fn set_metadata(&mut self, metadata: &str) {
         self.metadata = metadata.into();
+        self.show_room();
+    }
+
+    fn show_room(&mut self) {
         if self.participants.iter().any(Participant::sees_room) {
             self.outputs.push(Output::RoomChanged);
         }
     }
 
-    /// Ends the room if its timeout has passed, and removes the agents that are left.
+    /// Ends the room if its timeout has passed, and removes the agents and recorders that are left.
     pub fn handle_timeout(&mut self, now: Instant) {
-        if self.participants.iter().all(Participant::is_agent) {
+        if self.participants.iter().all(Participant::is_dependent) {
             self.empty_since.get_or_insert(now);
         }
         if self.is_over(now) {
@@ -269,6 +282,11 @@ impl Room {
             .participants
             .iter()
             .filter(|participant| !participant.tracks.is_empty());
+        let recorders = self
+            .participants
+            .iter()
+            .filter(|one| one.is_recorder())
+            .count();
         RoomInfo {
             sid: self.sid.clone(),
             name: self.name.clone(),
@@ -277,7 +295,8 @@ impl Room {
             max_participants: self.max_participants,
             created_at: self.created_at,
             metadata: self.metadata.clone(),
-            participants: count(self.participants.len()),
+            participants: count(self.participants.len() - recorders),
+            is_recorded: recorders > 0,
             publishers: count(publishers.count()),
         }
     }
@@ -346,7 +365,7 @@ impl Room {
 
     /// Notifies participants that are alone so far of one that may subscribe.
     pub(crate) fn notify_heard(&mut self, listener: usize) {
-        if !self.participants[listener].can_subscribe() {
+        if !self.participants[listener].is_listener() {
             return;
         }
         for (index, participant) in self.participants.iter_mut().enumerate() {
@@ -397,6 +416,9 @@ impl Room {
         let participant = self.participants.swap_remove(index);
         self.resume_waits(&participant);
         self.update_mix();
+        if participant.is_recorder() {
+            self.show_room();
+        }
         participant
     }
 

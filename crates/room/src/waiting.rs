@@ -44,7 +44,7 @@ impl Room {
     /// Lets callers wait again if their agent has left, because another worker may take over. A person who leaves has no
     /// such successor.
     pub(crate) fn resume_waits(&mut self, left: &Participant) {
-        if left.is_agent() && !self.has_attendant() {
+        if left.profile.kind == ParticipantKind::Agent && !self.has_attendant() {
             self.set_attended(false, &Notification::Unattended);
         }
     }

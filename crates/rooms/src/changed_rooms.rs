@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tandem_model::RoomName;
 use tokio::sync::Notify;
 
-/// The rooms whose agents may need to change.
+/// The rooms whose agents or recordings may need to change.
 ///
 /// A set of names cannot overflow like a queue of events, and its reader takes no lock while a room is locked.
 #[derive(Default)]
@@ -27,8 +27,8 @@ impl ChangedRooms {
         std::mem::take(&mut self.names())
     }
 
-    pub(crate) fn add(&self, name: &RoomName, names_agent: bool) {
-        if names_agent || self.has_all.load(Ordering::Relaxed) {
+    pub(crate) fn add(&self, name: &RoomName, is_relevant: bool) {
+        if is_relevant || self.has_all.load(Ordering::Relaxed) {
             self.names().insert(name.clone());
             self.notify.notify_one();
         }

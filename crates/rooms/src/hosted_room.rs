@@ -3,12 +3,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use ahash::RandomState;
-use tandem_model::{InvalidId, ParticipantSid, TrackId};
+use tandem_model::{Attributes, InvalidId, ParticipantSid, Timestamp, TrackId};
 use tandem_room::{
-    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, Permissions, Profile,
-    PublishError, Reception, Room, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, ParticipantKind,
+    Permissions, Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures,
+    TrackInfo, TrackKind, TrackSource,
 };
 
+use crate::recorders::{RecorderSink, Recorders};
 use crate::router::MediaRouter;
 use crate::{
     ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomObserver,
@@ -27,13 +29,21 @@ pub(crate) struct HostedRoom {
     has_ended: bool,
     changed: Arc<ChangedRooms>,
     observer: Option<Arc<dyn RoomObserver>>,
+    with_subjects: Arc<ChangedRooms>,
+    /// `None` while there is no recorder.
+    recorders: Option<Recorders>,
 }
 
 /// How many messages of API clients are remembered.
 const MAX_NONCES: usize = 100;
 
 impl HostedRoom {
-    pub(crate) fn new(state: Room, router: MediaRouter, changed: Arc<ChangedRooms>) -> Self {
+    pub(crate) fn new(
+        state: Room,
+        router: MediaRouter,
+        changed: Arc<ChangedRooms>,
+        with_subjects: Arc<ChangedRooms>,
+    ) -> Self {
         Self {
             state,
             router,
@@ -43,6 +53,8 @@ impl HostedRoom {
             has_ended: false,
             changed,
             observer: None,
+            with_subjects,
+            recorders: None,
         }
     }
 
@@ -53,6 +65,10 @@ impl HostedRoom {
 
     pub(crate) fn state(&self) -> &Room {
         &self.state
+    }
+
+    pub(crate) fn router(&self) -> &MediaRouter {
+        &self.router
     }
 
     /// Whether the room must be discarded.
@@ -157,7 +173,56 @@ impl HostedRoom {
                 Output::Ended => self.has_ended = true,
             }
         }
+        self.follow_with_recorders();
         result
+    }
+
+    pub(crate) fn add_recorder(
+        &mut self,
+        identity: &str,
+        subject: Subject,
+        sink: Arc<dyn RecorderSink>,
+        at: Timestamp,
+    ) -> ParticipantSid {
+        let sid = ParticipantSid::from_random(rand::random());
+        let profile = Profile {
+            sid: sid.clone(),
+            identity: identity.into(),
+            name: Box::default(),
+            metadata: Box::default(),
+            attributes: Attributes::new(),
+            kind: ParticipantKind::Egress,
+            joined_at: at,
+            permissions: Permissions {
+                can_subscribe: true,
+                publishing: Publishing::Forbidden,
+                can_publish_data: false,
+                can_update_metadata: false,
+                is_hidden: true,
+            },
+            reception: Reception::Mix,
+            client: ClientFeatures::default(),
+        };
+        self.sink_by_participant.insert(sid.clone(), sink.clone());
+        self.recorders
+            .get_or_insert_default()
+            .add(sid.clone(), subject, sink);
+        self.update(|room| room.join(profile, Vec::new()))
+            .expect("recorders do not count towards the maximum");
+        sid
+    }
+
+    pub(crate) fn take_new_subjects(&mut self) -> Vec<Subject> {
+        self.state.take_new_subjects()
+    }
+
+    fn follow_with_recorders(&mut self) {
+        self.with_subjects
+            .add(self.state.name(), self.state.may_have_subjects());
+        if let Some(recorders) = &mut self.recorders {
+            recorders.follow(&self.state, &self.router);
+        }
+        self.recorders.take_if(|recorders| recorders.is_empty());
     }
 
     fn notify(&mut self, participant: &ParticipantSid, notification: Notification) {

@@ -9,6 +9,7 @@ mod backend;
 mod changed_rooms;
 mod cluster;
 mod hosted_room;
+mod recorders;
 mod registry;
 mod router;
 mod rpc;
@@ -20,6 +21,8 @@ pub use cluster::{
     Change, Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, ParticipantLink,
     PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
 };
+pub use recorders::{RecorderSink, VoiceSource};
+pub use registry::recording::NewSubjects;
 pub use registry::{
     Client, Join, Joined, NoSuchRoom, ParticipantHandle, RoomDefaults, RoomObserver, Rooms,
 };
@@ -29,10 +32,13 @@ pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender}
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
     ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing, RemovalReason,
-    RoomInfo, RoomSnapshot, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind,
-    TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
+    RoomInfo, RoomSnapshot, Subject, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo,
+    TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,
     Quality, Rtc, RtcConfig, RtcOwner, Speaker, start as start_rtc,
 };
+
+/// The name of the built-in room that returns each participant's own media.
+pub const ECHO_ROOM: &str = tandem_room::Room::ECHO;

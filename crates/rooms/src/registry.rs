@@ -1,5 +1,6 @@
 mod dispatches;
 mod observer;
+pub(crate) mod recording;
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -38,6 +39,7 @@ struct Shared {
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
     changed: Arc<ChangedRooms>,
+    with_subjects: Arc<ChangedRooms>,
     observer: OnceLock<Arc<dyn RoomObserver>>,
 }
 
@@ -137,6 +139,7 @@ impl Rooms {
             bridge,
             defaults,
             changed: Arc::default(),
+            with_subjects: Arc::default(),
             observer: OnceLock::new(),
         };
         Self {
@@ -478,7 +481,12 @@ impl Rooms {
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
-        let mut room = HostedRoom::new(state, router, Arc::clone(&self.shared.changed));
+        let mut room = HostedRoom::new(
+            state,
+            router,
+            Arc::clone(&self.shared.changed),
+            Arc::clone(&self.shared.with_subjects),
+        );
         if let Some(observer) = self.shared.observer.get() {
             room.observe(Arc::clone(observer));
         }

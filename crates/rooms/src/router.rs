@@ -1,11 +1,12 @@
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use ahash::RandomState;
+use tandem_audio::Sound;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerId, Rtc};
-use tandem_rtp_io::{LegId, Media, MixId};
+use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
 
 /// The operations of the media engines that rooms need. Called while the room is locked: they must not call back into
 /// [`Rooms`](crate::Rooms). Those of WebRTC do nothing by default.
@@ -23,8 +24,14 @@ pub trait Bridge: Send + Sync + 'static {
     fn deafen(&self, _leg: LegId, _is_deaf: bool) {}
     /// Makes the audio of a leg available as a track; `None` ends that.
     fn set_track(&self, _leg: LegId, _track: Option<&TrackId>) {}
-    /// Adds a client's track to a mix; `None` removes it.
-    fn set_mix(&self, _track: &TrackId, _mix: Option<MixId>) {}
+    /// Plays a sound once to a leg, in place of its mix.
+    fn announce(&self, _leg: LegId, _sound: Sound) {}
+    /// Also sends the decoded audio of a leg to `sink`, until that is dropped.
+    fn record(&self, _leg: LegId, _sink: Weak<dyn VoiceSink>) {}
+    /// Adds a client's track to a mix and returns its leg there; `None` removes it.
+    fn set_mix(&self, _track: &TrackId, _mix: Option<MixId>) -> Option<LegId> {
+        None
+    }
     /// Sends a track to a client.
     fn subscribe(&self, _peer: PeerId, _publisher: &ParticipantSid, _track: &TrackId) {}
     /// Stops sending a track to a client.
@@ -55,6 +62,14 @@ impl Bridge for Media {
 
     fn deafen(&self, leg: LegId, is_deaf: bool) {
         Media::deafen(self, leg, is_deaf);
+    }
+
+    fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
+        Media::record(self, leg, sink);
+    }
+
+    fn announce(&self, leg: LegId, sound: Sound) {
+        Media::announce(self, leg, sound);
     }
 }
 
@@ -91,13 +106,23 @@ impl Bridge for Engines {
         self.media.set_track(leg, sink);
     }
 
-    fn set_mix(&self, track: &TrackId, mix: Option<MixId>) {
+    fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
+        self.media.record(leg, sink);
+    }
+
+    fn announce(&self, leg: LegId, sound: Sound) {
+        self.media.announce(leg, sound);
+    }
+
+    fn set_mix(&self, track: &TrackId, mix: Option<MixId>) -> Option<LegId> {
         let input = mix.map(|mix| {
             let input = self.media.open_track();
             self.media.join(input.leg(), mix);
             input
         });
+        let leg = input.as_ref().map(TrackInput::leg);
         self.rtc.set_mix(track.clone(), input);
+        leg
     }
 
     fn subscribe(&self, peer: PeerId, publisher: &ParticipantSid, track: &TrackId) {
@@ -127,6 +152,8 @@ pub(crate) struct MediaRouter {
     leg_by_participant: HashMap<ParticipantSid, RoutedLeg, RandomState>,
     peer_by_participant: HashMap<ParticipantSid, PeerId, RandomState>,
     publisher_by_track: HashMap<TrackId, ParticipantSid, RandomState>,
+    /// The legs of those tracks of clients that are in the mix.
+    leg_by_track: HashMap<TrackId, LegId, RandomState>,
 }
 
 struct RoutedLeg {
@@ -148,6 +175,7 @@ impl MediaRouter {
             leg_by_participant: HashMap::default(),
             peer_by_participant: HashMap::default(),
             publisher_by_track: HashMap::default(),
+            leg_by_track: HashMap::default(),
         }
     }
 
@@ -216,6 +244,30 @@ impl MediaRouter {
         }
     }
 
+    /// All tracks that have a leg, with their publishers.
+    pub(crate) fn audio_legs(&self) -> impl Iterator<Item = (&ParticipantSid, &TrackId, LegId)> {
+        self.publisher_by_track
+            .iter()
+            .filter_map(|(track, publisher)| {
+                let of_caller = self.leg_by_participant.get(publisher).map(|leg| &leg.id);
+                Some((
+                    publisher,
+                    track,
+                    *of_caller.or(self.leg_by_track.get(track))?,
+                ))
+            })
+    }
+
+    pub(crate) fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
+        self.bridge.record(leg, sink);
+    }
+
+    pub(crate) fn announce(&self, caller: &ParticipantSid, sound: Sound) {
+        if let Some(leg) = self.leg_by_participant.get(caller) {
+            self.bridge.announce(leg.id, sound);
+        }
+    }
+
     /// The participant that publishes a track.
     pub(crate) fn publisher(&self, track: &TrackId) -> Option<&ParticipantSid> {
         self.publisher_by_track.get(track)
@@ -272,7 +324,10 @@ impl MediaRouter {
                     publisher.is_some_and(|sid| self.peer_by_participant.contains_key(sid));
                 if is_client {
                     let mix = is_connected.then_some(self.mix);
-                    self.bridge.set_mix(track, mix);
+                    match self.bridge.set_mix(track, mix) {
+                        Some(leg) => self.leg_by_track.insert(track.clone(), leg),
+                        None => self.leg_by_track.remove(track),
+                    };
                 }
                 is_client
             }

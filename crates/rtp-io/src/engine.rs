@@ -13,7 +13,7 @@ use crossbeam_channel::{Receiver, Sender, TryRecvError};
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 
 use crate::dropped::DropReason;
-use crate::forward::echo;
+
 use crate::handover::Handover;
 use crate::input::InputFrame;
 use crate::leg::{LONGEST_PACKET, Leg, Place, Received};
@@ -203,6 +203,9 @@ impl Engine {
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.is_muted = is_muted),
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.is_deaf = is_deaf),
             Command::SetTrack(leg, sink) => self.with(leg, |leg| leg.set_track(sink)),
+            Command::Record(leg, sink) => {
+                self.with(leg, |leg| leg.transcoder.recorder = Some(sink))
+            }
             Command::Close(leg) => self.close(leg, now),
             Command::Await(leg) => self.handover.awaits(leg),
             Command::Move(id, to) => {
@@ -462,7 +465,7 @@ impl Engine {
         for index in &solos {
             self.tick(*index, ntp, now);
             if let Some(leg) = self.legs[*index].as_mut() {
-                solo(leg, now);
+                self.mixer.solo(leg, now);
             }
         }
         for members in mixes.values() {
@@ -480,7 +483,7 @@ impl Engine {
             && let Some(leg) = self.legs[only].as_mut()
             && leg.track.is_none()
         {
-            return solo(leg, now);
+            return self.mixer.solo(leg, now);
         }
         if let [one, other] = *members
             && let Ok([Some(one), Some(other)]) = self.legs.get_disjoint_mut([one, other])
@@ -502,7 +505,7 @@ impl Engine {
             offset = index + 1;
         }
         let inputs: Vec<InputFrame> = legs.iter_mut().map(|leg| leg.next_frame(now)).collect();
-        self.mixer.room(&mut legs, &inputs);
+        self.mixer.room(&mut legs, &inputs, now);
     }
 
     /// Handles the prompts, timeouts and reports of a leg.
@@ -539,21 +542,6 @@ impl Engine {
                     .media_event(leg.cookie, MediaEvent::PromptDone(prompt));
             }
         }
-    }
-}
-
-/// Processes a leg without partners: it hears its own echo or silence.
-fn solo(leg: &mut Leg, now: Instant) {
-    if leg.place == Place::Relayed {
-        leg.end_frame();
-        return;
-    }
-    if leg.place == Place::Echo && !leg.transcoder.is_prompting() {
-        return echo(leg, now);
-    }
-    leg.next_frame(now);
-    if !leg.transcoder.is_prompting() {
-        leg.send_frame(None);
     }
 }
 

@@ -102,6 +102,7 @@ impl KeptCommands {
             | Kind::Fork
             | Kind::Noise
             | Kind::Track
+            | Kind::Record
             | Kind::Mute
             | Kind::Deafen => {
                 let stay = self.commands.split_off(self.stay);
@@ -141,6 +142,7 @@ enum Kind {
     SignalToRoom,
     Noise,
     Track,
+    Record,
     Mute,
     Deafen,
     /// Begins a stay on this shard.
@@ -165,6 +167,7 @@ impl Kind {
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
             Command::SuppressNoise(_) => Self::Noise,
             Command::SetTrack(..) => Self::Track,
+            Command::Record(..) => Self::Record,
             Command::Mute(..) => Self::Mute,
             Command::Deafen(..) => Self::Deafen,
             Command::Attach(..) => Self::Relay,
@@ -213,6 +216,7 @@ mod tests {
             | Command::Signal(..)
             | Command::SuppressNoise(_)
             | Command::SetTrack(..)
+            | Command::Record(..)
             | Command::Mute(..)
             | Command::Deafen(..)
             | Command::Attach(..)

@@ -27,6 +27,7 @@ mod stats;
 mod tick_clock;
 mod track;
 mod transcoder;
+mod voice_sink;
 
 pub use dropped::{DropReason, Dropped};
 pub use fork::ForkTarget;
@@ -41,3 +42,4 @@ pub use relay::{
     RelaySession, SESSION_BOUND,
 };
 pub use track::{TrackInput, TrackPacket, TrackSink};
+pub use voice_sink::VoiceSink;

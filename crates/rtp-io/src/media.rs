@@ -1,8 +1,8 @@
 use std::io;
 use std::iter::repeat_n;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ use crate::ports::Ports;
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::router::Router;
 use crate::stats::StatsDelta;
-use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink};
+use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink, VoiceSink};
 
 /// Commands that may wait for a media thread, which takes them every 5 ms. When the queue is full, the sender blocks.
 pub const COMMAND_BOUND: usize = 65_536;
@@ -259,6 +259,7 @@ pub(crate) enum Command {
     Deafen(LegId, bool),
     /// Also encode the peer's audio as a track, or stop that.
     SetTrack(LegId, Option<Arc<dyn TrackSink>>),
+    Record(LegId, Weak<dyn VoiceSink>),
     Close(LegId),
     /// The leg is on its way from another shard: keep its commands.
     Await(LegId),
@@ -294,6 +295,7 @@ impl Command {
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
             | Self::Deafen(leg, _)
+            | Self::Record(leg, _)
             | Self::Close(leg)
             | Self::Await(leg)
             | Self::Move(leg, _) => Some(*leg),
@@ -461,6 +463,12 @@ impl Media {
     /// Also sends the peer's audio to `sink`, while the leg is in a mix. `None` stops that.
     pub fn set_track(&self, leg: LegId, sink: Option<Arc<dyn TrackSink>>) {
         self.send(leg, Command::SetTrack(leg, sink));
+    }
+
+    /// Also sends the peer's decoded audio to `sink` until that is dropped or replaced, while the leg is in a mix or hears
+    /// its echo.
+    pub fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
+        self.send(leg, Command::Record(leg, sink));
     }
 
     /// Closes the leg; [`MediaEvent::Closed`] follows.

@@ -1,11 +1,12 @@
+use std::sync::Weak;
 use std::time::Instant;
 
 use tandem_audio::{Mix, ROOM_FRAME};
 use tandem_rtp_proto::Codec;
 
-use crate::forward::forward;
+use crate::forward::{echo, forward};
 use crate::input::InputFrame;
-use crate::leg::Leg;
+use crate::leg::{Leg, Place};
 use crate::transcoder::Transcoder;
 
 /// Mixes the audio of legs. Its buffers are shared by all mixes of a thread.
@@ -16,6 +17,25 @@ pub(crate) struct Mixer {
 }
 
 impl Mixer {
+    /// Processes a leg without partners: it hears its own echo or silence.
+    pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
+        if leg.place == Place::Relayed {
+            leg.end_frame();
+            return;
+        }
+        if leg.place != Place::Alone && leg.transcoder.is_recorded() {
+            let input = leg.next_frame(now);
+            return self.room(&mut [leg], &[input], now);
+        }
+        if leg.place == Place::Echo && !leg.transcoder.is_prompting() {
+            return echo(leg, now);
+        }
+        leg.next_frame(now);
+        if !leg.transcoder.is_prompting() {
+            leg.send_frame(None);
+        }
+    }
+
     /// Connects two legs.
     ///
     /// Payloads of the same codec are forwarded without decoding, which keeps their quality. Opus is always mixed,
@@ -28,18 +48,19 @@ impl Mixer {
             && one.track.is_none()
             && other.track.is_none()
             && !(one.is_deaf || other.is_deaf);
-        let is_busy =
-            |transcoder: &Transcoder| transcoder.is_prompting() || transcoder.is_altered();
+        let is_busy = |transcoder: &Transcoder| {
+            transcoder.is_prompting() || transcoder.is_altered() || transcoder.is_recorded()
+        };
         if !is_plain || is_busy(&one.transcoder) || is_busy(&other.transcoder) {
             let inputs = [one.next_frame(now), other.next_frame(now)];
-            return self.room(&mut [one, other], &inputs);
+            return self.room(&mut [one, other], &inputs, now);
         }
         forward(one, other, now);
         forward(other, one, now);
     }
 
-    /// Sends each leg the audio of all others.
-    pub(crate) fn room(&mut self, legs: &mut [&mut Leg], inputs: &[InputFrame]) {
+    /// Sends each leg the audio of all others, and its own if it hears its echo.
+    pub(crate) fn room(&mut self, legs: &mut [&mut Leg], inputs: &[InputFrame], now: Instant) {
         self.mix.clear();
         self.voices.clear();
         for (leg, input) in legs.iter_mut().zip(inputs) {
@@ -47,6 +68,9 @@ impl Mixer {
             let speaks = leg.transcoder.decode_for_room(input, &mut voice);
             if speaks {
                 self.mix.add(&voice);
+                if let Some(sink) = leg.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
+                    sink.voice(now, &voice);
+                }
             }
             let voice = speaks.then_some(voice);
             if let Some(track) = &mut leg.track {
@@ -59,13 +83,14 @@ impl Mixer {
             if leg.transcoder.is_prompting() || !leg.hears_mix() {
                 continue;
             }
+            let own = own.as_ref().filter(|_| leg.place != Place::Echo);
             let others = self.mix.voices() - usize::from(own.is_some());
             if others == 0 || leg.is_deaf {
                 leg.send_frame(None);
                 continue;
             }
             let mut hears = [0; ROOM_FRAME];
-            self.mix.minus(own.as_ref(), &mut hears);
+            self.mix.minus(own, &mut hears);
             let payload = leg.transcoder.encode_for_peer(&hears);
             leg.send_frame(Some(&payload));
         }

@@ -1,5 +1,6 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod recordings;
 mod webhook;
 
 use std::time::Duration;
@@ -9,6 +10,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use recordings::{recording_fault, recordings_active};
 pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
 
 const CALLS: &str = "tandem_calls_total";
@@ -121,6 +123,7 @@ fn describe() {
     describe_log();
     describe_clients();
     webhook::describe();
+    recordings::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 

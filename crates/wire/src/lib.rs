@@ -7,11 +7,9 @@
 mod canonical;
 mod dtmf;
 mod json;
-mod room_egress;
 pub mod well_known;
 
 pub use canonical::canonical_json;
-pub use room_egress::RoomEgress;
 
 #[rustfmt::skip]
 #[allow(missing_docs, clippy::all, clippy::pedantic, unused_qualifications, unreachable_pub, clippy::wildcard_enum_match_arm, clippy::unwrap_used, rust_2018_idioms)]

@@ -16,9 +16,6 @@ const PROTOS: [&str; 5] = [
     "tandem/admin/v1/admin.proto",
 ];
 
-/// A file without generated code: `RoomEgress` uses its descriptors.
-const WITHOUT_CODE: &str = "livekit/livekit_egress.proto";
-
 #[test]
 fn generated_code_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -27,16 +24,11 @@ fn generated_code_is_current() {
     let dir = tempdir().expect("a directory");
     let mut config = tonic_prost_build::Config::new();
     config.btree_map(["."]).out_dir(dir.path());
-    let mut builder = tonic_prost_build::configure()
+    tonic_prost_build::configure()
         .build_client(true)
         .compile_well_known_types(true)
         .extern_path(".google.protobuf", "crate::well_known")
-        .out_dir(dir.path());
-    let without_code = without_code(&descriptors);
-    for name in &without_code {
-        builder = builder.extern_path(name, "crate::RoomEgress");
-    }
-    builder
+        .out_dir(dir.path())
         .compile_fds_with_config(descriptors.clone(), config)
         .expect("generated");
     let octets = descriptors.encode_to_vec();
@@ -53,7 +45,6 @@ fn generated_code_is_current() {
         .emit_fields()
         .ignore_unknown_fields()
         .ignore_unknown_enum_variants()
-        .exclude(without_code)
         .build(&[".livekit", ".tandem.admin.v1"])
         .expect("generated");
     for name in ["livekit.serde.rs", "tandem.admin.v1.serde.rs"] {
@@ -84,22 +75,6 @@ fn generated_code_is_current() {
         stale.is_empty(),
         "{stale:?} were outdated and have been generated again: review and commit them"
     );
-}
-
-/// The full names of the messages and enums without generated code.
-fn without_code(descriptors: &FileDescriptorSet) -> Vec<String> {
-    let mut files = descriptors.file.iter();
-    let file = files.find(|file| file.name() == WITHOUT_CODE);
-    let file = file.expect("it is imported");
-    let messages = file.message_type.iter().map(DescriptorProto::name);
-    let enums = file
-        .enum_type
-        .iter()
-        .map(prost_types::EnumDescriptorProto::name);
-    let names = messages.chain(enums);
-    names
-        .map(|name| format!(".{}.{name}", file.package()))
-        .collect()
 }
 
 /// Generates the protocol between nodes. It has no JSON form, and its descriptors are not published.

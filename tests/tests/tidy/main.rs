@@ -41,6 +41,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "rtc-io",
             "turn",
             "rooms",
+            "recorder",
             "webhooks",
             "livekit",
         ],

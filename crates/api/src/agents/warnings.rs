@@ -1,6 +1,6 @@
 //! Warnings for rules that are valid, but cannot work yet.
 
-use tandem_model::{DispatchRule, Fallback, WaitPolicy};
+use tandem_model::{DispatchRule, Fallback, RECORDING_ATTRIBUTE, WaitPolicy};
 
 use crate::Api;
 
@@ -49,13 +49,13 @@ impl Api {
                 let name = quoted(name);
                 format!("the sound {name} is unknown: add it to [sounds] of every gateway")
             });
-        let is_unrecorded = is_external
-            && rule
+        let is_recorded = rule.spec.attributes.contains_key(RECORDING_ATTRIBUTE)
+            || rule
                 .spec
                 .terms
                 .as_ref()
                 .is_some_and(|terms| terms.recording);
-        let recording = is_unrecorded.then(|| {
+        let recording = (is_external && is_recorded).then(|| {
             "recording has no effect while rooms.backend is \"livekit\": use room_config.egress"
                 .to_owned()
         });

@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt as _};
 use tandem_wire::admin::admin_server;
-use tandem_wire::livekit::{room_service_server, sip_server};
+use tandem_wire::livekit::{
+    agent_dispatch_service_server, egress_server, room_service_server, sip_server,
+};
 use tokio::sync::watch;
 use tonic::{Request, Response, Status};
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -17,10 +19,12 @@ use crate::admin::ready::Readiness;
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The services with a status; the empty name stands for the whole server.
-const SERVICES: [&str; 4] = [
+const SERVICES: [&str; 6] = [
     "",
     sip_server::SERVICE_NAME,
     room_service_server::SERVICE_NAME,
+    agent_dispatch_service_server::SERVICE_NAME,
+    egress_server::SERVICE_NAME,
     admin_server::SERVICE_NAME,
 ];
 

@@ -182,6 +182,19 @@ service! {
 }
 
 service! {
+    wire::egress_server::Egress as "livekit.Egress" {
+        start_room_composite_egress as "StartRoomCompositeEgress"(wire::RoomCompositeEgressRequest) -> wire::EgressInfo;
+        start_participant_egress as "StartParticipantEgress"(wire::ParticipantEgressRequest) -> wire::EgressInfo;
+        start_track_egress as "StartTrackEgress"(wire::TrackEgressRequest) -> wire::EgressInfo;
+        list_egress as "ListEgress"(wire::ListEgressRequest) -> wire::ListEgressResponse;
+        stop_egress as "StopEgress"(wire::StopEgressRequest) -> wire::EgressInfo;
+        pause_egress as "PauseEgress"(wire::PauseEgressRequest) -> wire::EgressInfo;
+        delete_egress as "DeleteEgress"(wire::DeleteEgressRequest) -> wire::EgressInfo;
+        read_egress as "ReadEgress"(wire::ReadEgressRequest) -> wire::ReadEgressResponse;
+    }
+}
+
+service! {
     wire::agent_dispatch_service_server::AgentDispatchService as "livekit.AgentDispatchService" {
         create_dispatch as "CreateDispatch"(wire::CreateAgentDispatchRequest) -> wire::AgentDispatch;
         delete_dispatch as "DeleteDispatch"(wire::DeleteAgentDispatchRequest) -> wire::AgentDispatch;

@@ -4,6 +4,7 @@ mod backup;
 mod events;
 pub(crate) mod listen;
 mod page;
+mod recording;
 pub(crate) mod router;
 pub(crate) mod state;
 mod twirp;

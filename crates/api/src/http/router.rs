@@ -11,7 +11,7 @@ use tandem_telemetry::instruments::{self, ClusterGauges};
 use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
-use super::{backup, events, page, twirp};
+use super::{backup, events, page, recording, twirp};
 use crate::{agents, signal};
 
 /// How long browsers may cache the response to a preflight request.
@@ -43,6 +43,7 @@ pub(crate) fn router(http: Http) -> Router {
         .route("/agent", get(agents::connect))
         .route("/v1/watch", get(events::watch))
         .route("/v1/backup", get(backup::backup))
+        .route("/v1/recordings/{id}", get(recording::download))
         .fallback(dispatch)
         .layer(cors)
         .with_state(http)

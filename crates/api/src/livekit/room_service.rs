@@ -34,6 +34,7 @@ impl Api {
             max_playout_delay: request.max_playout_delay,
             sync_streams: request.sync_streams,
             agents: request.agents,
+            egress: request.egress,
             metadata: request.metadata,
             tags: request.tags,
             ..wire::RoomConfiguration::default()

@@ -12,7 +12,7 @@ use tandem_rooms::{
     ParticipantInfo, ParticipantKind, Permissions, Publishing, RoomInfo, TrackInfo, TrackKind,
     TrackSource,
 };
-use tandem_wire::RoomEgress;
+
 use tandem_wire::livekit as wire;
 use tandem_wire::well_known::Timestamp as WireTimestamp;
 
@@ -206,11 +206,11 @@ impl Writer<'_> {
     }
 
     /// The recordings that start with a room. They contain passwords, which clients get back with the rest of the rule.
-    fn room_egress(&self, config: &RoomConfig) -> Option<RoomEgress> {
+    fn room_egress(&self, config: &RoomConfig) -> Option<wire::RoomEgress> {
         let sealed = config.egress.as_ref();
         let sealed = sealed.filter(|_| self.shows != ShownSecrets::Nothing)?;
         let octets = self.vault.open_room_egress(sealed).ok()?;
-        RoomEgress::decode(&*octets).ok()
+        wire::RoomEgress::decode(&*octets).ok()
     }
 
     fn password(&self, auth: &Auth) -> String {
@@ -266,6 +266,7 @@ pub(crate) fn room(room: &RoomInfo) -> wire::Room {
         metadata: room.metadata.to_string(),
         num_participants: room.participants,
         num_publishers: room.publishers,
+        active_recording: room.is_recorded,
         departure_timeout: room.departure_timeout_s,
         creation_time_ms: milliseconds(room.created_at),
         ..wire::Room::default()
@@ -278,6 +279,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
         ParticipantKind::Standard => Kind::Standard,
         ParticipantKind::Sip => Kind::Sip,
         ParticipantKind::Agent => Kind::Agent,
+        ParticipantKind::Egress => Kind::Egress,
     };
     wire::ParticipantInfo {
         sid: info.sid.to_string(),

@@ -4,7 +4,7 @@ use serde_json::{Map, Value};
 use tandem_dispatch::{Attempt, PinInput, room_name};
 use tandem_model::{
     DispatchRule, DispatchRuleId, IdSuffix, IncludeHeaders, OutboundTrunk, PhoneNumber,
-    RuleDirection,
+    RECORDING_ATTRIBUTE, RuleDirection,
 };
 use tandem_provisioning::Catalog;
 use tandem_wire::livekit as wire;
@@ -66,6 +66,19 @@ pub(super) fn new_call(
     match rule {
         Some(rule) => apply_rule(&mut request, rule),
         None => apply_own_settings(&mut request, &fields)?,
+    }
+    let is_recorded = match rule {
+        Some(rule) => rule
+            .spec
+            .terms
+            .as_ref()
+            .is_some_and(|terms| terms.recording),
+        None => fields.flag("recordAudio")?.unwrap_or_default(),
+    };
+    if is_recorded {
+        request
+            .participant_attributes
+            .insert(RECORDING_ATTRIBUTE.to_owned(), "true".to_owned());
     }
     request.krisp_enabled |= trunk
         .spec

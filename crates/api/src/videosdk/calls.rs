@@ -11,7 +11,7 @@ use super::call_to_wire::{call, direction};
 use super::fields::{Fields, object, wrong};
 use super::page::Query;
 use super::request::{Outcome, RestRequest, SERVICE};
-use super::rule_to_wire::NOT_RECORDED;
+
 use super::service::VideoSdk;
 use crate::auth::Grant;
 use crate::forward::other_nodes::unknown_call;
@@ -54,13 +54,9 @@ impl VideoSdk {
             "sipCallTo": to,
             "sipCallFrom": from,
         });
-        let wants_recording = body.get("recordAudio") == Some(&Value::Bool(true));
-        let warnings: Vec<&str> = wants_recording
-            .then_some(NOT_RECORDED)
-            .into_iter()
-            .collect();
+
         let message = "Call initiated successfully";
-        let answer = json!({"message": message, "warnings": warnings, "data": data});
+        let answer = json!({"message": message, "warnings": [], "data": data});
         Ok((answer, None))
     }
 

@@ -55,7 +55,7 @@ impl<F: Fn(&Auth) -> String> GatewayWriter<F> {
             "enableDtmf": terms.dtmf,
             "geoRegion": (!terms.geo_region.is_empty()).then_some(&terms.geo_region),
             "tags": terms.tags,
-            "warnings": unsupported_settings(terms.recording, terms.dtmf),
+            "warnings": unsupported_settings(terms.dtmf),
             "createdAt": time(stamps.created_at),
             "updatedAt": time(stamps.updated_at),
         })

@@ -21,6 +21,7 @@ mod legacy;
 mod numbers;
 mod openapi;
 mod page;
+mod recordings;
 mod request;
 mod rooms;
 mod route;

@@ -9,7 +9,8 @@ use super::route::{ENDPOINTS, Endpoint, LEGACY_RULES, Operation};
 const PAGING: [&str; 2] = ["page", "perPage"];
 
 /// The filters of each list.
-const FILTERS: [(Operation, &[&str]); 7] = [
+const FILTERS: [(Operation, &[&str]); 8] = [
+    (Operation::ListRecordings, &["roomId", "sessionId", "query"]),
     (Operation::ListRooms, &["query"]),
     (
         Operation::ListRules,
@@ -124,7 +125,9 @@ fn parameters(endpoint: &Endpoint) -> Vec<Value> {
 }
 
 /// The schemas of request bodies.
-const BODIES: [(Operation, &str); 17] = [
+const BODIES: [(Operation, &str); 19] = [
+    (Operation::StartRecording, "NewRecording"),
+    (Operation::EndRecording, "RecordingName"),
     (Operation::CreateRoom, "NewRoom"),
     (Operation::EndRoom, "RoomName"),
     (Operation::CreateRule, "NewRoutingRule"),
@@ -183,6 +186,8 @@ fn answer(endpoint: &Endpoint) -> Value {
         | Operation::DetachNumber
         | Operation::ReleaseNumber
         | Operation::UpdateNumberGateway
+        | Operation::EndRecording
+        | Operation::DeleteRecording
         | Operation::DeleteWebhook => reference("Message"),
         Operation::CreateWebhook | Operation::GetWebhook | Operation::UpdateWebhook => {
             reference("Webhook")
@@ -199,6 +204,8 @@ fn answer(endpoint: &Endpoint) -> Value {
         }
         Operation::CreateRoom | Operation::GetRoom | Operation::EndRoom => reference("Room"),
         Operation::ListRooms => page("Room"),
+        Operation::StartRecording | Operation::GetRecording => reference("Recording"),
+        Operation::ListRecordings => page("Recording"),
         Operation::Describe => json!({"type": "object"}),
     }
 }
@@ -437,6 +444,13 @@ fn room_schemas() -> Value {
             "customRoomId": {"type": ["string", "null"], "minLength": 1, "maxLength": 256},
             "autoCloseConfig": {"type": "object", "properties": closing},
         }},
+        "NewRecording": object(&["roomId"], json!({"roomId": some_text(), "awsDirPath": text()})),
+        "RecordingName": object(&["roomId"], json!({"roomId": some_text(), "id": text()})),
+        "Recording": object(&["id", "roomId", "start", "end"], with(object_fields(), json!({
+            "roomId": text(), "sessionId": text(), "callId": text_or_null(), "start": text(), "end": text_or_null(),
+            "file": object(&["fileUrl"], json!({"fileUrl": text(), "filePath": text(), "size": whole_number()})),
+            "error": text_or_null(), "warnings": texts(),
+        }))),
         "RoomName": object(&["roomId"], json!({"roomId": some_text()})),
         "Room": object(&["id", "roomId", "disabled"], with(object_fields(), json!({
             "roomId": text(), "customRoomId": text(), "disabled": flag(), "participants": whole_number(), "warnings": texts(),
@@ -461,7 +475,7 @@ fn rule_fields() -> Value {
         "includeHeaders": {"enum": ["ALL", "SIP_X_HEADERS", "NONE"]},
         "headers": map(), "headersToAttributes": map(),
         "allowedNumbers": texts(), "allowedIpAddresses": texts(), "tags": texts(),
-        "recording": flag_without_effect("Calls are not recorded."),
+        "recording": flag(),
         "dtmf": flag_without_effect("Dialled keys are only counted in the call record."),
         "noiseCancellation": flag(), "hidePhoneNumber": flag(),
         "priority": {"type": "integer", "minimum": 0, "maximum": 65535},

@@ -69,6 +69,11 @@ impl Query {
 }
 
 impl Page {
+    /// The number of items up to the end of this page.
+    pub(crate) fn end(&self) -> usize {
+        self.number.saturating_mul(self.length)
+    }
+
     /// Selects the page from these items, and converts its items to JSON.
     pub(crate) fn of<T>(self, items: impl Iterator<Item = T>, write: impl Fn(T) -> Value) -> Value {
         let first = (self.number - 1).saturating_mul(self.length);

@@ -44,6 +44,11 @@ pub(crate) enum Operation {
     ListRooms,
     GetRoom,
     EndRoom,
+    StartRecording,
+    EndRecording,
+    ListRecordings,
+    GetRecording,
+    DeleteRecording,
     PublicKey,
     Describe,
 }
@@ -127,6 +132,11 @@ endpoints! {
     POST "rooms/deactivate" EndRoom;
     GET "rooms/{id}" GetRoom;
     GET "rooms/validate/{id}" GetRoom;
+    POST "recordings/start" StartRecording;
+    POST "recordings/end" EndRecording;
+    GET "recordings" ListRecordings;
+    GET "recordings/{id}" GetRecording;
+    DELETE "recordings/{id}" DeleteRecording;
     GET "public/rsa-public-key" PublicKey;
     GET "openapi.json" Describe;
 }
@@ -142,7 +152,7 @@ impl Operation {
         matches!(self, Self::Describe | Self::PublicKey)
     }
 
-    /// Whether any node can carry it out: operations on calls and rooms are not recorded in the log.
+    /// Whether any node can carry it out: operations on calls, rooms and recordings are not in the log.
     pub(crate) fn runs_on_any_node(self) -> bool {
         matches!(
             self,
@@ -152,6 +162,9 @@ impl Operation {
                 | Self::SwitchRoom
                 | Self::CreateRoom
                 | Self::EndRoom
+                | Self::StartRecording
+                | Self::EndRecording
+                | Self::DeleteRecording
         )
     }
 

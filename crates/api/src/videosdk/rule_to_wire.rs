@@ -54,20 +54,16 @@ pub(super) fn rule(rule: &DispatchRule, vault: &Vault, own_key: &str) -> Value {
 
 fn warnings(terms: &RuleTerms, takes_none: bool) -> Vec<&'static str> {
     let idle = takes_none.then_some("phoneNumbers is empty: the rule matches no call");
-    let unsupported_settings = unsupported_settings(terms.recording, terms.dtmf).into_iter();
+    let unsupported_settings = unsupported_settings(terms.dtmf).into_iter();
     unsupported_settings.chain(idle).collect()
 }
 
 /// Warnings about settings that are stored but have no effect.
-pub(super) fn unsupported_settings(recording: bool, dtmf: bool) -> Vec<&'static str> {
-    let recording = recording.then_some(NOT_RECORDED);
+pub(super) fn unsupported_settings(dtmf: bool) -> Vec<&'static str> {
     let dtmf =
         dtmf.then_some("dtmf has no effect: dialled keys are only counted in the call record");
-    recording.into_iter().chain(dtmf).collect()
+    dtmf.into_iter().collect()
 }
-
-/// The warning for every request to record calls.
-pub(super) const NOT_RECORDED: &str = "recording has no effect: calls are not recorded";
 
 /// `static` if the rule leads to one room, or else `dynamic`.
 pub(super) fn room_type(rule: &DispatchRule) -> &'static str {

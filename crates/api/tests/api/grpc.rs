@@ -179,7 +179,7 @@ async fn health_follows_readyz() {
         let status = health(&channel, service).await;
         assert_eq!(status, Some(ServingStatus::Serving), "{service}");
     }
-    assert_eq!(health(&channel, "livekit.Egress").await, None);
+    assert_eq!(health(&channel, "livekit.Ingress").await, None);
     servers.drain();
     assert_eq!(next().await, Some(ServingStatus::NotServing));
     for service in all() {

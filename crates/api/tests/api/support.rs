@@ -13,9 +13,13 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
-use tandem_api::{ApiConfig, ForwardService, Keys, Options, Running, VideoSdkKeys, serve_with};
+use tandem_api::{
+    ApiConfig, CallLayout, ForwardService, Keys, Options, RecordingsConfig, Running, VideoSdkKeys,
+    serve_with,
+};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_model::{IdSuffix, RoomName};
+use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, RoomDefaults, RoomEvent, Rooms,
 };
@@ -111,6 +115,21 @@ impl Servers {
             max_body: MAX_BODY,
             timeout: TIMEOUT,
             reveal_secrets,
+            recordings: RecordingsConfig {
+                recorder: RecorderConfig {
+                    dir: dir.path().join("recordings"),
+                    index_dir: dir.path().join("recording-index"),
+                    bucket: None,
+                    encrypts: false,
+                    retention: None,
+                    pause_keys: PauseKeys::default(),
+                },
+                layout: CallLayout::Stereo,
+                format: Format::Wav,
+                sample_rate: SampleRate::WIDEBAND,
+                announcement: None,
+                public_url: None,
+            },
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
             webhooks,
             livekit_webhooks: tandem_api::LiveKitWebhooks::default(),

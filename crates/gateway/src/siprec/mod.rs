@@ -10,7 +10,7 @@ use std::time::Instant;
 
 use ahash::RandomState;
 use slotmap::SparseSecondaryMap;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, RECORDING_ATTRIBUTE, ReasonCode};
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Deadlines, Endpoint, Event, Message};
@@ -122,9 +122,16 @@ impl Gateway {
                 .as_ref()
                 .and_then(|id| catalog.dispatch_rule(id)),
         };
+        let attributes = match &call.side {
+            Side::Inbound(inbound) => &inbound.rule.spec.attributes,
+            Side::Outbound(outbound) => &outbound.request.participant.attributes,
+        };
         let terms = rule.and_then(|rule| rule.spec.terms.as_ref());
         let room = rule.and_then(|rule| rule.spec.room.config.as_ref());
         terms.is_some_and(|terms| terms.recording)
+            || attributes
+                .get(RECORDING_ATTRIBUTE)
+                .is_some_and(|value| &**value == "true")
             || room.is_some_and(|room| room.egress.is_some())
             || call.terms().is_some_and(|terms| terms.recording)
     }

@@ -13,6 +13,7 @@ mod cluster;
 mod config;
 mod explain;
 mod input;
+mod recording;
 mod region;
 mod rule;
 mod table;
@@ -148,6 +149,9 @@ pub enum ClientCommand {
     /// List webhook events, and send them again
     #[command(subcommand)]
     Webhook(webhook::WebhookCommand),
+    /// List, start, pause, download and delete recordings
+    #[command(subcommand)]
+    Recording(recording::RecordingCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(args::ClusterCommand),
@@ -169,6 +173,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Rule(command) => rule::run(command, out),
         ClientCommand::Explain(args) => explain::run(&args, out),
         ClientCommand::Call(command) => call::run(&command, out),
+        ClientCommand::Recording(command) => recording::run(&command, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
         ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Webhook(command) => webhook::run(&command, out),

@@ -16,7 +16,7 @@ pub(super) fn sign(
         "sub": "tandem",
         "nbf": now,
         "exp": now + LIFETIME_S,
-        "video": { "roomList": true, "roomAdmin": true, "roomCreate": true, "room": room },
+        "video": { "roomList": true, "roomAdmin": true, "roomCreate": true, "roomRecord": true, "room": room },
         "sip": { "admin": true, "call": true },
     });
     encode(

@@ -27,6 +27,14 @@ pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
         );
         mistakes.at_key("secrets.key_env", text);
     }
+    if let Some(Err(text)) = config
+        .recordings
+        .s3
+        .as_ref()
+        .map(|s3| s3.to_bucket().check())
+    {
+        mistakes.at_key("recordings.s3", format!("recordings.s3: {text}"));
+    }
     mistakes.into_sorted()
 }
 

@@ -10,6 +10,7 @@ mod nat;
 mod outbound;
 mod read;
 mod reader;
+mod recordings;
 pub mod sections;
 mod siprec;
 pub mod values;

@@ -15,6 +15,7 @@ use super::outbound::outbound;
 use super::reader::{
     Section, address, boolean, duration, non_empty_text, number, parse_list, parse_text, text,
 };
+use super::recordings::recordings;
 use super::sections::{
     Api, Capture, Cluster, Config, Grpc, Http, Limits, Listener, MAX_CALL_DURATION,
     MAX_MEDIA_TIMEOUT, Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage,
@@ -59,6 +60,7 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
         limits: limits(file.section("limits"), rtp.ports),
         rtp,
         sounds: file.pairs("sounds", file_name).into_iter().collect(),
+        recordings: recordings(file.section("recordings")),
         capture: capture(file.section("capture")),
         storage: storage(file.section("storage")),
         secrets: secrets(file.section("secrets")),

@@ -11,6 +11,7 @@ use tandem_control_plane::{CallsWithoutTrunk, calls};
 use super::livekit::{Backend, LiveKit};
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
+use super::recordings::Recordings;
 use super::siprec::Siprec;
 use super::values::{
     Answer, Country, LogFormat, PortRange, Role, Secret, serialize_calls_without_trunk,
@@ -48,6 +49,8 @@ pub struct Config {
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.
     pub capture: Capture,
+    /// Audio recordings.
+    pub recordings: Recordings,
     /// Data storage.
     pub storage: Storage,
     /// The key that encrypts passwords and PINs.

@@ -193,9 +193,15 @@ impl Serialize for Secret {
 }
 
 /// Units of a duration in milliseconds, largest first.
-const UNITS: [(&str, u64); 4] = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
+const UNITS: [(&str, u64); 5] = [
+    ("d", 86_400_000),
+    ("h", 3_600_000),
+    ("m", 60_000),
+    ("s", 1_000),
+    ("ms", 1),
+];
 
-/// Parses a duration: a whole number with `ms`, `s`, `m` or `h`.
+/// Parses a duration: a whole number with `ms`, `s`, `m`, `h` or `d`.
 ///
 /// # Errors
 /// A message with the remedy.
@@ -215,12 +221,12 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     Ok(Duration::from_millis(millis))
 }
 
-/// Formats a duration in the largest unit that fits exactly.
+/// Formats a duration in the largest unit that fits exactly, up to hours.
 #[must_use]
 pub fn format_duration(span: Duration) -> String {
     let millis = u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let fits = |unit: &&(&str, u64)| millis > 0 && millis.is_multiple_of(unit.1);
-    match UNITS.iter().find(fits) {
+    match UNITS[1..].iter().find(fits) {
         Some((unit, factor)) => format!("{}{unit}", millis / factor),
         None => format!("{}s", millis / 1_000),
     }

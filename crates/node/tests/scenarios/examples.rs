@@ -2,19 +2,20 @@
 
 use std::net::SocketAddr;
 use std::process::Command;
+use std::time::Duration;
 
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
 use tempfile::TempDir;
 
 use crate::agents::{ROOT, Worker};
-use crate::support::{Phone, TANDEM, talk_until, until};
+use crate::support::{Phone, TANDEM, talk, talk_until, until};
 use crate::tool;
 
 /// A running example, with free ports, this build, and Python packages that are installed already.
 struct Example {
     sip: SocketAddr,
-    _processes: Worker,
+    processes: Worker,
     _data: TempDir,
 }
 
@@ -38,6 +39,7 @@ impl Example {
                 .args(["--rtp-ports", rtp])
                 .env("TANDEM", TANDEM)
                 .env("PYTHON", python)
+                .env("CALLS", data.path())
                 .env("TMPDIR", data.path()),
         );
         let sip = until("the example is ready", || {
@@ -47,7 +49,7 @@ impl Example {
         });
         Some(Self {
             sip,
-            _processes: processes,
+            processes,
             _data: data,
         })
     }
@@ -101,4 +103,21 @@ fn queue_is_served_in_order() {
         &mut [&mut person, &mut second],
         |phones| phones[0].louder(1000.0, 600.0) >= 20.0 && hears_person(phones[1]),
     );
+}
+
+#[test]
+fn recorder_saves_a_call() {
+    let Some(example) = Example::start("recorder", "29220-29239") else {
+        return;
+    };
+    let mut caller = Phone::new(example.sip, "anna", "100", Codec::Pcmu, 440.0);
+    caller.call();
+    talk(&mut [&mut caller], Duration::from_secs(1));
+    caller.bye();
+    let file = until("the call is saved", || {
+        let output = example.processes.output();
+        std::fs::read(output.split_once(" s as ")?.1.lines().next()?).ok()
+    });
+    let sound = tandem_audio::Sound::from_wav(&file).expect("a WAV file");
+    assert!(sound.samples().iter().any(|sample| *sample > 3_000));
 }

@@ -22,6 +22,7 @@ mod peers;
 mod private_data;
 mod providers;
 mod receiver;
+mod recordings;
 mod refused_networks;
 mod secure;
 mod silence;

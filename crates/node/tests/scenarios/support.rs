@@ -310,7 +310,7 @@ fn token() -> String {
     let claims = json!({
         "iss": "devkey", "sub": "test", "exp": 4_000_000_000_u64,
         "sip": {"admin": true, "call": true},
-        "video": {"roomList": true, "roomCreate": true, "roomAdmin": true, "room": "meeting",
+        "video": {"roomList": true, "roomRecord": true, "roomCreate": true, "roomAdmin": true, "room": "meeting",
             "destinationRoom": "office"},
     });
     encode(
@@ -461,7 +461,7 @@ pub(crate) struct Phone {
     to_tag: String,
     sequence: u16,
     timestamp: u32,
-    sine: Sine,
+    pub(crate) sine: Sine,
     /// Sent instead of the tone.
     key: Option<SignalTone>,
     /// Sent instead of the tone.

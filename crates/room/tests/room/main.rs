@@ -10,7 +10,7 @@ use support::{Observed, audio, phone, sid, track, video, web};
 use tandem_model::RoomConfig;
 use tandem_room::{
     Audience, JoinError, MAX_TRACKS, MediaPath, Notification, Permissions, PublishError,
-    Publishing, SubscribeError, TrackPermission, TrackSource,
+    Publishing, Subject, SubscribeError, TrackPermission, TrackSource,
 };
 
 #[test]
@@ -263,4 +263,45 @@ fn participant_that_hides_is_shown_as_left() {
     room.change(|room| room.set_permissions(&sid(2), hidden))
         .expect("changed");
     assert_eq!(room.seen.last(), Some(&(web(2).identity.into(), 2, None)));
+}
+
+#[test]
+fn recorder_neither_answers_nor_keeps_a_room() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    let mut recorder = phone(1);
+    recorder.kind = tandem_room::ParticipantKind::Egress;
+    room.join(recorder, vec![]).expect("joined");
+    assert_eq!(room.join(phone(2), vec![audio(2)]), Ok(false));
+    assert!(room.paths().contains(&MediaPath::TrackToMix(track(2))));
+    room.leave(&sid(2));
+    room.wait(support::TIMEOUTS.departure);
+    assert!(room.has_ended);
+}
+
+#[test]
+fn call_is_a_subject_once_from_answer_to_end() {
+    let mut room = Observed::new("r", &RoomConfig::default());
+    room.join(phone(1), vec![audio(1)]).expect("joined");
+    room.join(web(2), vec![audio(2)]).expect("joined");
+    let all = [
+        Subject::Call(sid(1)),
+        Subject::CallSpeaker(sid(1)),
+        Subject::CallSpeaker(sid(2)),
+    ];
+    for (status, new, continues) in [
+        ("ringing", &[][..], false),
+        ("active", &all, true),
+        ("active", &[], true),
+        ("hangup", &[], false),
+    ] {
+        let attributes = [("sip.recording", "true"), ("sip.callStatus", status)];
+        room.change(|room| room.set_attributes(&sid(1), &attributes))
+            .expect("changed");
+        assert_eq!(room.room.take_new_subjects(), new, "{status}");
+        assert!(
+            all.iter()
+                .all(|subject| room.room.has_subject(subject) == continues),
+            "{status}"
+        );
+    }
 }

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use tandem_model::{
-    AgentDispatch, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomName, RoomSid,
+    AgentDispatch, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomName, RoomSid, Sealed,
     Timestamp, TrackId,
 };
 use tandem_room::{
@@ -47,6 +47,7 @@ pub(crate) fn config(settings: wire::RoomSettings) -> RoomConfig {
         max_participants: settings.max_participants,
         metadata: settings.metadata.into(),
         agents: agents.collect(),
+        egress: settings.egress.map(Sealed),
         ..RoomConfig::default()
     }
 }
@@ -107,6 +108,7 @@ pub(crate) fn room(facts: wire::RoomFacts) -> Result<RoomInfo, Status> {
         metadata: facts.metadata.into(),
         participants: facts.participants,
         publishers: facts.publishers,
+        is_recorded: facts.is_recorded,
     })
 }
 
@@ -129,6 +131,7 @@ pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantIn
         kind: match facts.kind {
             3 => ParticipantKind::Sip,
             4 => ParticipantKind::Agent,
+            2 => ParticipantKind::Egress,
             _ => ParticipantKind::Standard,
         },
         joined_at: Timestamp {

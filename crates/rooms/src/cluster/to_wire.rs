@@ -37,6 +37,7 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
         max_participants: config.max_participants,
         metadata: config.metadata.to_string(),
         agents: agents.collect(),
+        egress: config.egress.as_ref().map(|egress| egress.0.clone()),
     }
 }
 
@@ -78,6 +79,7 @@ pub(crate) fn room(info: &RoomInfo) -> wire::RoomFacts {
         metadata: info.metadata.to_string(),
         participants: info.participants,
         publishers: info.publishers,
+        is_recorded: info.is_recorded,
     }
 }
 
@@ -93,6 +95,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
             ParticipantKind::Standard => 0,
             ParticipantKind::Sip => 3,
             ParticipantKind::Agent => 4,
+            ParticipantKind::Egress => 2,
         },
         joined_unix_nanos: info.joined_at.unix_nanos,
         version: info.version,

@@ -113,7 +113,7 @@ impl Room {
         let now = self.now();
         let [one, other] = &mut self.legs;
         let inputs = [one.next_frame(now), other.next_frame(now)];
-        self.mixer.room(&mut [one, other], &inputs);
+        self.mixer.room(&mut [one, other], &inputs, now);
         self.listen();
     }
 

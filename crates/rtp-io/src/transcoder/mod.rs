@@ -1,3 +1,5 @@
+use std::sync::Weak;
+
 use tandem_audio::{
     Decoder, Downsampler, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, Prompt, ROOM_FRAME,
     ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, level_below,
@@ -5,6 +7,7 @@ use tandem_audio::{
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
 
+use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
 use crate::media::Toward;
 use crate::player::{Clip, Music, Player};
@@ -42,6 +45,8 @@ pub(crate) struct Transcoder {
     to_room: Option<Box<SignalTone>>,
     /// The DTMF tone that is being sent.
     key: Option<Box<SignalTone>>,
+    /// Receives the decoded audio of the peer.
+    pub(crate) recorder: Option<Weak<dyn VoiceSink>>,
     /// The measured level of the peer's speech.
     pub(crate) level: LevelMeter,
     /// Forwarded frames until the next measurement of the level.
@@ -73,6 +78,7 @@ impl Transcoder {
             to_peer: None,
             to_room: None,
             key: None,
+            recorder: None,
             level: LevelMeter::default(),
             unmeasured: 0,
         }
@@ -89,6 +95,7 @@ impl Transcoder {
             player: self.player.take(),
             to_room: self.to_room.take(),
             noise: self.noise.take(),
+            recorder: self.recorder.take(),
             level: self.level,
             ..Self::new(codec, wish)
         };
@@ -185,6 +192,13 @@ impl Transcoder {
             noise.process(room);
         }
         true
+    }
+
+    /// Whether the peer's audio must be decoded even if no other leg hears it.
+    pub(crate) fn is_recorded(&self) -> bool {
+        self.recorder
+            .as_ref()
+            .is_some_and(|sink| sink.strong_count() > 0)
     }
 
     /// Encodes the peer's audio for the peer itself.

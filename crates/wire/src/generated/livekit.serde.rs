@@ -355,6 +355,321 @@ impl<'de> serde::Deserialize<'de> for AgentDispatchState {
         deserializer.deserialize_struct("livekit.AgentDispatchState", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for AliOssUpload {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AliOSSUpload", len)?;
+        if true {
+            struct_ser.serialize_field("access_key", &self.access_key)?;
+        }
+        if true {
+            struct_ser.serialize_field("secret", &self.secret)?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("endpoint", &self.endpoint)?;
+        }
+        if true {
+            struct_ser.serialize_field("bucket", &self.bucket)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AliOssUpload {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "access_key",
+            "accessKey",
+            "secret",
+            "region",
+            "endpoint",
+            "bucket",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AccessKey,
+            Secret,
+            Region,
+            Endpoint,
+            Bucket,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "accessKey" | "access_key" => Ok(GeneratedField::AccessKey),
+                            "secret" => Ok(GeneratedField::Secret),
+                            "region" => Ok(GeneratedField::Region),
+                            "endpoint" => Ok(GeneratedField::Endpoint),
+                            "bucket" => Ok(GeneratedField::Bucket),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AliOssUpload;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AliOSSUpload")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AliOssUpload, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut access_key__ = None;
+                let mut secret__ = None;
+                let mut region__ = None;
+                let mut endpoint__ = None;
+                let mut bucket__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AccessKey => {
+                            if access_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accessKey"));
+                            }
+                            access_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Secret => {
+                            if secret__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("secret"));
+                            }
+                            secret__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Endpoint => {
+                            if endpoint__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endpoint"));
+                            }
+                            endpoint__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Bucket => {
+                            if bucket__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("bucket"));
+                            }
+                            bucket__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AliOssUpload {
+                    access_key: access_key__.unwrap_or_default(),
+                    secret: secret__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
+                    endpoint: endpoint__.unwrap_or_default(),
+                    bucket: bucket__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AliOSSUpload", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AudioCodec {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultAc => "DEFAULT_AC",
+            Self::Opus => "OPUS",
+            Self::Aac => "AAC",
+            Self::AcMp3 => "AC_MP3",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for AudioCodec {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_AC",
+            "OPUS",
+            "AAC",
+            "AC_MP3",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = AudioCodec;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_AC" => Ok(AudioCodec::DefaultAc),
+                    "OPUS" => Ok(AudioCodec::Opus),
+                    "AAC" => Ok(AudioCodec::Aac),
+                    "AC_MP3" => Ok(AudioCodec::AcMp3),
+                    _ => Ok(AudioCodec::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AudioMixing {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultMixing => "DEFAULT_MIXING",
+            Self::DualChannelAgent => "DUAL_CHANNEL_AGENT",
+            Self::DualChannelAlternate => "DUAL_CHANNEL_ALTERNATE",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for AudioMixing {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_MIXING",
+            "DUAL_CHANNEL_AGENT",
+            "DUAL_CHANNEL_ALTERNATE",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = AudioMixing;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioMixing::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioMixing::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_MIXING" => Ok(AudioMixing::DefaultMixing),
+                    "DUAL_CHANNEL_AGENT" => Ok(AudioMixing::DualChannelAgent),
+                    "DUAL_CHANNEL_ALTERNATE" => Ok(AudioMixing::DualChannelAlternate),
+                    _ => Ok(AudioMixing::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for AudioTrackFeature {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -439,6 +754,462 @@ impl<'de> serde::Deserialize<'de> for AudioTrackFeature {
             }
         }
         deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AutoParticipantEgress {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.options.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AutoParticipantEgress", len)?;
+        if true {
+            struct_ser.serialize_field("file_outputs", &self.file_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("segment_outputs", &self.segment_outputs)?;
+        }
+        if let Some(v) = self.options.as_ref() {
+            match v {
+                auto_participant_egress::Options::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                auto_participant_egress::Options::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AutoParticipantEgress {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "file_outputs",
+            "fileOutputs",
+            "segment_outputs",
+            "segmentOutputs",
+            "preset",
+            "advanced",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            FileOutputs,
+            SegmentOutputs,
+            Preset,
+            Advanced,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "fileOutputs" | "file_outputs" => Ok(GeneratedField::FileOutputs),
+                            "segmentOutputs" | "segment_outputs" => Ok(GeneratedField::SegmentOutputs),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AutoParticipantEgress;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AutoParticipantEgress")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AutoParticipantEgress, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut file_outputs__ = None;
+                let mut segment_outputs__ = None;
+                let mut options__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::FileOutputs => {
+                            if file_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileOutputs"));
+                            }
+                            file_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SegmentOutputs => {
+                            if segment_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segmentOutputs"));
+                            }
+                            segment_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Preset => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| auto_participant_egress::Options::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<_>>()?.map(auto_participant_egress::Options::Advanced)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AutoParticipantEgress {
+                    file_outputs: file_outputs__.unwrap_or_default(),
+                    segment_outputs: segment_outputs__.unwrap_or_default(),
+                    options: options__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AutoParticipantEgress", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AutoTrackEgress {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AutoTrackEgress", len)?;
+        if true {
+            struct_ser.serialize_field("filepath", &self.filepath)?;
+        }
+        if true {
+            struct_ser.serialize_field("disable_manifest", &self.disable_manifest)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                auto_track_egress::Output::S3(v) => {
+                    struct_ser.serialize_field("s3", v)?;
+                }
+                auto_track_egress::Output::Gcp(v) => {
+                    struct_ser.serialize_field("gcp", v)?;
+                }
+                auto_track_egress::Output::Azure(v) => {
+                    struct_ser.serialize_field("azure", v)?;
+                }
+                auto_track_egress::Output::AliOss(v) => {
+                    struct_ser.serialize_field("aliOSS", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AutoTrackEgress {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "filepath",
+            "disable_manifest",
+            "disableManifest",
+            "s3",
+            "gcp",
+            "azure",
+            "aliOSS",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Filepath,
+            DisableManifest,
+            S3,
+            Gcp,
+            Azure,
+            AliOss,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "filepath" => Ok(GeneratedField::Filepath),
+                            "disableManifest" | "disable_manifest" => Ok(GeneratedField::DisableManifest),
+                            "s3" => Ok(GeneratedField::S3),
+                            "gcp" => Ok(GeneratedField::Gcp),
+                            "azure" => Ok(GeneratedField::Azure),
+                            "aliOSS" => Ok(GeneratedField::AliOss),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AutoTrackEgress;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AutoTrackEgress")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AutoTrackEgress, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut filepath__ = None;
+                let mut disable_manifest__ = None;
+                let mut output__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Filepath => {
+                            if filepath__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filepath"));
+                            }
+                            filepath__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DisableManifest => {
+                            if disable_manifest__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disableManifest"));
+                            }
+                            disable_manifest__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::S3 => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("s3"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(auto_track_egress::Output::S3)
+;
+                        }
+                        GeneratedField::Gcp => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gcp"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(auto_track_egress::Output::Gcp)
+;
+                        }
+                        GeneratedField::Azure => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("azure"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(auto_track_egress::Output::Azure)
+;
+                        }
+                        GeneratedField::AliOss => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("aliOSS"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(auto_track_egress::Output::AliOss)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AutoTrackEgress {
+                    filepath: filepath__.unwrap_or_default(),
+                    disable_manifest: disable_manifest__.unwrap_or_default(),
+                    output: output__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AutoTrackEgress", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AzureBlobUpload {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AzureBlobUpload", len)?;
+        if true {
+            struct_ser.serialize_field("account_name", &self.account_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("account_key", &self.account_key)?;
+        }
+        if true {
+            struct_ser.serialize_field("container_name", &self.container_name)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AzureBlobUpload {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "account_name",
+            "accountName",
+            "account_key",
+            "accountKey",
+            "container_name",
+            "containerName",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AccountName,
+            AccountKey,
+            ContainerName,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "accountName" | "account_name" => Ok(GeneratedField::AccountName),
+                            "accountKey" | "account_key" => Ok(GeneratedField::AccountKey),
+                            "containerName" | "container_name" => Ok(GeneratedField::ContainerName),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AzureBlobUpload;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AzureBlobUpload")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AzureBlobUpload, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut account_name__ = None;
+                let mut account_key__ = None;
+                let mut container_name__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AccountName => {
+                            if account_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountName"));
+                            }
+                            account_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AccountKey => {
+                            if account_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountKey"));
+                            }
+                            account_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ContainerName => {
+                            if container_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("containerName"));
+                            }
+                            container_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AzureBlobUpload {
+                    account_name: account_name__.unwrap_or_default(),
+                    account_key: account_key__.unwrap_or_default(),
+                    container_name: container_name__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AzureBlobUpload", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ClientInfo {
@@ -2643,6 +3414,102 @@ impl<'de> serde::Deserialize<'de> for DeleteAgentDispatchRequest {
         deserializer.deserialize_struct("livekit.DeleteAgentDispatchRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for DeleteEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.DeleteEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for DeleteEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "egress_id",
+            "egressId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            EgressId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = DeleteEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.DeleteEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<DeleteEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut egress_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(DeleteEgressRequest {
+                    egress_id: egress_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.DeleteEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for DeleteRoomRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -3247,6 +4114,1149 @@ impl<'de> serde::Deserialize<'de> for DisconnectReason {
         deserializer.deserialize_any(GeneratedVisitor)
     }
 }
+impl serde::Serialize for EgressInfo {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.request.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.EgressInfo", len)?;
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("room_id", &self.room_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            let v = EgressStatus::try_from(self.status)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.status)))?;
+            struct_ser.serialize_field("status", &v)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("started_at", ToString::to_string(&self.started_at).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("ended_at", ToString::to_string(&self.ended_at).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("updated_at", ToString::to_string(&self.updated_at).as_str())?;
+        }
+        struct_ser.serialize_field("file", &self.file)?;
+        if true {
+            struct_ser.serialize_field("file_results", &self.file_results)?;
+        }
+        if true {
+            struct_ser.serialize_field("error", &self.error)?;
+        }
+        if true {
+            struct_ser.serialize_field("details", &self.details)?;
+        }
+        if true {
+            struct_ser.serialize_field("paused", &self.paused)?;
+        }
+        if true {
+            struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("download_url", &self.download_url)?;
+        }
+        if let Some(v) = self.request.as_ref() {
+            match v {
+                egress_info::Request::RoomComposite(v) => {
+                    struct_ser.serialize_field("room_composite", v)?;
+                }
+                egress_info::Request::Participant(v) => {
+                    struct_ser.serialize_field("participant", v)?;
+                }
+                egress_info::Request::Track(v) => {
+                    struct_ser.serialize_field("track", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for EgressInfo {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "egress_id",
+            "egressId",
+            "room_id",
+            "roomId",
+            "room_name",
+            "roomName",
+            "status",
+            "started_at",
+            "startedAt",
+            "ended_at",
+            "endedAt",
+            "updated_at",
+            "updatedAt",
+            "file",
+            "file_results",
+            "fileResults",
+            "error",
+            "details",
+            "paused",
+            "sip_call_id",
+            "sipCallId",
+            "download_url",
+            "downloadUrl",
+            "room_composite",
+            "roomComposite",
+            "participant",
+            "track",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            EgressId,
+            RoomId,
+            RoomName,
+            Status,
+            StartedAt,
+            EndedAt,
+            UpdatedAt,
+            File,
+            FileResults,
+            Error,
+            Details,
+            Paused,
+            SipCallId,
+            DownloadUrl,
+            RoomComposite,
+            Participant,
+            Track,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            "roomId" | "room_id" => Ok(GeneratedField::RoomId),
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "status" => Ok(GeneratedField::Status),
+                            "startedAt" | "started_at" => Ok(GeneratedField::StartedAt),
+                            "endedAt" | "ended_at" => Ok(GeneratedField::EndedAt),
+                            "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
+                            "file" => Ok(GeneratedField::File),
+                            "fileResults" | "file_results" => Ok(GeneratedField::FileResults),
+                            "error" => Ok(GeneratedField::Error),
+                            "details" => Ok(GeneratedField::Details),
+                            "paused" => Ok(GeneratedField::Paused),
+                            "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            "downloadUrl" | "download_url" => Ok(GeneratedField::DownloadUrl),
+                            "roomComposite" | "room_composite" => Ok(GeneratedField::RoomComposite),
+                            "participant" => Ok(GeneratedField::Participant),
+                            "track" => Ok(GeneratedField::Track),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = EgressInfo;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.EgressInfo")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<EgressInfo, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut egress_id__ = None;
+                let mut room_id__ = None;
+                let mut room_name__ = None;
+                let mut status__ = None;
+                let mut started_at__ = None;
+                let mut ended_at__ = None;
+                let mut updated_at__ = None;
+                let mut file__ = None;
+                let mut file_results__ = None;
+                let mut error__ = None;
+                let mut details__ = None;
+                let mut paused__ = None;
+                let mut sip_call_id__ = None;
+                let mut download_url__ = None;
+                let mut request__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RoomId => {
+                            if room_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomId"));
+                            }
+                            room_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = Some(map_.next_value::<EgressStatus>()? as i32);
+                        }
+                        GeneratedField::StartedAt => {
+                            if started_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startedAt"));
+                            }
+                            started_at__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::EndedAt => {
+                            if ended_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endedAt"));
+                            }
+                            ended_at__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::UpdatedAt => {
+                            if updated_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("updatedAt"));
+                            }
+                            updated_at__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::File => {
+                            if file__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("file"));
+                            }
+                            file__ = map_.next_value()?;
+                        }
+                        GeneratedField::FileResults => {
+                            if file_results__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileResults"));
+                            }
+                            file_results__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Error => {
+                            if error__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("error"));
+                            }
+                            error__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Details => {
+                            if details__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("details"));
+                            }
+                            details__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Paused => {
+                            if paused__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("paused"));
+                            }
+                            paused__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SipCallId => {
+                            if sip_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipCallId"));
+                            }
+                            sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DownloadUrl => {
+                            if download_url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("downloadUrl"));
+                            }
+                            download_url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RoomComposite => {
+                            if request__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomComposite"));
+                            }
+                            request__ = map_.next_value::<::std::option::Option<_>>()?.map(egress_info::Request::RoomComposite)
+;
+                        }
+                        GeneratedField::Participant => {
+                            if request__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participant"));
+                            }
+                            request__ = map_.next_value::<::std::option::Option<_>>()?.map(egress_info::Request::Participant)
+;
+                        }
+                        GeneratedField::Track => {
+                            if request__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("track"));
+                            }
+                            request__ = map_.next_value::<::std::option::Option<_>>()?.map(egress_info::Request::Track)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(EgressInfo {
+                    egress_id: egress_id__.unwrap_or_default(),
+                    room_id: room_id__.unwrap_or_default(),
+                    room_name: room_name__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                    started_at: started_at__.unwrap_or_default(),
+                    ended_at: ended_at__.unwrap_or_default(),
+                    updated_at: updated_at__.unwrap_or_default(),
+                    file: file__,
+                    file_results: file_results__.unwrap_or_default(),
+                    error: error__.unwrap_or_default(),
+                    details: details__.unwrap_or_default(),
+                    paused: paused__.unwrap_or_default(),
+                    sip_call_id: sip_call_id__.unwrap_or_default(),
+                    download_url: download_url__.unwrap_or_default(),
+                    request: request__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.EgressInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EgressStatus {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::EgressStarting => "EGRESS_STARTING",
+            Self::EgressActive => "EGRESS_ACTIVE",
+            Self::EgressEnding => "EGRESS_ENDING",
+            Self::EgressComplete => "EGRESS_COMPLETE",
+            Self::EgressFailed => "EGRESS_FAILED",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for EgressStatus {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "EGRESS_STARTING",
+            "EGRESS_ACTIVE",
+            "EGRESS_ENDING",
+            "EGRESS_COMPLETE",
+            "EGRESS_FAILED",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = EgressStatus;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EgressStatus::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EgressStatus::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "EGRESS_STARTING" => Ok(EgressStatus::EgressStarting),
+                    "EGRESS_ACTIVE" => Ok(EgressStatus::EgressActive),
+                    "EGRESS_ENDING" => Ok(EgressStatus::EgressEnding),
+                    "EGRESS_COMPLETE" => Ok(EgressStatus::EgressComplete),
+                    "EGRESS_FAILED" => Ok(EgressStatus::EgressFailed),
+                    _ => Ok(EgressStatus::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EncodedFileOutput {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.EncodedFileOutput", len)?;
+        if true {
+            let v = EncodedFileType::try_from(self.file_type)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.file_type)))?;
+            struct_ser.serialize_field("file_type", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("filepath", &self.filepath)?;
+        }
+        if true {
+            struct_ser.serialize_field("disable_manifest", &self.disable_manifest)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                encoded_file_output::Output::S3(v) => {
+                    struct_ser.serialize_field("s3", v)?;
+                }
+                encoded_file_output::Output::Gcp(v) => {
+                    struct_ser.serialize_field("gcp", v)?;
+                }
+                encoded_file_output::Output::Azure(v) => {
+                    struct_ser.serialize_field("azure", v)?;
+                }
+                encoded_file_output::Output::AliOss(v) => {
+                    struct_ser.serialize_field("aliOSS", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for EncodedFileOutput {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "file_type",
+            "fileType",
+            "filepath",
+            "disable_manifest",
+            "disableManifest",
+            "s3",
+            "gcp",
+            "azure",
+            "aliOSS",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            FileType,
+            Filepath,
+            DisableManifest,
+            S3,
+            Gcp,
+            Azure,
+            AliOss,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "fileType" | "file_type" => Ok(GeneratedField::FileType),
+                            "filepath" => Ok(GeneratedField::Filepath),
+                            "disableManifest" | "disable_manifest" => Ok(GeneratedField::DisableManifest),
+                            "s3" => Ok(GeneratedField::S3),
+                            "gcp" => Ok(GeneratedField::Gcp),
+                            "azure" => Ok(GeneratedField::Azure),
+                            "aliOSS" => Ok(GeneratedField::AliOss),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = EncodedFileOutput;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.EncodedFileOutput")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<EncodedFileOutput, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut file_type__ = None;
+                let mut filepath__ = None;
+                let mut disable_manifest__ = None;
+                let mut output__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::FileType => {
+                            if file_type__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileType"));
+                            }
+                            file_type__ = Some(map_.next_value::<EncodedFileType>()? as i32);
+                        }
+                        GeneratedField::Filepath => {
+                            if filepath__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filepath"));
+                            }
+                            filepath__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DisableManifest => {
+                            if disable_manifest__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disableManifest"));
+                            }
+                            disable_manifest__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::S3 => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("s3"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(encoded_file_output::Output::S3)
+;
+                        }
+                        GeneratedField::Gcp => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gcp"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(encoded_file_output::Output::Gcp)
+;
+                        }
+                        GeneratedField::Azure => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("azure"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(encoded_file_output::Output::Azure)
+;
+                        }
+                        GeneratedField::AliOss => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("aliOSS"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(encoded_file_output::Output::AliOss)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(EncodedFileOutput {
+                    file_type: file_type__.unwrap_or_default(),
+                    filepath: filepath__.unwrap_or_default(),
+                    disable_manifest: disable_manifest__.unwrap_or_default(),
+                    output: output__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.EncodedFileOutput", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EncodedFileType {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultFiletype => "DEFAULT_FILETYPE",
+            Self::Mp4 => "MP4",
+            Self::Ogg => "OGG",
+            Self::Mp3 => "MP3",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for EncodedFileType {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_FILETYPE",
+            "MP4",
+            "OGG",
+            "MP3",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = EncodedFileType;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EncodedFileType::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EncodedFileType::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_FILETYPE" => Ok(EncodedFileType::DefaultFiletype),
+                    "MP4" => Ok(EncodedFileType::Mp4),
+                    "OGG" => Ok(EncodedFileType::Ogg),
+                    "MP3" => Ok(EncodedFileType::Mp3),
+                    _ => Ok(EncodedFileType::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EncodingOptions {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.EncodingOptions", len)?;
+        if true {
+            struct_ser.serialize_field("width", &self.width)?;
+        }
+        if true {
+            struct_ser.serialize_field("height", &self.height)?;
+        }
+        if true {
+            struct_ser.serialize_field("depth", &self.depth)?;
+        }
+        if true {
+            struct_ser.serialize_field("framerate", &self.framerate)?;
+        }
+        if true {
+            let v = AudioCodec::try_from(self.audio_codec)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.audio_codec)))?;
+            struct_ser.serialize_field("audio_codec", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("audio_bitrate", &self.audio_bitrate)?;
+        }
+        if true {
+            struct_ser.serialize_field("audio_frequency", &self.audio_frequency)?;
+        }
+        if true {
+            let v = VideoCodec::try_from(self.video_codec)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.video_codec)))?;
+            struct_ser.serialize_field("video_codec", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("video_bitrate", &self.video_bitrate)?;
+        }
+        if true {
+            struct_ser.serialize_field("key_frame_interval", &self.key_frame_interval)?;
+        }
+        if true {
+            struct_ser.serialize_field("audio_quality", &self.audio_quality)?;
+        }
+        if true {
+            struct_ser.serialize_field("video_quality", &self.video_quality)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for EncodingOptions {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "width",
+            "height",
+            "depth",
+            "framerate",
+            "audio_codec",
+            "audioCodec",
+            "audio_bitrate",
+            "audioBitrate",
+            "audio_frequency",
+            "audioFrequency",
+            "video_codec",
+            "videoCodec",
+            "video_bitrate",
+            "videoBitrate",
+            "key_frame_interval",
+            "keyFrameInterval",
+            "audio_quality",
+            "audioQuality",
+            "video_quality",
+            "videoQuality",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Width,
+            Height,
+            Depth,
+            Framerate,
+            AudioCodec,
+            AudioBitrate,
+            AudioFrequency,
+            VideoCodec,
+            VideoBitrate,
+            KeyFrameInterval,
+            AudioQuality,
+            VideoQuality,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "width" => Ok(GeneratedField::Width),
+                            "height" => Ok(GeneratedField::Height),
+                            "depth" => Ok(GeneratedField::Depth),
+                            "framerate" => Ok(GeneratedField::Framerate),
+                            "audioCodec" | "audio_codec" => Ok(GeneratedField::AudioCodec),
+                            "audioBitrate" | "audio_bitrate" => Ok(GeneratedField::AudioBitrate),
+                            "audioFrequency" | "audio_frequency" => Ok(GeneratedField::AudioFrequency),
+                            "videoCodec" | "video_codec" => Ok(GeneratedField::VideoCodec),
+                            "videoBitrate" | "video_bitrate" => Ok(GeneratedField::VideoBitrate),
+                            "keyFrameInterval" | "key_frame_interval" => Ok(GeneratedField::KeyFrameInterval),
+                            "audioQuality" | "audio_quality" => Ok(GeneratedField::AudioQuality),
+                            "videoQuality" | "video_quality" => Ok(GeneratedField::VideoQuality),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = EncodingOptions;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.EncodingOptions")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<EncodingOptions, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut width__ = None;
+                let mut height__ = None;
+                let mut depth__ = None;
+                let mut framerate__ = None;
+                let mut audio_codec__ = None;
+                let mut audio_bitrate__ = None;
+                let mut audio_frequency__ = None;
+                let mut video_codec__ = None;
+                let mut video_bitrate__ = None;
+                let mut key_frame_interval__ = None;
+                let mut audio_quality__ = None;
+                let mut video_quality__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Width => {
+                            if width__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("width"));
+                            }
+                            width__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Height => {
+                            if height__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("height"));
+                            }
+                            height__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Depth => {
+                            if depth__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("depth"));
+                            }
+                            depth__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Framerate => {
+                            if framerate__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("framerate"));
+                            }
+                            framerate__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AudioCodec => {
+                            if audio_codec__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioCodec"));
+                            }
+                            audio_codec__ = Some(map_.next_value::<AudioCodec>()? as i32);
+                        }
+                        GeneratedField::AudioBitrate => {
+                            if audio_bitrate__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioBitrate"));
+                            }
+                            audio_bitrate__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AudioFrequency => {
+                            if audio_frequency__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioFrequency"));
+                            }
+                            audio_frequency__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::VideoCodec => {
+                            if video_codec__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoCodec"));
+                            }
+                            video_codec__ = Some(map_.next_value::<VideoCodec>()? as i32);
+                        }
+                        GeneratedField::VideoBitrate => {
+                            if video_bitrate__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoBitrate"));
+                            }
+                            video_bitrate__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::KeyFrameInterval => {
+                            if key_frame_interval__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keyFrameInterval"));
+                            }
+                            key_frame_interval__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AudioQuality => {
+                            if audio_quality__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioQuality"));
+                            }
+                            audio_quality__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::VideoQuality => {
+                            if video_quality__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoQuality"));
+                            }
+                            video_quality__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(EncodingOptions {
+                    width: width__.unwrap_or_default(),
+                    height: height__.unwrap_or_default(),
+                    depth: depth__.unwrap_or_default(),
+                    framerate: framerate__.unwrap_or_default(),
+                    audio_codec: audio_codec__.unwrap_or_default(),
+                    audio_bitrate: audio_bitrate__.unwrap_or_default(),
+                    audio_frequency: audio_frequency__.unwrap_or_default(),
+                    video_codec: video_codec__.unwrap_or_default(),
+                    video_bitrate: video_bitrate__.unwrap_or_default(),
+                    key_frame_interval: key_frame_interval__.unwrap_or_default(),
+                    audio_quality: audio_quality__.unwrap_or_default(),
+                    video_quality: video_quality__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.EncodingOptions", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for EncodingOptionsPreset {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::H264720p30 => "H264_720P_30",
+            Self::H264720p60 => "H264_720P_60",
+            Self::H2641080p30 => "H264_1080P_30",
+            Self::H2641080p60 => "H264_1080P_60",
+            Self::PortraitH264720p30 => "PORTRAIT_H264_720P_30",
+            Self::PortraitH264720p60 => "PORTRAIT_H264_720P_60",
+            Self::PortraitH2641080p30 => "PORTRAIT_H264_1080P_30",
+            Self::PortraitH2641080p60 => "PORTRAIT_H264_1080P_60",
+            Self::Passthrough => "PASSTHROUGH",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for EncodingOptionsPreset {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "H264_720P_30",
+            "H264_720P_60",
+            "H264_1080P_30",
+            "H264_1080P_60",
+            "PORTRAIT_H264_720P_30",
+            "PORTRAIT_H264_720P_60",
+            "PORTRAIT_H264_1080P_30",
+            "PORTRAIT_H264_1080P_60",
+            "PASSTHROUGH",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = EncodingOptionsPreset;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EncodingOptionsPreset::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(EncodingOptionsPreset::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "H264_720P_30" => Ok(EncodingOptionsPreset::H264720p30),
+                    "H264_720P_60" => Ok(EncodingOptionsPreset::H264720p60),
+                    "H264_1080P_30" => Ok(EncodingOptionsPreset::H2641080p30),
+                    "H264_1080P_60" => Ok(EncodingOptionsPreset::H2641080p60),
+                    "PORTRAIT_H264_720P_30" => Ok(EncodingOptionsPreset::PortraitH264720p30),
+                    "PORTRAIT_H264_720P_60" => Ok(EncodingOptionsPreset::PortraitH264720p60),
+                    "PORTRAIT_H264_1080P_30" => Ok(EncodingOptionsPreset::PortraitH2641080p30),
+                    "PORTRAIT_H264_1080P_60" => Ok(EncodingOptionsPreset::PortraitH2641080p60),
+                    "PASSTHROUGH" => Ok(EncodingOptionsPreset::Passthrough),
+                    _ => Ok(EncodingOptionsPreset::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Encryption {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -3391,6 +5401,318 @@ impl<'de> serde::Deserialize<'de> for encryption::Type {
             }
         }
         deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FileInfo {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.FileInfo", len)?;
+        if true {
+            struct_ser.serialize_field("filename", &self.filename)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("started_at", ToString::to_string(&self.started_at).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("ended_at", ToString::to_string(&self.ended_at).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("duration", ToString::to_string(&self.duration).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("size", ToString::to_string(&self.size).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("location", &self.location)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FileInfo {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "filename",
+            "started_at",
+            "startedAt",
+            "ended_at",
+            "endedAt",
+            "duration",
+            "size",
+            "location",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Filename,
+            StartedAt,
+            EndedAt,
+            Duration,
+            Size,
+            Location,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "filename" => Ok(GeneratedField::Filename),
+                            "startedAt" | "started_at" => Ok(GeneratedField::StartedAt),
+                            "endedAt" | "ended_at" => Ok(GeneratedField::EndedAt),
+                            "duration" => Ok(GeneratedField::Duration),
+                            "size" => Ok(GeneratedField::Size),
+                            "location" => Ok(GeneratedField::Location),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FileInfo;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.FileInfo")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FileInfo, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut filename__ = None;
+                let mut started_at__ = None;
+                let mut ended_at__ = None;
+                let mut duration__ = None;
+                let mut size__ = None;
+                let mut location__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Filename => {
+                            if filename__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filename"));
+                            }
+                            filename__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::StartedAt => {
+                            if started_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startedAt"));
+                            }
+                            started_at__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::EndedAt => {
+                            if ended_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endedAt"));
+                            }
+                            ended_at__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Duration => {
+                            if duration__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("duration"));
+                            }
+                            duration__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Size => {
+                            if size__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("size"));
+                            }
+                            size__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Location => {
+                            if location__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("location"));
+                            }
+                            location__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FileInfo {
+                    filename: filename__.unwrap_or_default(),
+                    started_at: started_at__.unwrap_or_default(),
+                    ended_at: ended_at__.unwrap_or_default(),
+                    duration: duration__.unwrap_or_default(),
+                    size: size__.unwrap_or_default(),
+                    location: location__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.FileInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FilterParams {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.FilterParams", len)?;
+        if true {
+            struct_ser.serialize_field("include_events", &self.include_events)?;
+        }
+        if true {
+            struct_ser.serialize_field("exclude_events", &self.exclude_events)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FilterParams {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "include_events",
+            "includeEvents",
+            "exclude_events",
+            "excludeEvents",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            IncludeEvents,
+            ExcludeEvents,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "includeEvents" | "include_events" => Ok(GeneratedField::IncludeEvents),
+                            "excludeEvents" | "exclude_events" => Ok(GeneratedField::ExcludeEvents),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FilterParams;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.FilterParams")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FilterParams, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut include_events__ = None;
+                let mut exclude_events__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::IncludeEvents => {
+                            if include_events__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("includeEvents"));
+                            }
+                            include_events__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ExcludeEvents => {
+                            if exclude_events__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("excludeEvents"));
+                            }
+                            exclude_events__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FilterParams {
+                    include_events: include_events__.unwrap_or_default(),
+                    exclude_events: exclude_events__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.FilterParams", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ForwardParticipantRequest {
@@ -3593,6 +5915,133 @@ impl<'de> serde::Deserialize<'de> for ForwardParticipantResponse {
             }
         }
         deserializer.deserialize_struct("livekit.ForwardParticipantResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GcpUpload {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.GCPUpload", len)?;
+        if true {
+            struct_ser.serialize_field("credentials", &self.credentials)?;
+        }
+        if true {
+            struct_ser.serialize_field("bucket", &self.bucket)?;
+        }
+        struct_ser.serialize_field("proxy", &self.proxy)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GcpUpload {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "credentials",
+            "bucket",
+            "proxy",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Credentials,
+            Bucket,
+            Proxy,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "credentials" => Ok(GeneratedField::Credentials),
+                            "bucket" => Ok(GeneratedField::Bucket),
+                            "proxy" => Ok(GeneratedField::Proxy),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GcpUpload;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.GCPUpload")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GcpUpload, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut credentials__ = None;
+                let mut bucket__ = None;
+                let mut proxy__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Credentials => {
+                            if credentials__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("credentials"));
+                            }
+                            credentials__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Bucket => {
+                            if bucket__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("bucket"));
+                            }
+                            bucket__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Proxy => {
+                            if proxy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("proxy"));
+                            }
+                            proxy__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GcpUpload {
+                    credentials: credentials__.unwrap_or_default(),
+                    bucket: bucket__.unwrap_or_default(),
+                    proxy: proxy__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.GCPUpload", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for GetSipInboundTrunkRequest {
@@ -3971,6 +6420,424 @@ impl<'de> serde::Deserialize<'de> for GetSipOutboundTrunkResponse {
             }
         }
         deserializer.deserialize_struct("livekit.GetSIPOutboundTrunkResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ImageCodec {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::IcDefault => "IC_DEFAULT",
+            Self::IcJpeg => "IC_JPEG",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for ImageCodec {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "IC_DEFAULT",
+            "IC_JPEG",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = ImageCodec;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(ImageCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(ImageCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "IC_DEFAULT" => Ok(ImageCodec::IcDefault),
+                    "IC_JPEG" => Ok(ImageCodec::IcJpeg),
+                    _ => Ok(ImageCodec::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ImageFileSuffix {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::ImageSuffixIndex => "IMAGE_SUFFIX_INDEX",
+            Self::ImageSuffixTimestamp => "IMAGE_SUFFIX_TIMESTAMP",
+            Self::ImageSuffixNoneOverwrite => "IMAGE_SUFFIX_NONE_OVERWRITE",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for ImageFileSuffix {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "IMAGE_SUFFIX_INDEX",
+            "IMAGE_SUFFIX_TIMESTAMP",
+            "IMAGE_SUFFIX_NONE_OVERWRITE",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = ImageFileSuffix;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(ImageFileSuffix::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(ImageFileSuffix::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "IMAGE_SUFFIX_INDEX" => Ok(ImageFileSuffix::ImageSuffixIndex),
+                    "IMAGE_SUFFIX_TIMESTAMP" => Ok(ImageFileSuffix::ImageSuffixTimestamp),
+                    "IMAGE_SUFFIX_NONE_OVERWRITE" => Ok(ImageFileSuffix::ImageSuffixNoneOverwrite),
+                    _ => Ok(ImageFileSuffix::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ImageOutput {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ImageOutput", len)?;
+        if true {
+            struct_ser.serialize_field("capture_interval", &self.capture_interval)?;
+        }
+        if true {
+            struct_ser.serialize_field("width", &self.width)?;
+        }
+        if true {
+            struct_ser.serialize_field("height", &self.height)?;
+        }
+        if true {
+            struct_ser.serialize_field("filename_prefix", &self.filename_prefix)?;
+        }
+        if true {
+            let v = ImageFileSuffix::try_from(self.filename_suffix)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.filename_suffix)))?;
+            struct_ser.serialize_field("filename_suffix", &v)?;
+        }
+        if true {
+            let v = ImageCodec::try_from(self.image_codec)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.image_codec)))?;
+            struct_ser.serialize_field("image_codec", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("disable_manifest", &self.disable_manifest)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                image_output::Output::S3(v) => {
+                    struct_ser.serialize_field("s3", v)?;
+                }
+                image_output::Output::Gcp(v) => {
+                    struct_ser.serialize_field("gcp", v)?;
+                }
+                image_output::Output::Azure(v) => {
+                    struct_ser.serialize_field("azure", v)?;
+                }
+                image_output::Output::AliOss(v) => {
+                    struct_ser.serialize_field("aliOSS", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ImageOutput {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "capture_interval",
+            "captureInterval",
+            "width",
+            "height",
+            "filename_prefix",
+            "filenamePrefix",
+            "filename_suffix",
+            "filenameSuffix",
+            "image_codec",
+            "imageCodec",
+            "disable_manifest",
+            "disableManifest",
+            "s3",
+            "gcp",
+            "azure",
+            "aliOSS",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CaptureInterval,
+            Width,
+            Height,
+            FilenamePrefix,
+            FilenameSuffix,
+            ImageCodec,
+            DisableManifest,
+            S3,
+            Gcp,
+            Azure,
+            AliOss,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "captureInterval" | "capture_interval" => Ok(GeneratedField::CaptureInterval),
+                            "width" => Ok(GeneratedField::Width),
+                            "height" => Ok(GeneratedField::Height),
+                            "filenamePrefix" | "filename_prefix" => Ok(GeneratedField::FilenamePrefix),
+                            "filenameSuffix" | "filename_suffix" => Ok(GeneratedField::FilenameSuffix),
+                            "imageCodec" | "image_codec" => Ok(GeneratedField::ImageCodec),
+                            "disableManifest" | "disable_manifest" => Ok(GeneratedField::DisableManifest),
+                            "s3" => Ok(GeneratedField::S3),
+                            "gcp" => Ok(GeneratedField::Gcp),
+                            "azure" => Ok(GeneratedField::Azure),
+                            "aliOSS" => Ok(GeneratedField::AliOss),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ImageOutput;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ImageOutput")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ImageOutput, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut capture_interval__ = None;
+                let mut width__ = None;
+                let mut height__ = None;
+                let mut filename_prefix__ = None;
+                let mut filename_suffix__ = None;
+                let mut image_codec__ = None;
+                let mut disable_manifest__ = None;
+                let mut output__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CaptureInterval => {
+                            if capture_interval__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("captureInterval"));
+                            }
+                            capture_interval__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Width => {
+                            if width__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("width"));
+                            }
+                            width__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Height => {
+                            if height__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("height"));
+                            }
+                            height__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::FilenamePrefix => {
+                            if filename_prefix__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filenamePrefix"));
+                            }
+                            filename_prefix__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FilenameSuffix => {
+                            if filename_suffix__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filenameSuffix"));
+                            }
+                            filename_suffix__ = Some(map_.next_value::<ImageFileSuffix>()? as i32);
+                        }
+                        GeneratedField::ImageCodec => {
+                            if image_codec__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("imageCodec"));
+                            }
+                            image_codec__ = Some(map_.next_value::<ImageCodec>()? as i32);
+                        }
+                        GeneratedField::DisableManifest => {
+                            if disable_manifest__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disableManifest"));
+                            }
+                            disable_manifest__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::S3 => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("s3"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(image_output::Output::S3)
+;
+                        }
+                        GeneratedField::Gcp => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gcp"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(image_output::Output::Gcp)
+;
+                        }
+                        GeneratedField::Azure => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("azure"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(image_output::Output::Azure)
+;
+                        }
+                        GeneratedField::AliOss => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("aliOSS"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(image_output::Output::AliOss)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ImageOutput {
+                    capture_interval: capture_interval__.unwrap_or_default(),
+                    width: width__.unwrap_or_default(),
+                    height: height__.unwrap_or_default(),
+                    filename_prefix: filename_prefix__.unwrap_or_default(),
+                    filename_suffix: filename_suffix__.unwrap_or_default(),
+                    image_codec: image_codec__.unwrap_or_default(),
+                    disable_manifest: disable_manifest__.unwrap_or_default(),
+                    output: output__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ImageOutput", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for Job {
@@ -4868,6 +7735,264 @@ impl<'de> serde::Deserialize<'de> for ListAgentDispatchResponse {
             }
         }
         deserializer.deserialize_struct("livekit.ListAgentDispatchResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ListEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("active", &self.active)?;
+        }
+        struct_ser.serialize_field("page_token", &self.page_token)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room_name",
+            "roomName",
+            "egress_id",
+            "egressId",
+            "active",
+            "page_token",
+            "pageToken",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RoomName,
+            EgressId,
+            Active,
+            PageToken,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            "active" => Ok(GeneratedField::Active),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ListEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room_name__ = None;
+                let mut egress_id__ = None;
+                let mut active__ = None;
+                let mut page_token__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Active => {
+                            if active__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("active"));
+                            }
+                            active__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListEgressRequest {
+                    room_name: room_name__.unwrap_or_default(),
+                    egress_id: egress_id__.unwrap_or_default(),
+                    active: active__.unwrap_or_default(),
+                    page_token: page_token__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ListEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListEgressResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ListEgressResponse", len)?;
+        if true {
+            struct_ser.serialize_field("items", &self.items)?;
+        }
+        struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListEgressResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "items",
+            "next_page_token",
+            "nextPageToken",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Items,
+            NextPageToken,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "items" => Ok(GeneratedField::Items),
+                            "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListEgressResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ListEgressResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListEgressResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut items__ = None;
+                let mut next_page_token__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Items => {
+                            if items__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("items"));
+                            }
+                            items__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextPageToken => {
+                            if next_page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPageToken"));
+                            }
+                            next_page_token__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListEgressResponse {
+                    items: items__.unwrap_or_default(),
+                    next_page_token: next_page_token__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ListEgressResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ListParticipantsRequest {
@@ -6811,6 +9936,190 @@ impl<'de> serde::Deserialize<'de> for Pagination {
         deserializer.deserialize_struct("livekit.Pagination", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ParticipantEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ParticipantEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("identity", &self.identity)?;
+        }
+        if true {
+            struct_ser.serialize_field("file_outputs", &self.file_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("stream_outputs", &self.stream_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("segment_outputs", &self.segment_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room_name",
+            "roomName",
+            "identity",
+            "file_outputs",
+            "fileOutputs",
+            "stream_outputs",
+            "streamOutputs",
+            "segment_outputs",
+            "segmentOutputs",
+            "webhooks",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RoomName,
+            Identity,
+            FileOutputs,
+            StreamOutputs,
+            SegmentOutputs,
+            Webhooks,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "identity" => Ok(GeneratedField::Identity),
+                            "fileOutputs" | "file_outputs" => Ok(GeneratedField::FileOutputs),
+                            "streamOutputs" | "stream_outputs" => Ok(GeneratedField::StreamOutputs),
+                            "segmentOutputs" | "segment_outputs" => Ok(GeneratedField::SegmentOutputs),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ParticipantEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ParticipantEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ParticipantEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room_name__ = None;
+                let mut identity__ = None;
+                let mut file_outputs__ = None;
+                let mut stream_outputs__ = None;
+                let mut segment_outputs__ = None;
+                let mut webhooks__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Identity => {
+                            if identity__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("identity"));
+                            }
+                            identity__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FileOutputs => {
+                            if file_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileOutputs"));
+                            }
+                            file_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::StreamOutputs => {
+                            if stream_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("streamOutputs"));
+                            }
+                            stream_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SegmentOutputs => {
+                            if segment_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segmentOutputs"));
+                            }
+                            segment_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ParticipantEgressRequest {
+                    room_name: room_name__.unwrap_or_default(),
+                    identity: identity__.unwrap_or_default(),
+                    file_outputs: file_outputs__.unwrap_or_default(),
+                    stream_outputs: stream_outputs__.unwrap_or_default(),
+                    segment_outputs: segment_outputs__.unwrap_or_default(),
+                    webhooks: webhooks__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ParticipantEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ParticipantInfo {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -7846,6 +11155,119 @@ impl<'de> serde::Deserialize<'de> for ParticipantTracks {
         deserializer.deserialize_struct("livekit.ParticipantTracks", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for PauseEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.PauseEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("resume", &self.resume)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PauseEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "egress_id",
+            "egressId",
+            "resume",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            EgressId,
+            Resume,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            "resume" => Ok(GeneratedField::Resume),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PauseEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.PauseEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PauseEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut egress_id__ = None;
+                let mut resume__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Resume => {
+                            if resume__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("resume"));
+                            }
+                            resume__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PauseEgressRequest {
+                    egress_id: egress_id__.unwrap_or_default(),
+                    resume: resume__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.PauseEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for PerformRpcRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8106,6 +11528,373 @@ impl<'de> serde::Deserialize<'de> for PerformRpcResponse {
             }
         }
         deserializer.deserialize_struct("livekit.PerformRpcResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ProxyConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ProxyConfig", len)?;
+        if true {
+            struct_ser.serialize_field("url", &self.url)?;
+        }
+        if true {
+            struct_ser.serialize_field("username", &self.username)?;
+        }
+        if true {
+            struct_ser.serialize_field("password", &self.password)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ProxyConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "url",
+            "username",
+            "password",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Url,
+            Username,
+            Password,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "url" => Ok(GeneratedField::Url),
+                            "username" => Ok(GeneratedField::Username),
+                            "password" => Ok(GeneratedField::Password),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ProxyConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ProxyConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ProxyConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut url__ = None;
+                let mut username__ = None;
+                let mut password__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Url => {
+                            if url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("url"));
+                            }
+                            url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Username => {
+                            if username__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("username"));
+                            }
+                            username__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Password => {
+                            if password__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("password"));
+                            }
+                            password__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ProxyConfig {
+                    url: url__.unwrap_or_default(),
+                    username: username__.unwrap_or_default(),
+                    password: password__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ProxyConfig", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ReadEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ReadEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("position", ToString::to_string(&self.position).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ReadEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "egress_id",
+            "egressId",
+            "position",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            EgressId,
+            Position,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            "position" => Ok(GeneratedField::Position),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ReadEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ReadEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ReadEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut egress_id__ = None;
+                let mut position__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Position => {
+                            if position__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("position"));
+                            }
+                            position__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ReadEgressRequest {
+                    egress_id: egress_id__.unwrap_or_default(),
+                    position: position__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ReadEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ReadEgressResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ReadEgressResponse", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("data", pbjson::private::base64::encode(&self.data).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("next_position", ToString::to_string(&self.next_position).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ReadEgressResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "data",
+            "next_position",
+            "nextPosition",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Data,
+            NextPosition,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "data" => Ok(GeneratedField::Data),
+                            "nextPosition" | "next_position" => Ok(GeneratedField::NextPosition),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ReadEgressResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ReadEgressResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ReadEgressResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut data__ = None;
+                let mut next_position__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Data => {
+                            if data__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("data"));
+                            }
+                            data__ = 
+                                Some(map_.next_value::<::pbjson::private::BytesDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::NextPosition => {
+                            if next_position__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPosition"));
+                            }
+                            next_position__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ReadEgressResponse {
+                    data: data__.unwrap_or_default(),
+                    next_position: next_position__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ReadEgressResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RemoveParticipantResponse {
@@ -8691,6 +12480,366 @@ impl<'de> serde::Deserialize<'de> for RoomAgentDispatch {
         deserializer.deserialize_struct("livekit.RoomAgentDispatch", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for RoomCompositeEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        if self.options.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.RoomCompositeEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("layout", &self.layout)?;
+        }
+        if true {
+            struct_ser.serialize_field("audio_only", &self.audio_only)?;
+        }
+        if true {
+            let v = AudioMixing::try_from(self.audio_mixing)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.audio_mixing)))?;
+            struct_ser.serialize_field("audio_mixing", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("video_only", &self.video_only)?;
+        }
+        if true {
+            struct_ser.serialize_field("custom_base_url", &self.custom_base_url)?;
+        }
+        if true {
+            struct_ser.serialize_field("file_outputs", &self.file_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("stream_outputs", &self.stream_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("segment_outputs", &self.segment_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("image_outputs", &self.image_outputs)?;
+        }
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                room_composite_egress_request::Output::File(v) => {
+                    struct_ser.serialize_field("file", v)?;
+                }
+                room_composite_egress_request::Output::Stream(v) => {
+                    struct_ser.serialize_field("stream", v)?;
+                }
+                room_composite_egress_request::Output::Segments(v) => {
+                    struct_ser.serialize_field("segments", v)?;
+                }
+            }
+        }
+        if let Some(v) = self.options.as_ref() {
+            match v {
+                room_composite_egress_request::Options::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                room_composite_egress_request::Options::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RoomCompositeEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room_name",
+            "roomName",
+            "layout",
+            "audio_only",
+            "audioOnly",
+            "audio_mixing",
+            "audioMixing",
+            "video_only",
+            "videoOnly",
+            "custom_base_url",
+            "customBaseUrl",
+            "file_outputs",
+            "fileOutputs",
+            "stream_outputs",
+            "streamOutputs",
+            "segment_outputs",
+            "segmentOutputs",
+            "image_outputs",
+            "imageOutputs",
+            "webhooks",
+            "file",
+            "stream",
+            "segments",
+            "preset",
+            "advanced",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RoomName,
+            Layout,
+            AudioOnly,
+            AudioMixing,
+            VideoOnly,
+            CustomBaseUrl,
+            FileOutputs,
+            StreamOutputs,
+            SegmentOutputs,
+            ImageOutputs,
+            Webhooks,
+            File,
+            Stream,
+            Segments,
+            Preset,
+            Advanced,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "layout" => Ok(GeneratedField::Layout),
+                            "audioOnly" | "audio_only" => Ok(GeneratedField::AudioOnly),
+                            "audioMixing" | "audio_mixing" => Ok(GeneratedField::AudioMixing),
+                            "videoOnly" | "video_only" => Ok(GeneratedField::VideoOnly),
+                            "customBaseUrl" | "custom_base_url" => Ok(GeneratedField::CustomBaseUrl),
+                            "fileOutputs" | "file_outputs" => Ok(GeneratedField::FileOutputs),
+                            "streamOutputs" | "stream_outputs" => Ok(GeneratedField::StreamOutputs),
+                            "segmentOutputs" | "segment_outputs" => Ok(GeneratedField::SegmentOutputs),
+                            "imageOutputs" | "image_outputs" => Ok(GeneratedField::ImageOutputs),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            "file" => Ok(GeneratedField::File),
+                            "stream" => Ok(GeneratedField::Stream),
+                            "segments" => Ok(GeneratedField::Segments),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RoomCompositeEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.RoomCompositeEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RoomCompositeEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room_name__ = None;
+                let mut layout__ = None;
+                let mut audio_only__ = None;
+                let mut audio_mixing__ = None;
+                let mut video_only__ = None;
+                let mut custom_base_url__ = None;
+                let mut file_outputs__ = None;
+                let mut stream_outputs__ = None;
+                let mut segment_outputs__ = None;
+                let mut image_outputs__ = None;
+                let mut webhooks__ = None;
+                let mut output__ = None;
+                let mut options__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Layout => {
+                            if layout__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("layout"));
+                            }
+                            layout__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AudioOnly => {
+                            if audio_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioOnly"));
+                            }
+                            audio_only__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AudioMixing => {
+                            if audio_mixing__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioMixing"));
+                            }
+                            audio_mixing__ = Some(map_.next_value::<AudioMixing>()? as i32);
+                        }
+                        GeneratedField::VideoOnly => {
+                            if video_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoOnly"));
+                            }
+                            video_only__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CustomBaseUrl => {
+                            if custom_base_url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("customBaseUrl"));
+                            }
+                            custom_base_url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FileOutputs => {
+                            if file_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileOutputs"));
+                            }
+                            file_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::StreamOutputs => {
+                            if stream_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("streamOutputs"));
+                            }
+                            stream_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SegmentOutputs => {
+                            if segment_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segmentOutputs"));
+                            }
+                            segment_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ImageOutputs => {
+                            if image_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("imageOutputs"));
+                            }
+                            image_outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::File => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("file"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(room_composite_egress_request::Output::File)
+;
+                        }
+                        GeneratedField::Stream => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stream"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(room_composite_egress_request::Output::Stream)
+;
+                        }
+                        GeneratedField::Segments => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segments"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(room_composite_egress_request::Output::Segments)
+;
+                        }
+                        GeneratedField::Preset => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| room_composite_egress_request::Options::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<_>>()?.map(room_composite_egress_request::Options::Advanced)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RoomCompositeEgressRequest {
+                    room_name: room_name__.unwrap_or_default(),
+                    layout: layout__.unwrap_or_default(),
+                    audio_only: audio_only__.unwrap_or_default(),
+                    audio_mixing: audio_mixing__.unwrap_or_default(),
+                    video_only: video_only__.unwrap_or_default(),
+                    custom_base_url: custom_base_url__.unwrap_or_default(),
+                    file_outputs: file_outputs__.unwrap_or_default(),
+                    stream_outputs: stream_outputs__.unwrap_or_default(),
+                    segment_outputs: segment_outputs__.unwrap_or_default(),
+                    image_outputs: image_outputs__.unwrap_or_default(),
+                    webhooks: webhooks__.unwrap_or_default(),
+                    output: output__,
+                    options: options__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.RoomCompositeEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for RoomConfiguration {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8972,6 +13121,129 @@ impl<'de> serde::Deserialize<'de> for RoomConfiguration {
         deserializer.deserialize_struct("livekit.RoomConfiguration", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for RoomEgress {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.RoomEgress", len)?;
+        struct_ser.serialize_field("room", &self.room)?;
+        struct_ser.serialize_field("participant", &self.participant)?;
+        struct_ser.serialize_field("tracks", &self.tracks)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RoomEgress {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room",
+            "participant",
+            "tracks",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Room,
+            Participant,
+            Tracks,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "room" => Ok(GeneratedField::Room),
+                            "participant" => Ok(GeneratedField::Participant),
+                            "tracks" => Ok(GeneratedField::Tracks),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RoomEgress;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.RoomEgress")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RoomEgress, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room__ = None;
+                let mut participant__ = None;
+                let mut tracks__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Room => {
+                            if room__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("room"));
+                            }
+                            room__ = map_.next_value()?;
+                        }
+                        GeneratedField::Participant => {
+                            if participant__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participant"));
+                            }
+                            participant__ = map_.next_value()?;
+                        }
+                        GeneratedField::Tracks => {
+                            if tracks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tracks"));
+                            }
+                            tracks__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RoomEgress {
+                    room: room__,
+                    participant: participant__,
+                    tracks: tracks__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.RoomEgress", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for RoomParticipantIdentity {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9104,6 +13376,311 @@ impl<'de> serde::Deserialize<'de> for RoomParticipantIdentity {
             }
         }
         deserializer.deserialize_struct("livekit.RoomParticipantIdentity", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for S3Upload {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.S3Upload", len)?;
+        if true {
+            struct_ser.serialize_field("access_key", &self.access_key)?;
+        }
+        if true {
+            struct_ser.serialize_field("secret", &self.secret)?;
+        }
+        if true {
+            struct_ser.serialize_field("session_token", &self.session_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("assume_role_arn", &self.assume_role_arn)?;
+        }
+        if true {
+            struct_ser.serialize_field("assume_role_external_id", &self.assume_role_external_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("endpoint", &self.endpoint)?;
+        }
+        if true {
+            struct_ser.serialize_field("bucket", &self.bucket)?;
+        }
+        if true {
+            struct_ser.serialize_field("force_path_style", &self.force_path_style)?;
+        }
+        if true {
+            struct_ser.serialize_field("metadata", &self.metadata)?;
+        }
+        if true {
+            struct_ser.serialize_field("tagging", &self.tagging)?;
+        }
+        if true {
+            struct_ser.serialize_field("content_disposition", &self.content_disposition)?;
+        }
+        struct_ser.serialize_field("proxy", &self.proxy)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for S3Upload {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "access_key",
+            "accessKey",
+            "secret",
+            "session_token",
+            "sessionToken",
+            "assume_role_arn",
+            "assumeRoleArn",
+            "assume_role_external_id",
+            "assumeRoleExternalId",
+            "region",
+            "endpoint",
+            "bucket",
+            "force_path_style",
+            "forcePathStyle",
+            "metadata",
+            "tagging",
+            "content_disposition",
+            "contentDisposition",
+            "proxy",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AccessKey,
+            Secret,
+            SessionToken,
+            AssumeRoleArn,
+            AssumeRoleExternalId,
+            Region,
+            Endpoint,
+            Bucket,
+            ForcePathStyle,
+            Metadata,
+            Tagging,
+            ContentDisposition,
+            Proxy,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "accessKey" | "access_key" => Ok(GeneratedField::AccessKey),
+                            "secret" => Ok(GeneratedField::Secret),
+                            "sessionToken" | "session_token" => Ok(GeneratedField::SessionToken),
+                            "assumeRoleArn" | "assume_role_arn" => Ok(GeneratedField::AssumeRoleArn),
+                            "assumeRoleExternalId" | "assume_role_external_id" => Ok(GeneratedField::AssumeRoleExternalId),
+                            "region" => Ok(GeneratedField::Region),
+                            "endpoint" => Ok(GeneratedField::Endpoint),
+                            "bucket" => Ok(GeneratedField::Bucket),
+                            "forcePathStyle" | "force_path_style" => Ok(GeneratedField::ForcePathStyle),
+                            "metadata" => Ok(GeneratedField::Metadata),
+                            "tagging" => Ok(GeneratedField::Tagging),
+                            "contentDisposition" | "content_disposition" => Ok(GeneratedField::ContentDisposition),
+                            "proxy" => Ok(GeneratedField::Proxy),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = S3Upload;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.S3Upload")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<S3Upload, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut access_key__ = None;
+                let mut secret__ = None;
+                let mut session_token__ = None;
+                let mut assume_role_arn__ = None;
+                let mut assume_role_external_id__ = None;
+                let mut region__ = None;
+                let mut endpoint__ = None;
+                let mut bucket__ = None;
+                let mut force_path_style__ = None;
+                let mut metadata__ = None;
+                let mut tagging__ = None;
+                let mut content_disposition__ = None;
+                let mut proxy__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AccessKey => {
+                            if access_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accessKey"));
+                            }
+                            access_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Secret => {
+                            if secret__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("secret"));
+                            }
+                            secret__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SessionToken => {
+                            if session_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sessionToken"));
+                            }
+                            session_token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AssumeRoleArn => {
+                            if assume_role_arn__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("assumeRoleArn"));
+                            }
+                            assume_role_arn__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AssumeRoleExternalId => {
+                            if assume_role_external_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("assumeRoleExternalId"));
+                            }
+                            assume_role_external_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Endpoint => {
+                            if endpoint__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endpoint"));
+                            }
+                            endpoint__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Bucket => {
+                            if bucket__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("bucket"));
+                            }
+                            bucket__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ForcePathStyle => {
+                            if force_path_style__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("forcePathStyle"));
+                            }
+                            force_path_style__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Metadata => {
+                            if metadata__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("metadata"));
+                            }
+                            metadata__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::Tagging => {
+                            if tagging__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tagging"));
+                            }
+                            tagging__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ContentDisposition => {
+                            if content_disposition__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("contentDisposition"));
+                            }
+                            content_disposition__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Proxy => {
+                            if proxy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("proxy"));
+                            }
+                            proxy__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(S3Upload {
+                    access_key: access_key__.unwrap_or_default(),
+                    secret: secret__.unwrap_or_default(),
+                    session_token: session_token__.unwrap_or_default(),
+                    assume_role_arn: assume_role_arn__.unwrap_or_default(),
+                    assume_role_external_id: assume_role_external_id__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
+                    endpoint: endpoint__.unwrap_or_default(),
+                    bucket: bucket__.unwrap_or_default(),
+                    force_path_style: force_path_style__.unwrap_or_default(),
+                    metadata: metadata__.unwrap_or_default(),
+                    tagging: tagging__.unwrap_or_default(),
+                    content_disposition: content_disposition__.unwrap_or_default(),
+                    proxy: proxy__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.S3Upload", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SipCodec {
@@ -14201,6 +18778,421 @@ impl<'de> serde::Deserialize<'de> for SipUri {
         deserializer.deserialize_struct("livekit.SIPUri", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for SegmentedFileOutput {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SegmentedFileOutput", len)?;
+        if true {
+            let v = SegmentedFileProtocol::try_from(self.protocol)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.protocol)))?;
+            struct_ser.serialize_field("protocol", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("filename_prefix", &self.filename_prefix)?;
+        }
+        if true {
+            struct_ser.serialize_field("playlist_name", &self.playlist_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("live_playlist_name", &self.live_playlist_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("segment_duration", &self.segment_duration)?;
+        }
+        if true {
+            let v = SegmentedFileSuffix::try_from(self.filename_suffix)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.filename_suffix)))?;
+            struct_ser.serialize_field("filename_suffix", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("disable_manifest", &self.disable_manifest)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                segmented_file_output::Output::S3(v) => {
+                    struct_ser.serialize_field("s3", v)?;
+                }
+                segmented_file_output::Output::Gcp(v) => {
+                    struct_ser.serialize_field("gcp", v)?;
+                }
+                segmented_file_output::Output::Azure(v) => {
+                    struct_ser.serialize_field("azure", v)?;
+                }
+                segmented_file_output::Output::AliOss(v) => {
+                    struct_ser.serialize_field("aliOSS", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SegmentedFileOutput {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "protocol",
+            "filename_prefix",
+            "filenamePrefix",
+            "playlist_name",
+            "playlistName",
+            "live_playlist_name",
+            "livePlaylistName",
+            "segment_duration",
+            "segmentDuration",
+            "filename_suffix",
+            "filenameSuffix",
+            "disable_manifest",
+            "disableManifest",
+            "s3",
+            "gcp",
+            "azure",
+            "aliOSS",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Protocol,
+            FilenamePrefix,
+            PlaylistName,
+            LivePlaylistName,
+            SegmentDuration,
+            FilenameSuffix,
+            DisableManifest,
+            S3,
+            Gcp,
+            Azure,
+            AliOss,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "protocol" => Ok(GeneratedField::Protocol),
+                            "filenamePrefix" | "filename_prefix" => Ok(GeneratedField::FilenamePrefix),
+                            "playlistName" | "playlist_name" => Ok(GeneratedField::PlaylistName),
+                            "livePlaylistName" | "live_playlist_name" => Ok(GeneratedField::LivePlaylistName),
+                            "segmentDuration" | "segment_duration" => Ok(GeneratedField::SegmentDuration),
+                            "filenameSuffix" | "filename_suffix" => Ok(GeneratedField::FilenameSuffix),
+                            "disableManifest" | "disable_manifest" => Ok(GeneratedField::DisableManifest),
+                            "s3" => Ok(GeneratedField::S3),
+                            "gcp" => Ok(GeneratedField::Gcp),
+                            "azure" => Ok(GeneratedField::Azure),
+                            "aliOSS" => Ok(GeneratedField::AliOss),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SegmentedFileOutput;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SegmentedFileOutput")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SegmentedFileOutput, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut protocol__ = None;
+                let mut filename_prefix__ = None;
+                let mut playlist_name__ = None;
+                let mut live_playlist_name__ = None;
+                let mut segment_duration__ = None;
+                let mut filename_suffix__ = None;
+                let mut disable_manifest__ = None;
+                let mut output__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Protocol => {
+                            if protocol__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("protocol"));
+                            }
+                            protocol__ = Some(map_.next_value::<SegmentedFileProtocol>()? as i32);
+                        }
+                        GeneratedField::FilenamePrefix => {
+                            if filename_prefix__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filenamePrefix"));
+                            }
+                            filename_prefix__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::PlaylistName => {
+                            if playlist_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("playlistName"));
+                            }
+                            playlist_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::LivePlaylistName => {
+                            if live_playlist_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("livePlaylistName"));
+                            }
+                            live_playlist_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SegmentDuration => {
+                            if segment_duration__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segmentDuration"));
+                            }
+                            segment_duration__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::FilenameSuffix => {
+                            if filename_suffix__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filenameSuffix"));
+                            }
+                            filename_suffix__ = Some(map_.next_value::<SegmentedFileSuffix>()? as i32);
+                        }
+                        GeneratedField::DisableManifest => {
+                            if disable_manifest__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disableManifest"));
+                            }
+                            disable_manifest__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::S3 => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("s3"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(segmented_file_output::Output::S3)
+;
+                        }
+                        GeneratedField::Gcp => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gcp"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(segmented_file_output::Output::Gcp)
+;
+                        }
+                        GeneratedField::Azure => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("azure"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(segmented_file_output::Output::Azure)
+;
+                        }
+                        GeneratedField::AliOss => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("aliOSS"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(segmented_file_output::Output::AliOss)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SegmentedFileOutput {
+                    protocol: protocol__.unwrap_or_default(),
+                    filename_prefix: filename_prefix__.unwrap_or_default(),
+                    playlist_name: playlist_name__.unwrap_or_default(),
+                    live_playlist_name: live_playlist_name__.unwrap_or_default(),
+                    segment_duration: segment_duration__.unwrap_or_default(),
+                    filename_suffix: filename_suffix__.unwrap_or_default(),
+                    disable_manifest: disable_manifest__.unwrap_or_default(),
+                    output: output__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SegmentedFileOutput", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SegmentedFileProtocol {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultSegmentedFileProtocol => "DEFAULT_SEGMENTED_FILE_PROTOCOL",
+            Self::HlsProtocol => "HLS_PROTOCOL",
+            Self::HlsFmp4Protocol => "HLS_FMP4_PROTOCOL",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for SegmentedFileProtocol {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_SEGMENTED_FILE_PROTOCOL",
+            "HLS_PROTOCOL",
+            "HLS_FMP4_PROTOCOL",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = SegmentedFileProtocol;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SegmentedFileProtocol::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SegmentedFileProtocol::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_SEGMENTED_FILE_PROTOCOL" => Ok(SegmentedFileProtocol::DefaultSegmentedFileProtocol),
+                    "HLS_PROTOCOL" => Ok(SegmentedFileProtocol::HlsProtocol),
+                    "HLS_FMP4_PROTOCOL" => Ok(SegmentedFileProtocol::HlsFmp4Protocol),
+                    _ => Ok(SegmentedFileProtocol::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SegmentedFileSuffix {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::Index => "INDEX",
+            Self::Timestamp => "TIMESTAMP",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for SegmentedFileSuffix {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "INDEX",
+            "TIMESTAMP",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = SegmentedFileSuffix;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SegmentedFileSuffix::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SegmentedFileSuffix::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "INDEX" => Ok(SegmentedFileSuffix::Index),
+                    "TIMESTAMP" => Ok(SegmentedFileSuffix::Timestamp),
+                    _ => Ok(SegmentedFileSuffix::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for SendDataRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -14482,6 +19474,422 @@ impl<'de> serde::Deserialize<'de> for SendDataResponse {
         deserializer.deserialize_struct("livekit.SendDataResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for StopEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StopEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("egress_id", &self.egress_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StopEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "egress_id",
+            "egressId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            EgressId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StopEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StopEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StopEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut egress_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::EgressId => {
+                            if egress_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("egressId"));
+                            }
+                            egress_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StopEgressRequest {
+                    egress_id: egress_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StopEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StreamDestination {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StreamDestination", len)?;
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("url", &self.url)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StreamDestination {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "id",
+            "url",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Id,
+            Url,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "id" => Ok(GeneratedField::Id),
+                            "url" => Ok(GeneratedField::Url),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StreamDestination;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StreamDestination")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StreamDestination, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut id__ = None;
+                let mut url__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Url => {
+                            if url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("url"));
+                            }
+                            url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StreamDestination {
+                    id: id__.unwrap_or_default(),
+                    url: url__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StreamDestination", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StreamOutput {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StreamOutput", len)?;
+        if true {
+            let v = StreamProtocol::try_from(self.protocol)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.protocol)))?;
+            struct_ser.serialize_field("protocol", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("urls", &self.urls)?;
+        }
+        if true {
+            struct_ser.serialize_field("destinations", &self.destinations)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StreamOutput {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "protocol",
+            "urls",
+            "destinations",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Protocol,
+            Urls,
+            Destinations,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "protocol" => Ok(GeneratedField::Protocol),
+                            "urls" => Ok(GeneratedField::Urls),
+                            "destinations" => Ok(GeneratedField::Destinations),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StreamOutput;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StreamOutput")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StreamOutput, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut protocol__ = None;
+                let mut urls__ = None;
+                let mut destinations__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Protocol => {
+                            if protocol__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("protocol"));
+                            }
+                            protocol__ = Some(map_.next_value::<StreamProtocol>()? as i32);
+                        }
+                        GeneratedField::Urls => {
+                            if urls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("urls"));
+                            }
+                            urls__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Destinations => {
+                            if destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("destinations"));
+                            }
+                            destinations__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StreamOutput {
+                    protocol: protocol__.unwrap_or_default(),
+                    urls: urls__.unwrap_or_default(),
+                    destinations: destinations__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StreamOutput", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StreamProtocol {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultProtocol => "DEFAULT_PROTOCOL",
+            Self::Rtmp => "RTMP",
+            Self::Srt => "SRT",
+            Self::Websocket => "WEBSOCKET",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for StreamProtocol {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_PROTOCOL",
+            "RTMP",
+            "SRT",
+            "WEBSOCKET",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = StreamProtocol;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(StreamProtocol::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(StreamProtocol::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_PROTOCOL" => Ok(StreamProtocol::DefaultProtocol),
+                    "RTMP" => Ok(StreamProtocol::Rtmp),
+                    "SRT" => Ok(StreamProtocol::Srt),
+                    "WEBSOCKET" => Ok(StreamProtocol::Websocket),
+                    _ => Ok(StreamProtocol::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for TimedVersion {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -14599,6 +20007,267 @@ impl<'de> serde::Deserialize<'de> for TimedVersion {
             }
         }
         deserializer.deserialize_struct("livekit.TimedVersion", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TokenPagination {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.TokenPagination", len)?;
+        if true {
+            struct_ser.serialize_field("token", &self.token)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TokenPagination {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "token",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Token,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "token" => Ok(GeneratedField::Token),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TokenPagination;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.TokenPagination")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TokenPagination, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut token__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Token => {
+                            if token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("token"));
+                            }
+                            token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TokenPagination {
+                    token: token__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.TokenPagination", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TrackEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.output.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.TrackEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("track_id", &self.track_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.output.as_ref() {
+            match v {
+                track_egress_request::Output::File(v) => {
+                    struct_ser.serialize_field("file", v)?;
+                }
+                track_egress_request::Output::WebsocketUrl(v) => {
+                    struct_ser.serialize_field("websocket_url", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrackEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room_name",
+            "roomName",
+            "track_id",
+            "trackId",
+            "webhooks",
+            "file",
+            "websocket_url",
+            "websocketUrl",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RoomName,
+            TrackId,
+            Webhooks,
+            File,
+            WebsocketUrl,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "trackId" | "track_id" => Ok(GeneratedField::TrackId),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            "file" => Ok(GeneratedField::File),
+                            "websocketUrl" | "websocket_url" => Ok(GeneratedField::WebsocketUrl),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrackEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.TrackEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrackEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room_name__ = None;
+                let mut track_id__ = None;
+                let mut webhooks__ = None;
+                let mut output__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TrackId => {
+                            if track_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trackId"));
+                            }
+                            track_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::File => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("file"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(track_egress_request::Output::File)
+;
+                        }
+                        GeneratedField::WebsocketUrl => {
+                            if output__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("websocketUrl"));
+                            }
+                            output__ = map_.next_value::<::std::option::Option<_>>()?.map(track_egress_request::Output::WebsocketUrl);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrackEgressRequest {
+                    room_name: room_name__.unwrap_or_default(),
+                    track_id: track_id__.unwrap_or_default(),
+                    webhooks: webhooks__.unwrap_or_default(),
+                    output: output__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.TrackEgressRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for TrackInfo {
@@ -16393,5 +22062,214 @@ impl<'de> serde::Deserialize<'de> for UpdateSubscriptionsResponse {
             }
         }
         deserializer.deserialize_struct("livekit.UpdateSubscriptionsResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for VideoCodec {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::DefaultVc => "DEFAULT_VC",
+            Self::H264Baseline => "H264_BASELINE",
+            Self::H264Main => "H264_MAIN",
+            Self::H264High => "H264_HIGH",
+            Self::Vp8 => "VP8",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for VideoCodec {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "DEFAULT_VC",
+            "H264_BASELINE",
+            "H264_MAIN",
+            "H264_HIGH",
+            "VP8",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = VideoCodec;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(VideoCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(VideoCodec::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "DEFAULT_VC" => Ok(VideoCodec::DefaultVc),
+                    "H264_BASELINE" => Ok(VideoCodec::H264Baseline),
+                    "H264_MAIN" => Ok(VideoCodec::H264Main),
+                    "H264_HIGH" => Ok(VideoCodec::H264High),
+                    "VP8" => Ok(VideoCodec::Vp8),
+                    _ => Ok(VideoCodec::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WebhookConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.WebhookConfig", len)?;
+        if true {
+            struct_ser.serialize_field("url", &self.url)?;
+        }
+        if true {
+            struct_ser.serialize_field("signing_key", &self.signing_key)?;
+        }
+        struct_ser.serialize_field("filter_params", &self.filter_params)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WebhookConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "url",
+            "signing_key",
+            "signingKey",
+            "filter_params",
+            "filterParams",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Url,
+            SigningKey,
+            FilterParams,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "url" => Ok(GeneratedField::Url),
+                            "signingKey" | "signing_key" => Ok(GeneratedField::SigningKey),
+                            "filterParams" | "filter_params" => Ok(GeneratedField::FilterParams),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WebhookConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.WebhookConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WebhookConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut url__ = None;
+                let mut signing_key__ = None;
+                let mut filter_params__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Url => {
+                            if url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("url"));
+                            }
+                            url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SigningKey => {
+                            if signing_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("signingKey"));
+                            }
+                            signing_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::FilterParams => {
+                            if filter_params__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filterParams"));
+                            }
+                            filter_params__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(WebhookConfig {
+                    url: url__.unwrap_or_default(),
+                    signing_key: signing_key__.unwrap_or_default(),
+                    filter_params: filter_params__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.WebhookConfig", FIELDS, GeneratedVisitor)
     }
 }

@@ -648,6 +648,8 @@ pub struct Claims {
     pub room: ::prost::alloc::string::String,
     #[prost(string, tag = "8")]
     pub destination_room: ::prost::alloc::string::String,
+    #[prost(bool, tag = "9")]
+    pub room_record: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallResponse {
@@ -1191,6 +1193,9 @@ pub struct RoomSettings {
     pub metadata: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "5")]
     pub agents: ::prost::alloc::vec::Vec<AgentSettings>,
+    /// An encrypted livekit.RoomEgress.
+    #[prost(bytes = "bytes", optional, tag = "6")]
+    pub egress: ::core::option::Option<::prost::bytes::Bytes>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AgentSettings {
@@ -1361,6 +1366,8 @@ pub struct RoomFacts {
     pub participants: u32,
     #[prost(uint32, tag = "9")]
     pub publishers: u32,
+    #[prost(bool, tag = "10")]
+    pub is_recorded: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ParticipantQuery {

@@ -196,11 +196,11 @@ async fn warnings_for_settings_without_effect() {
     let wishes = json!({"recording": true, "dtmf": true, "phoneNumbers": []});
     let now = servers.patched(&quiet, &wishes).await;
     let warnings = now["warnings"].as_array().expect("a list");
-    for (warning, field) in warnings.iter().zip(["recording", "dtmf", "phoneNumbers"]) {
+    for (warning, field) in warnings.iter().zip(["dtmf", "phoneNumbers"]) {
         let warning = warning.as_str().expect("a text");
         assert!(warning.starts_with(&format!("{field} ")), "{warning}");
     }
-    assert_eq!(warnings.len(), 3);
+    assert_eq!(warnings.len(), 2);
     servers.stop().await;
 }
 

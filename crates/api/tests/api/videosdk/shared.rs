@@ -43,7 +43,7 @@ async fn reference_example() {
         "includeHeaders": "ALL",
         "headersToAttributes": {},
         "priority": 0,
-        "warnings": ["recording has no effect: calls are not recorded"],
+        "warnings": [],
         "createdAt": rule["createdAt"],
         "updatedAt": now["updatedAt"],
     });

@@ -1,0 +1,41 @@
+//! LiveKit's templates for file names.
+
+/// The longest value of a placeholder, in octets. File systems allow 255 for a whole name.
+const LONGEST_VALUE: usize = 80;
+
+/// Replaces placeholders such as `{room_name}`, and returns a path that stays below its directory. Callers choose parts
+/// of the values, so these cannot add folders.
+pub(super) fn expand(template: &str, values: &[(&str, &str)]) -> String {
+    let mut path = template.replace(char::is_control, "_");
+    for (name, value) in values {
+        let value = &value[..value.floor_char_boundary(LONGEST_VALUE)];
+        let is_unusual =
+            |character: char| !character.is_alphanumeric() && !"+-.@".contains(character);
+        path = path.replace(&format!("{{{name}}}"), &value.replace(is_unusual, "_"));
+    }
+    let segments = path
+        .split('/')
+        .filter(|segment| !matches!(*segment, "" | "." | ".."));
+    segments.collect::<Vec<_>>().join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_stay_below_the_directory() {
+        for (template, room, path) in [
+            (
+                "calls/{room_name}-1",
+                "call-_+4930_x",
+                "calls/call-_+4930_x-1",
+            ),
+            ("/out//./{room_name}", "a/b {c}", "out/a_b__c_"),
+            ("../{room_name}/a\n", "..", "a_"),
+            ("{room_name}", &"ä".repeat(100), &"ä".repeat(40)),
+        ] {
+            assert_eq!(expand(template, &[("room_name", room)]), path);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! Recordings: LiveKit's `Egress` service, and those that rules and rooms request. `tandem-recorder` makes them.
+
+mod automatic;
+mod events;
+mod file_name;
+mod from_wire;
+pub(crate) mod links;
+mod recordings;
+mod service;
+mod to_wire;
+
+pub(crate) use recordings::Recordings;
+pub use recordings::{CallLayout, RecordingsConfig};

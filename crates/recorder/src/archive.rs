@@ -1,0 +1,343 @@
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io;
+use std::ops::Range;
+use std::os::unix::fs::FileExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use object_store::ObjectStoreExt as _;
+use object_store::aws::AmazonS3;
+use object_store::path::Path as Key;
+use tokio::sync::OnceCell;
+
+use crate::cipher::{Cipher, PREAMBLE, decrypt, encrypt};
+use crate::error::blocking;
+use crate::http_client::HttpClient;
+use crate::index::{Index, remove_file};
+use crate::recording::{Store, unix_nanos};
+use crate::{
+    Bucket, RecorderConfig, Recording, RecordingError, RecordingEvent, RecordingEvents,
+    RecordingId, Status, bucket,
+};
+
+/// The most stored octets of a [`FilePart`].
+const PART_OCTETS: u64 = 1 << 20;
+
+/// A part of an audio file, decrypted.
+pub struct FilePart {
+    pub data: Vec<u8>,
+    /// The position of the next part; `None` after the last.
+    pub next: Option<u64>,
+}
+
+/// The files of recordings and their index.
+pub(crate) struct Archive {
+    pub(crate) config: RecorderConfig,
+    pub(crate) key: [u8; 32],
+    index: Arc<Index>,
+    events: Arc<dyn RecordingEvents>,
+    /// Created on first use, because most nodes have no bucket.
+    http: OnceCell<HttpClient>,
+    claimed: Mutex<BTreeSet<RecordingId>>,
+}
+
+/// The exclusive right to change a recording, so that an upload cannot restore one that is being deleted.
+pub(crate) struct Claim {
+    archive: Arc<Archive>,
+    id: RecordingId,
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.archive.claimed().remove(&self.id);
+    }
+}
+
+impl Archive {
+    pub(crate) fn new(
+        config: RecorderConfig,
+        key: [u8; 32],
+        events: Arc<dyn RecordingEvents>,
+    ) -> Self {
+        Self {
+            index: Arc::new(Index::new(config.index_dir.clone())),
+            config,
+            key,
+            events,
+            http: OnceCell::new(),
+            claimed: Mutex::default(),
+        }
+    }
+
+    /// `None` while another task has the claim.
+    pub(crate) fn claim(self: &Arc<Self>, id: RecordingId) -> Option<Claim> {
+        let is_free = self.claimed().insert(id);
+        is_free.then(|| Claim {
+            archive: Arc::clone(self),
+            id,
+        })
+    }
+
+    pub(crate) async fn with_index<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Index) -> T + Send + 'static,
+    ) -> T {
+        let index = Arc::clone(&self.index);
+        blocking(move || work(&index)).await
+    }
+
+    pub(crate) async fn get(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        self.with_index(move |index| index.get(id))
+            .await
+            .ok_or(RecordingError::Unknown)
+    }
+
+    /// Saves a change and reports it.
+    pub(crate) async fn publish(&self, event: RecordingEvent, recording: &Recording) {
+        let saved = recording.clone();
+        self.with_index(move |index| index.save(&saved)).await;
+        self.events.recording_event(event, recording).await;
+        if recording.status.is_final() {
+            let id = recording.id;
+            self.with_index(move |index| index.close(id)).await;
+        }
+    }
+
+    /// The store for a new recording.
+    pub(crate) fn store(&self, requested: Option<&Bucket>) -> Store {
+        match (requested, &self.config.bucket) {
+            (Some(bucket), _) => {
+                let json = serde_json::to_vec(bucket).expect("texts have a form in JSON");
+                Store::RequestedBucket(BASE64_STANDARD.encode(encrypt(&self.key, &json)))
+            }
+            (None, Some(_)) => Store::NodeBucket,
+            (None, None) => Store::Directory,
+        }
+    }
+
+    /// Creates the file of a recording in the directory, and never replaces another.
+    pub(crate) async fn create_file(&self, recording: &mut Recording) -> io::Result<File> {
+        let create = |recording: &Recording| {
+            let path = self.config.dir.join(recording.file_name());
+            blocking(move || create_new(&path))
+        };
+        let (file, path) = match create(recording).await {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                recording.make_name_unique();
+                create(recording).await?
+            }
+            created => created?,
+        };
+        recording.location = path.to_string_lossy().into_owned();
+        Ok(file)
+    }
+
+    /// Ends a recording whose file is no longer written. Without `ended_at`, the last write counts as its end.
+    pub(crate) async fn end(&self, recording: &mut Recording) {
+        let metadata = tokio::fs::metadata(&recording.location).await.ok();
+        recording.size = metadata.as_ref().map_or(0, fs::Metadata::len);
+        let modified_at = metadata
+            .and_then(|metadata| metadata.modified().ok())
+            .map_or(0, unix_nanos);
+        recording
+            .ended_at
+            .get_or_insert(modified_at.max(recording.started_at));
+        let event;
+        (recording.status, event) = match (recording.size, &recording.store) {
+            (0, _) => (Status::Failed, RecordingEvent::Ended),
+            (_, Store::Directory) => (Status::Complete, RecordingEvent::Ended),
+            (_, Store::NodeBucket | Store::RequestedBucket(_)) => {
+                (Status::Uploading, RecordingEvent::Updated)
+            }
+        };
+        if recording.status == Status::Failed {
+            recording
+                .error
+                .get_or_insert_with(|| "the file is missing or empty".to_owned());
+        } else if let Some(error) = recording.error.take() {
+            recording
+                .labels
+                .notices
+                .push(format!("the end is missing: {error}"));
+        }
+        self.publish(event, recording).await;
+    }
+
+    /// Does the remaining work for a recording without a session: after its end, a crash or a failed upload.
+    pub(crate) async fn complete(self: &Arc<Self>, id: RecordingId) {
+        let Some(_claim) = self.claim(id) else { return };
+        let Ok(mut recording) = self.get(id).await else {
+            return;
+        };
+        match recording.status {
+            Status::Starting | Status::Active | Status::Paused => {
+                recording
+                    .labels
+                    .notices
+                    .push("the node stopped during the recording".to_owned());
+                self.end(&mut recording).await;
+            }
+            Status::Uploading => {}
+            Status::Complete | Status::Failed => {
+                if self
+                    .with_index(move |index| index.may_be_unreported(id))
+                    .await
+                {
+                    self.publish(RecordingEvent::Ended, &recording).await;
+                } else {
+                    return self
+                        .with_index(move |index| {
+                            index.save(&recording);
+                            index.close(id);
+                        })
+                        .await;
+                }
+            }
+        }
+        if recording.status == Status::Uploading {
+            self.move_to_bucket(recording).await;
+        }
+    }
+
+    async fn move_to_bucket(&self, mut recording: Recording) {
+        match self.upload(&mut recording).await {
+            Ok(url) => {
+                let local = std::mem::replace(&mut recording.location, url);
+                (recording.status, recording.error) = (Status::Complete, None);
+                self.publish(RecordingEvent::Ended, &recording).await;
+                if let Err(error) = tokio::fs::remove_file(local).await {
+                    recording.report("delete", &error);
+                }
+            }
+            Err(error) => {
+                recording.report("upload", &error);
+                if recording.error.is_none() {
+                    recording.error =
+                        Some(format!("the upload failed and will be repeated: {error}"));
+                    self.publish(RecordingEvent::Updated, &recording).await;
+                }
+            }
+        }
+    }
+
+    /// Returns the URL of the object.
+    async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
+        let bucket = self.bucket(recording)?;
+        let store = self.connect(&bucket).await?;
+        // Credentials that may only write cannot find an earlier object, which is then replaced.
+        if store.head(&key(recording)?).await.is_ok() {
+            recording.make_name_unique();
+        }
+        let content_type = match recording.is_encrypted {
+            true => "application/octet-stream".to_owned(),
+            false => format!("audio/{}", recording.format.extension()),
+        };
+        let file = tokio::fs::File::open(&recording.location).await?;
+        bucket::upload(&store, &key(recording)?, file, content_type).await?;
+        Ok(format!("{}/{}", bucket.url(), recording.file_name()))
+    }
+
+    /// Deletes the file, then the entry, so that no file is forgotten.
+    pub(crate) async fn delete(
+        self: &Arc<Self>,
+        id: RecordingId,
+    ) -> Result<Recording, RecordingError> {
+        let _claim = self.claim(id).ok_or(RecordingError::InProgress)?;
+        let recording = self.get(id).await?;
+        self.delete_file(&recording)
+            .await
+            .inspect_err(|error| recording.report("delete", error))?;
+        self.with_index(move |index| index.remove(id)).await?;
+        Ok(recording)
+    }
+
+    async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
+        if !recording.is_in_bucket() {
+            let path = PathBuf::from(&recording.location);
+            return blocking(move || remove_file(&path)).await;
+        }
+        let store = self.connect(&self.bucket(recording)?).await?;
+        match store.delete(&key(recording)?).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(()),
+            deleted => Ok(deleted?),
+        }
+    }
+
+    pub(crate) async fn read(&self, recording: &Recording, position: u64) -> io::Result<FilePart> {
+        let start = if recording.is_encrypted {
+            position.max(PREAMBLE)
+        } else {
+            position
+        };
+        let end = start.saturating_add(PART_OCTETS).min(recording.size);
+        let mut data = self.read_stored(recording, start..end).await?;
+        let mut next = end;
+        if recording.is_encrypted && !data.is_empty() {
+            let cipher =
+                Cipher::of_file(&self.key, &self.read_stored(recording, 0..PREAMBLE).await?);
+            let stored = std::mem::take(&mut data);
+            next = cipher.open(start, &mut stored.as_slice(), &mut data)?;
+        }
+        let next = (end < recording.size && next > start).then_some(next);
+        Ok(FilePart { data, next })
+    }
+
+    async fn read_stored(&self, recording: &Recording, range: Range<u64>) -> io::Result<Vec<u8>> {
+        if range.is_empty() {
+            return Ok(Vec::new());
+        }
+        if recording.is_in_bucket() {
+            let store = self.connect(&self.bucket(recording)?).await?;
+            return Ok(store.get_range(&key(recording)?, range).await?.into());
+        }
+        let path = recording.location.clone();
+        blocking(move || {
+            let mut data = vec![0; (range.end - range.start) as usize];
+            File::open(path)?.read_exact_at(&mut data, range.start)?;
+            Ok(data)
+        })
+        .await
+    }
+
+    fn bucket(&self, recording: &Recording) -> io::Result<Bucket> {
+        let Store::RequestedBucket(sealed) = &recording.store else {
+            return self.config.bucket.clone().ok_or_else(|| {
+                io::Error::other("the node no longer has a bucket: set `[recordings.s3]` again")
+            });
+        };
+        let (sealed, mut json) = (
+            BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?,
+            Vec::new(),
+        );
+        decrypt(&self.key, &mut sealed.as_slice(), &mut json)?;
+        Ok(serde_json::from_slice(&json)?)
+    }
+
+    async fn connect(&self, bucket: &Bucket) -> io::Result<AmazonS3> {
+        let http = self
+            .http
+            .get_or_try_init(|| blocking(HttpClient::new))
+            .await?;
+        bucket.connect(http.clone())
+    }
+
+    fn claimed(&self) -> MutexGuard<'_, BTreeSet<RecordingId>> {
+        self.claimed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn key(recording: &Recording) -> io::Result<Key> {
+    Key::parse(recording.file_name()).map_err(io::Error::other)
+}
+
+/// Creates a file and its folders. Also returns its absolute path.
+fn create_new(path: &Path) -> io::Result<(File, PathBuf)> {
+    let path = std::path::absolute(path)?;
+    let folder = path.parent().expect("the file is in a directory");
+    fs::create_dir_all(folder)?;
+    let file = File::create_new(&path)?;
+    File::open(folder)?.sync_all()?;
+    Ok((file, path))
+}

@@ -1,0 +1,132 @@
+use std::fs::File;
+use std::io;
+use std::os::unix::fs::FileExt as _;
+use std::sync::Arc;
+
+use tandem_audio::{Downsampler, EDGE_FRAME};
+
+use crate::cipher::Cipher;
+use crate::format::FileEncoder;
+use crate::timeline::Frame;
+use crate::{Format, SampleRate};
+
+/// Octets that wait in memory while the disk is full: a minute of stereo WAV at 16 kHz.
+const MAX_PENDING: usize = 4 << 20;
+/// Free space that recordings leave to the replicated log: this many octets, or a twentieth of a smaller disk.
+const RESERVED_OCTETS: u64 = 128 << 20;
+
+/// A growing audio file, which can be played after every [`Self::flush`].
+pub(crate) struct AudioFile {
+    file: Arc<File>,
+    /// One for each channel; `None` at the rate of rooms.
+    downsamplers: Vec<Option<Downsampler>>,
+    encoder: Box<dyn FileEncoder>,
+    cipher: Option<Cipher>,
+    header_position: u64,
+    written: u64,
+    pending: Vec<u8>,
+}
+
+impl AudioFile {
+    /// With a key, the file is encrypted.
+    pub(crate) fn new(
+        file: Arc<File>,
+        format: Format,
+        channels: u8,
+        rate: SampleRate,
+        key: Option<&[u8; 32]>,
+    ) -> Self {
+        let (cipher, preamble) = key.map(Cipher::create).unzip();
+        let pending = preamble.unwrap_or_default();
+        let downsampler =
+            |_| (rate != SampleRate::FULLBAND).then(|| Downsampler::new(rate.hertz()));
+        let mut file = Self {
+            file,
+            downsamplers: (0..channels).map(downsampler).collect(),
+            encoder: format.encoder(channels, rate),
+            cipher,
+            header_position: pending.len() as u64,
+            written: 0,
+            pending,
+        };
+        file.append(file.encoder.header());
+        file
+    }
+
+    pub(crate) fn add(&mut self, frame: &Frame) {
+        let mut buffers = [[0; EDGE_FRAME]; 2];
+        let channels = self.downsamplers.iter_mut().zip(frame).zip(&mut buffers);
+        let channels = channels.map(|((downsampler, samples), buffer)| match downsampler {
+            Some(downsampler) => downsampler.process(samples, buffer),
+            None => samples,
+        });
+        self.encoder.add(&channels.collect::<Vec<_>>());
+    }
+
+    /// Writes the added audio, then the header that states its length. After an error, the next call writes both.
+    pub(crate) fn flush(&mut self, is_last: bool) -> io::Result<()> {
+        let octets = self.encoder.take(is_last);
+        self.append(octets);
+        check_space(&self.file)?;
+        self.file.write_all_at(&self.pending, self.written)?;
+        self.written += std::mem::take(&mut self.pending).len() as u64;
+        let header = self.stored(self.header_position, self.encoder.header());
+        self.file.write_all_at(&header, self.header_position)
+    }
+
+    /// Whether no more audio can wait for the disk.
+    pub(crate) fn is_congested(&self) -> bool {
+        self.pending.len() > MAX_PENDING
+    }
+
+    fn append(&mut self, octets: Vec<u8>) {
+        let position = self.written + self.pending.len() as u64;
+        self.pending.extend(self.stored(position, octets));
+    }
+
+    fn stored(&self, position: u64, octets: Vec<u8>) -> Vec<u8> {
+        match &self.cipher {
+            Some(cipher) => cipher.seal(position, &octets),
+            None => octets,
+        }
+    }
+}
+
+fn check_space(file: &File) -> io::Result<()> {
+    let disk = nix::sys::statvfs::fstatvfs(file)?;
+    let [free, all] = [disk.blocks_available(), disk.blocks()]
+        .map(|blocks| blocks.saturating_mul(disk.fragment_size()));
+    if free < RESERVED_OCTETS.min(all / 20) {
+        return Err(io::Error::new(
+            io::ErrorKind::StorageFull,
+            "the disk is full",
+        ));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read as _;
+
+    use super::*;
+
+    #[test]
+    fn audio_of_a_failed_write_is_written_later() {
+        let disk = Arc::new(tempfile::tempfile().expect("a file"));
+        let full = File::create("/dev/full").expect("a device that takes nothing");
+        let mut file = AudioFile::new(Arc::new(full), Format::Wav, 2, SampleRate::FULLBAND, None);
+        file.add(&[[1; 960], [2; 960]]);
+        assert!(file.flush(false).is_err());
+        file.file = Arc::clone(&disk);
+        file.add(&[[3; 960], [4; 960]]);
+        file.flush(false).expect("written");
+        let mut octets = Vec::new();
+        (&*disk).read_to_end(&mut octets).expect("read");
+        assert_eq!(octets[40..44], 7_680_u32.to_le_bytes());
+        assert_eq!(
+            octets[44..],
+            [[1, 0, 2, 0].repeat(960), [3, 0, 4, 0].repeat(960)].concat()
+        );
+    }
+}

@@ -1,0 +1,27 @@
+use std::path::PathBuf;
+use std::time::Duration;
+
+use crate::Bucket;
+
+/// Settings of the recorder.
+#[derive(Clone)]
+pub struct RecorderConfig {
+    /// The directory of the audio files. Files for a bucket stay here until they are uploaded.
+    pub dir: PathBuf,
+    /// The directory of the index, which has a small file for each recording.
+    pub index_dir: PathBuf,
+    /// The store for recordings that name none; `None` keeps them in `dir`.
+    pub bucket: Option<Bucket>,
+    /// Whether new files are encrypted.
+    pub encrypts: bool,
+    /// Recordings are deleted this long after their end; `None` keeps them.
+    pub retention: Option<Duration>,
+    pub pause_keys: PauseKeys,
+}
+
+/// Sequences of DTMF keys that control all recordings of a room. An empty one is never recognised; equal ones toggle.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct PauseKeys {
+    pub pause: String,
+    pub resume: String,
+}

@@ -1,0 +1,77 @@
+//! File formats. Their encoders do no I/O.
+
+mod ogg_opus;
+mod wav;
+
+use serde::{Deserialize, Serialize};
+
+/// The format of an audio file.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Format {
+    /// 16-bit PCM.
+    Wav,
+    /// Opus in Ogg (RFC 7845): a tenth of the size of WAV, but it takes processor time to encode.
+    Ogg,
+}
+
+/// A sample rate that files can have.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+pub struct SampleRate(u16);
+
+/// Converts audio to the octets of a file.
+pub(crate) trait FileEncoder: Send {
+    /// Adds 20 ms of each channel.
+    fn add(&mut self, channels: &[&[i16]]);
+
+    /// The octets to append to the file, which can then be played.
+    fn take(&mut self, is_last: bool) -> Vec<u8>;
+
+    /// The beginning of a file with all audio so far. Its length never changes.
+    fn header(&self) -> Vec<u8>;
+}
+
+impl Format {
+    /// The extension of file names, without the dot.
+    #[must_use]
+    pub fn extension(self) -> &'static str {
+        match self {
+            Self::Wav => "wav",
+            Self::Ogg => "ogg",
+        }
+    }
+
+    /// The format with this [`Self::extension`], in any case.
+    #[must_use]
+    pub fn of_extension(extension: &str) -> Option<Self> {
+        [Self::Wav, Self::Ogg]
+            .into_iter()
+            .find(|format| format.extension().eq_ignore_ascii_case(extension))
+    }
+
+    pub(crate) fn encoder(self, channels: u8, rate: SampleRate) -> Box<dyn FileEncoder> {
+        match self {
+            Self::Wav => Box::new(wav::Wav::new(channels, rate)),
+            Self::Ogg => Box::new(ogg_opus::OggOpus::new(channels, rate)),
+        }
+    }
+}
+
+impl SampleRate {
+    /// 16 kHz: all that G.722 carries, and the rate of most speech recognition.
+    pub const WIDEBAND: Self = Self(16_000);
+    /// 48 kHz: the rate of rooms.
+    pub const FULLBAND: Self = Self(48_000);
+
+    /// `None` unless `hertz` is 8,000, 16,000 or 48,000.
+    #[must_use]
+    pub fn new(hertz: i64) -> Option<Self> {
+        [Self(8_000), Self::WIDEBAND, Self::FULLBAND]
+            .into_iter()
+            .find(|rate| i64::from(rate.0) == hertz)
+    }
+
+    pub(crate) fn hertz(self) -> u32 {
+        self.0.into()
+    }
+}

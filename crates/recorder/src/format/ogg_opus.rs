@@ -1,0 +1,126 @@
+use ogg::{PacketWriteEndInfo, PacketWriter};
+use tandem_audio::{Encoder, ROOM_FRAME};
+use tandem_rtp_proto::Codec;
+use tandem_rtp_proto::sdp::OpusPreferences;
+
+use super::{FileEncoder, SampleRate};
+
+/// The delay of the encoder in samples at 48 kHz, which players skip (RFC 7845 §4.2).
+const PRE_SKIP: u16 = 312;
+
+/// A packet with 20 ms of silence (CELT, one frame).
+const SILENT_PACKET: [u8; 3] = [0xF8, 0xFF, 0xFE];
+/// The comment header with a vendor and no comments (RFC 7845 §5.2).
+const OPUS_TAGS: &[u8] = b"OpusTags\x06\0\0\0Tandem\0\0\0\0";
+
+/// Encodes Opus in Ogg (RFC 7845).
+///
+/// Each channel is a stream of its own. Coupled stereo would let one speaker leak into the other's channel.
+pub(super) struct OggOpus {
+    encoders: Vec<Encoder>,
+    writer: PacketWriter<'static, Vec<u8>>,
+    serial: u32,
+    header: Vec<u8>,
+    /// The last packet is held back, because the writer must learn with it whether a page or the stream ends.
+    held: Option<Vec<u8>>,
+    /// Samples at 48 kHz up to the end of the held packet.
+    granule_position: u64,
+}
+
+impl OggOpus {
+    pub(super) fn new(channels: u8, rate: SampleRate) -> Self {
+        let preferences = OpusPreferences {
+            max_playback_rate: rate.0,
+            has_inband_fec: false,
+            ..OpusPreferences::default()
+        };
+        let mut ogg = Self {
+            encoders: (0..channels).map(|_| Encoder::opus(preferences)).collect(),
+            writer: PacketWriter::new(Vec::new()),
+            serial: rand::random(),
+            header: Vec::new(),
+            held: None,
+            granule_position: 0,
+        };
+        for packet in [opus_head(channels, rate), OPUS_TAGS.to_vec()] {
+            ogg.held = Some(packet);
+            ogg.write_held(PacketWriteEndInfo::EndPage);
+        }
+        ogg.header = std::mem::take(ogg.writer.inner_mut());
+        ogg
+    }
+
+    /// Joins the packets of all channels. All but the last state their length (RFC 7845 §3, RFC 6716 Appendix B).
+    fn hold(&mut self, mut packets: Vec<Vec<u8>>) {
+        self.write_held(PacketWriteEndInfo::NormalPacket);
+        for packet in packets.iter_mut().rev().skip(1) {
+            // Lengths below 252 take one octet (RFC 6716 §3.2.1).
+            let length = u8::try_from(packet.len() - 1).expect("at most 160 octets");
+            packet.insert(1, length);
+        }
+        self.held = Some(packets.concat());
+        self.granule_position += ROOM_FRAME as u64;
+    }
+
+    fn write_held(&mut self, end: PacketWriteEndInfo) {
+        if let Some(packet) = self.held.take() {
+            let written = self
+                .writer
+                .write_packet(packet, self.serial, end, self.granule_position);
+            written.expect("a vector takes all octets");
+        }
+    }
+}
+
+impl FileEncoder for OggOpus {
+    fn add(&mut self, channels: &[&[i16]]) {
+        let packets = self
+            .encoders
+            .iter_mut()
+            .zip(channels)
+            .map(|(encoder, samples)| {
+                let mut packet = [0; Codec::FRAME_OCTETS];
+                match encoder.encode(samples, &mut packet) {
+                    0 => SILENT_PACKET.to_vec(),
+                    length => packet[..length].to_vec(),
+                }
+            });
+        let packets = packets.collect();
+        self.hold(packets);
+    }
+
+    fn take(&mut self, is_last: bool) -> Vec<u8> {
+        if is_last {
+            // The last page needs a packet, even if all audio is written.
+            self.hold(vec![SILENT_PACKET.to_vec(); self.encoders.len()]);
+            self.write_held(PacketWriteEndInfo::EndStream);
+        } else {
+            self.write_held(PacketWriteEndInfo::EndPage);
+        }
+        std::mem::take(self.writer.inner_mut())
+    }
+
+    fn header(&self) -> Vec<u8> {
+        self.header.clone()
+    }
+}
+
+/// The identification header (RFC 7845 §5.1).
+fn opus_head(channels: u8, rate: SampleRate) -> Vec<u8> {
+    let (version, output_gain) = (1, 0_i16);
+    // The mapping family; for stereo also the numbers of streams and of coupled ones, and the stream of each channel.
+    let mapping: &[u8] = if channels == 1 {
+        &[0]
+    } else {
+        &[1, 2, 0, 0, 1]
+    };
+    [
+        &b"OpusHead"[..],
+        &[version, channels],
+        &PRE_SKIP.to_le_bytes(),
+        &rate.hertz().to_le_bytes(),
+        &output_gain.to_le_bytes(),
+        mapping,
+    ]
+    .concat()
+}

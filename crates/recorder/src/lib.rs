@@ -1,0 +1,37 @@
+//! Audio recordings of calls and rooms.
+//!
+//! ```text
+//! media thread ─► Timeline ─► AudioFile (WAV or Ogg/Opus, encrypted or not) ─► directory ─► bucket
+//!                 └────────── one Session for each recording ──────────┘       └── Archive ──────┘
+//! ```
+//!
+//! A recorder is a hidden participant of a room on this node. `tandem-api` decides which recordings start. Read
+//! [`Recorder`] and `session.rs` first.
+
+mod archive;
+mod audio_file;
+mod bucket;
+mod cipher;
+mod config;
+mod error;
+mod format;
+mod http_client;
+mod id;
+mod index;
+mod participant;
+mod recorder;
+mod recording;
+mod session;
+mod timeline;
+
+pub use archive::FilePart;
+pub use bucket::Bucket;
+pub use cipher::decrypt;
+pub use config::{PauseKeys, RecorderConfig};
+pub use error::RecordingError;
+pub use format::{Format, SampleRate};
+pub use id::RecordingId;
+pub use index::Filter;
+pub use participant::Layout;
+pub use recorder::{Recorder, RecorderOwner};
+pub use recording::{Labels, Recording, RecordingEvent, RecordingEvents, Request, Status};

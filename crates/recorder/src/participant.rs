@@ -1,0 +1,169 @@
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use tandem_audio::ROOM_FRAME;
+use tandem_model::{ParticipantSid, TrackId};
+use tandem_rooms::{
+    ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate, VoiceSource,
+};
+use tokio::sync::Notify;
+
+use crate::PauseKeys;
+use crate::timeline::Timeline;
+
+/// The voices in the channels of a file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Layout {
+    /// Mono: all voices.
+    Mix,
+    /// Mono: all audio tracks of one participant.
+    Participant(ParticipantSid),
+    /// Mono: one track.
+    Track(TrackId),
+    /// Stereo: one participant on the left, all others on the right.
+    ParticipantLeft(ParticipantSid),
+    /// Stereo: one participant on the left, silence on the right.
+    OnlyLeft(ParticipantSid),
+    /// Stereo: participants of one kind on the left, all others on the right.
+    KindLeft(ParticipantKind),
+    /// Stereo: tracks take the left and the right channel in turn.
+    Alternate,
+}
+
+impl Layout {
+    pub(crate) fn channels(&self) -> u8 {
+        match self {
+            Self::Mix | Self::Participant(_) | Self::Track(_) => 1,
+            Self::ParticipantLeft(_) | Self::OnlyLeft(_) | Self::KindLeft(_) | Self::Alternate => 2,
+        }
+    }
+
+    fn channel(&self, source: &VoiceSource) -> Option<usize> {
+        match self {
+            Self::Mix => Some(0),
+            Self::Participant(sid) | Self::OnlyLeft(sid) => (source.publisher == *sid).then_some(0),
+            Self::Track(track) => (source.track == *track).then_some(0),
+            Self::ParticipantLeft(sid) => Some(usize::from(source.publisher != *sid)),
+            Self::KindLeft(kind) => Some(usize::from(source.kind != *kind)),
+            Self::Alternate => Some(source.number % 2),
+        }
+    }
+}
+
+/// The side of a recording that is in the room. Pauses and the end take effect here at once, however slow the disk is.
+pub(crate) struct Participant {
+    pub(crate) layout: Layout,
+    keys: PauseKeys,
+    /// Media threads take this lock, so it is held for one frame at most.
+    state: Mutex<State>,
+    /// Wakes the session after a pause, a resumption or the end.
+    pub(crate) changed: Notify,
+}
+
+pub(crate) struct State {
+    pub(crate) timeline: Timeline,
+    pub(crate) is_paused: bool,
+    pub(crate) ended_at: Option<Instant>,
+    /// The last keys, if they are the beginning of the sequence that pauses or resumes.
+    pressed: String,
+}
+
+impl Participant {
+    pub(crate) fn new(layout: Layout, keys: PauseKeys, start: Instant) -> Self {
+        let state = State {
+            timeline: Timeline::new(start),
+            is_paused: false,
+            ended_at: None,
+            pressed: String::new(),
+        };
+        Self {
+            layout,
+            keys,
+            state: Mutex::new(state),
+            changed: Notify::new(),
+        }
+    }
+
+    pub(crate) fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn set_paused(&self, is_paused: bool) {
+        self.state().is_paused = is_paused;
+        self.changed.notify_one();
+    }
+
+    fn press(&self, key: char) {
+        let mut state = self.state();
+        let sequence = if state.is_paused {
+            &self.keys.resume
+        } else {
+            &self.keys.pause
+        };
+        state.pressed.push(key);
+        while !sequence.starts_with(&state.pressed) {
+            state.pressed.remove(0);
+        }
+        if !sequence.is_empty() && state.pressed == *sequence {
+            state.pressed.clear();
+            state.is_paused = !state.is_paused;
+            self.changed.notify_one();
+        }
+    }
+}
+
+impl ParticipantSink for Participant {
+    /// A removal is also reported by [`RecorderSink::end`].
+    fn room_event(&self, _event: RoomEvent) {}
+
+    fn room_update(&self, update: &RoomUpdate) {
+        if let RoomUpdate::Data(data) = update
+            && let Some(key) = data.key
+        {
+            self.press(key);
+        }
+    }
+}
+
+impl RecorderSink for Participant {
+    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16; ROOM_FRAME]) {
+        let Some(channel) = self.layout.channel(source) else {
+            return;
+        };
+        let mut state = self.state();
+        if !state.is_paused && state.ended_at.is_none() {
+            state.timeline.add(channel, at, samples);
+        }
+    }
+
+    fn end(&self) {
+        self.state().ended_at.get_or_insert_with(Instant::now);
+        self.changed.notify_one();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn key_sequences_pause_and_resume() {
+        for (pause, resume, pressed, is_paused) in [
+            ("*7", "*8", "1**7", true),
+            ("*7", "*8", "*17", false),
+            ("*7", "*8", "*7*74111", true),
+            ("*7", "*8", "*74111*8", false),
+            ("**", "**", "***", true),
+            ("**", "**", "****", false),
+            ("", "", "*7", false),
+        ] {
+            let keys = PauseKeys {
+                pause: pause.into(),
+                resume: resume.into(),
+            };
+            let participant = Participant::new(Layout::Mix, keys, Instant::now());
+            pressed.chars().for_each(|key| participant.press(key));
+            assert_eq!(participant.state().is_paused, is_paused, "{pressed}");
+        }
+    }
+}

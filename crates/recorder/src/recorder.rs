@@ -1,0 +1,301 @@
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use futures::StreamExt as _;
+use tandem_model::Timestamp;
+use tandem_rooms::{RecorderSink as _, Rooms};
+use tandem_telemetry::instruments;
+use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::task::JoinSet;
+
+use crate::archive::Archive;
+use crate::index::Index;
+use crate::participant::Participant;
+use crate::recording::now;
+use crate::session::Session;
+use crate::{
+    FilePart, Filter, RecorderConfig, Recording, RecordingError, RecordingEvents, RecordingId,
+    Request, Status,
+};
+
+/// The most recordings in progress on a node.
+pub(crate) const MAX_RECORDINGS: usize = 4_096;
+/// The most first attempts to upload at a time, and the most repeated ones.
+const MAX_UPLOADS: usize = 8;
+/// The most files that wait for their first upload. Further ones are uploaded with the failed ones.
+const MAX_WAITING_UPLOADS: usize = 4_096;
+/// The pause between two rounds of repeated uploads, and between two searches for expired recordings.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The recordings of this node. A clone is another handle to the same recordings.
+#[derive(Clone)]
+pub struct Recorder {
+    archive: Arc<Archive>,
+    rooms: Rooms,
+    live: Arc<Mutex<HashMap<RecordingId, Live>>>,
+    sessions: mpsc::Sender<Session>,
+}
+
+/// A recording in progress.
+#[derive(Clone)]
+struct Live {
+    participant: Arc<Participant>,
+    saved: watch::Receiver<Recording>,
+}
+
+/// Owns the tasks of all recordings.
+pub struct RecorderOwner {
+    recorder: Recorder,
+    sessions: mpsc::Receiver<Session>,
+}
+
+impl Recorder {
+    /// `key` encrypts files and the passwords of buckets. Nothing is written until the owner runs.
+    #[must_use]
+    pub fn new(
+        config: RecorderConfig,
+        key: [u8; 32],
+        rooms: Rooms,
+        events: Arc<dyn RecordingEvents>,
+    ) -> (Self, RecorderOwner) {
+        let (sender, sessions) = mpsc::channel(MAX_RECORDINGS);
+        let recorder = Self {
+            archive: Arc::new(Archive::new(config, key, events)),
+            rooms,
+            live: Arc::default(),
+            sessions: sender,
+        };
+        (recorder.clone(), RecorderOwner { recorder, sessions })
+    }
+
+    /// Records from now on, without waiting for the disk.
+    ///
+    /// # Errors
+    /// [`RecordingError::NoRoom`] and [`RecordingError::Busy`].
+    pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
+        let (archive, unix_nanos, started_at) = (Arc::clone(&self.archive), now(), Instant::now());
+        let id = RecordingId::new(unix_nanos, request.room.as_str());
+        let mut live = self.live();
+        let permit = self
+            .sessions
+            .try_reserve()
+            .ok()
+            .filter(|_| live.len() < MAX_RECORDINGS);
+        let (permit, claim) = permit.zip(archive.claim(id)).ok_or(RecordingError::Busy)?;
+        let participant = Arc::new(Participant::new(
+            request.layout,
+            archive.config.pause_keys.clone(),
+            started_at,
+        ));
+        let joined = self.rooms.add_recorder(
+            &request.room,
+            &id.to_string(),
+            request.subject,
+            participant.clone(),
+            Timestamp { unix_nanos },
+        );
+        let handle = joined.map_err(|_| RecordingError::NoRoom)?;
+        let saved = watch::Sender::new(Recording {
+            id,
+            room: request.room.to_string(),
+            labels: request.labels,
+            status: Status::Starting,
+            started_at: unix_nanos,
+            ended_at: None,
+            format: request.format,
+            stem: request.stem,
+            is_encrypted: archive.config.encrypts,
+            store: archive.store(request.bucket.as_ref()),
+            location: String::new(),
+            size: 0,
+            error: None,
+        });
+        live.insert(
+            id,
+            Live {
+                participant: Arc::clone(&participant),
+                saved: saved.subscribe(),
+            },
+        );
+        permit.send(Session {
+            archive,
+            claim,
+            rooms: self.rooms.clone(),
+            handle,
+            participant,
+            sample_rate: request.sample_rate,
+            started_at,
+            saved,
+        });
+        Ok(id)
+    }
+
+    /// The state of a recording. Waits for the file of one that is starting.
+    ///
+    /// # Errors
+    /// [`RecordingError::Unknown`].
+    pub async fn get(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        self.wait_for(id, |saved| saved.status != Status::Starting)
+            .await
+    }
+
+    /// The latest `limit` recordings that match, the latest first.
+    pub async fn list(&self, filter: Filter, limit: usize) -> Vec<Recording> {
+        self.archive
+            .with_index(move |index| index.list(&filter, limit))
+            .await
+    }
+
+    /// Ends a recording, and waits until its file is complete. An upload follows later.
+    ///
+    /// # Errors
+    /// [`RecordingError::Unknown`] and [`RecordingError::Ended`].
+    pub async fn stop(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        self.participant(id).await?.end();
+        self.wait_for(id, |saved| saved.ended_at.is_some()).await
+    }
+
+    /// Pauses or resumes a recording. The list follows when the change is saved.
+    ///
+    /// # Errors
+    /// As [`Self::stop`].
+    pub async fn set_paused(
+        &self,
+        id: RecordingId,
+        is_paused: bool,
+    ) -> Result<Recording, RecordingError> {
+        self.participant(id).await?.set_paused(is_paused);
+        let recording = self.get(id).await?;
+        let status = if is_paused {
+            Status::Paused
+        } else {
+            Status::Active
+        };
+        recording
+            .ended_at
+            .is_none()
+            .then_some(Recording {
+                status,
+                ..recording
+            })
+            .ok_or(RecordingError::Ended)
+    }
+
+    /// Deletes an ended recording with its file.
+    ///
+    /// # Errors
+    /// [`RecordingError::Unknown`], [`RecordingError::InProgress`] and [`RecordingError::Storage`].
+    pub async fn delete(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        self.archive.delete(id).await
+    }
+
+    /// Reads a part of an ended recording. `position` is 0 or [`FilePart::next`].
+    ///
+    /// # Errors
+    /// As [`Self::delete`].
+    pub async fn read(&self, id: RecordingId, position: u64) -> Result<FilePart, RecordingError> {
+        let recording = self.archive.get(id).await?;
+        recording.ended_at.ok_or(RecordingError::InProgress)?;
+        match self.archive.read(&recording, position).await {
+            // The file may have moved to its bucket meanwhile.
+            Err(_) if recording.status == Status::Uploading => Ok(self
+                .archive
+                .read(&self.archive.get(id).await?, position)
+                .await?),
+            part => Ok(part?),
+        }
+    }
+
+    async fn participant(&self, id: RecordingId) -> Result<Arc<Participant>, RecordingError> {
+        let live = self.live().get(&id).cloned();
+        match live.filter(|live| live.saved.borrow().ended_at.is_none()) {
+            Some(live) => Ok(live.participant),
+            None => self.archive.get(id).await.and(Err(RecordingError::Ended)),
+        }
+    }
+
+    async fn wait_for(
+        &self,
+        id: RecordingId,
+        condition: impl FnMut(&Recording) -> bool,
+    ) -> Result<Recording, RecordingError> {
+        let live = self.live().get(&id).cloned();
+        if let Some(mut live) = live {
+            // An error means that the session has ended.
+            let _ = live.saved.wait_for(condition).await;
+        }
+        self.archive.get(id).await
+    }
+
+    fn live(&self) -> MutexGuard<'_, HashMap<RecordingId, Live>> {
+        self.live.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl RecorderOwner {
+    /// Runs until `stop`, then ends all recordings and uploads them. If the future is dropped before that, the next start
+    /// of the node does the rest.
+    pub async fn run(mut self, stop: impl Future<Output = ()>) {
+        let archive = Arc::clone(&self.recorder.archive);
+        let mut sweeps = JoinSet::new();
+        sweeps.spawn(complete_open(Arc::clone(&archive)));
+        if let Some(retention) = archive.config.retention {
+            sweeps.spawn(delete_expired(Arc::clone(&archive), retention));
+        }
+        let (mut sessions, mut uploads) = (JoinSet::new(), JoinSet::new());
+        let upload_slots = Arc::new(Semaphore::new(MAX_UPLOADS));
+        tokio::pin!(stop);
+        loop {
+            instruments::recordings_active(sessions.len());
+            tokio::select! {
+                () = &mut stop, if !self.sessions.is_closed() => {
+                    self.sessions.close();
+                    self.recorder.live().values().for_each(|live| live.participant.end());
+                }
+                Some(session) = self.sessions.recv() => drop(sessions.spawn(session.run())),
+                Some(ended) = sessions.join_next() => {
+                    self.recorder.live().retain(|_, live| live.saved.has_changed().is_ok());
+                    if let Ok(Recording { id, status: Status::Uploading, .. }) = ended
+                        && uploads.len() < MAX_WAITING_UPLOADS
+                    {
+                        uploads.spawn(upload(Arc::clone(&archive), id, Arc::clone(&upload_slots)));
+                    }
+                }
+                Some(_) = uploads.join_next() => {}
+                else => break,
+            }
+        }
+        sweeps.shutdown().await;
+    }
+}
+
+async fn upload(archive: Arc<Archive>, id: RecordingId, slots: Arc<Semaphore>) {
+    let _slot = slots.acquire().await;
+    archive.complete(id).await;
+}
+
+/// Completes the recordings that a crash or a failed upload has left, at the start and periodically.
+async fn complete_open(archive: Arc<Archive>) {
+    loop {
+        let ids = futures::stream::iter(archive.with_index(Index::open_ids).await);
+        ids.for_each_concurrent(MAX_UPLOADS, |id| archive.complete(id))
+            .await;
+        tokio::time::sleep(SWEEP_INTERVAL).await;
+    }
+}
+
+async fn delete_expired(archive: Arc<Archive>, retention: Duration) {
+    let retention_nanos = u64::try_from(retention.as_nanos()).unwrap_or(u64::MAX);
+    loop {
+        let limit = now().saturating_sub(retention_nanos);
+        for id in archive
+            .with_index(move |index| index.ended_before(limit))
+            .await
+        {
+            // The archive reports faults, and the next round tries again.
+            let _ = archive.delete(id).await;
+        }
+        tokio::time::sleep(SWEEP_INTERVAL.min(retention)).await;
+    }
+}

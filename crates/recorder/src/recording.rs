@@ -1,0 +1,154 @@
+use std::time::SystemTime;
+
+use futures::future::BoxFuture;
+use serde::{Deserialize, Serialize};
+use tandem_model::RoomName;
+use tandem_rooms::Subject;
+use tandem_telemetry::instruments;
+
+use crate::{Bucket, Format, Layout, RecordingId, SampleRate};
+
+/// A request to start a recording.
+pub struct Request {
+    pub room: RoomName,
+    pub subject: Subject,
+    pub layout: Layout,
+    pub format: Format,
+    pub sample_rate: SampleRate,
+    /// The path below the directory or in the bucket, without the extension. It must not be absolute or contain `..`.
+    /// If a file has this name already, the id is appended.
+    pub stem: String,
+    /// Replaces the store of the node.
+    pub bucket: Option<Bucket>,
+    pub labels: Labels,
+}
+
+/// Facts about a recording for API clients; not interpreted. Those that do not apply are empty.
+#[derive(Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Labels {
+    pub room_sid: String,
+    pub identity: String,
+    pub track: String,
+    pub call: String,
+    /// The ways in which the recording differs from its request.
+    pub notices: Vec<String>,
+}
+
+/// One recording, which has one file. Its JSON form is the format of the index: new fields need a default.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recording {
+    pub id: RecordingId,
+    pub room: String,
+    pub labels: Labels,
+    pub status: Status,
+    /// The time of the first sample, in Unix nanoseconds.
+    pub started_at: u64,
+    /// In Unix nanoseconds; `None` while audio is recorded.
+    pub ended_at: Option<u64>,
+    pub format: Format,
+    /// As [`Request::stem`].
+    pub(crate) stem: String,
+    pub(crate) is_encrypted: bool,
+    pub(crate) store: Store,
+    /// The path or URL at which the file is now.
+    pub location: String,
+    /// The octets of the stored file; 0 until the recording has ended.
+    pub size: u64,
+    /// The reason for [`Status::Failed`], or for a delay in another status.
+    pub error: Option<String>,
+}
+
+/// The progress of a recording.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Status {
+    /// The file is being created. Audio is already collected.
+    Starting,
+    Active,
+    /// Silence is recorded, so that later audio keeps its place.
+    Paused,
+    /// The file is complete and waits in the directory for its upload.
+    Uploading,
+    Complete,
+    /// No audio could be written.
+    Failed,
+}
+
+/// The final place of a file.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Store {
+    Directory,
+    /// The bucket in the node's current settings, so that an operator can correct them.
+    NodeBucket,
+    /// An encrypted [`Bucket`].
+    RequestedBucket(String),
+}
+
+/// A change of a recording.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecordingEvent {
+    Started,
+    Updated,
+    Ended,
+}
+
+/// Receives the changes of recordings.
+pub trait RecordingEvents: Send + Sync + 'static {
+    /// If the node stops before the future of [`RecordingEvent::Ended`] is ready, the event is repeated at its next start.
+    fn recording_event<'a>(
+        &'a self,
+        event: RecordingEvent,
+        recording: &'a Recording,
+    ) -> BoxFuture<'a, ()>;
+}
+
+impl Status {
+    /// Whether the recording no longer changes.
+    #[must_use]
+    pub fn is_final(self) -> bool {
+        matches!(self, Self::Complete | Self::Failed)
+    }
+}
+
+impl Recording {
+    /// The path below the directory or in the bucket.
+    #[must_use]
+    pub fn file_name(&self) -> String {
+        let suffix = if self.is_encrypted { ".enc" } else { "" };
+        format!("{}.{}{suffix}", self.stem, self.format.extension())
+    }
+
+    /// Takes a name that no other file has.
+    pub(crate) fn make_name_unique(&mut self) {
+        let suffix = format!("-{}", self.id);
+        if !self.stem.ends_with(&suffix) {
+            self.stem.push_str(&suffix);
+        }
+    }
+
+    pub(crate) fn is_in_bucket(&self) -> bool {
+        self.store != Store::Directory && self.status == Status::Complete
+    }
+
+    /// Logs and counts a failed step.
+    pub(crate) fn report(&self, step: &'static str, error: &std::io::Error) {
+        instruments::recording_fault(step);
+        // The full text of a store's error has the file's name, which may contain a phone number.
+        tracing::error!(recording = %self.id, step, cause = %error.kind(), "a recording has a fault: `tandem recording list` shows it");
+    }
+}
+
+pub(crate) fn unix_nanos(time: SystemTime) -> u64 {
+    let since = time
+        .duration_since(SystemTime::UNIX_EPOCH)
+        .unwrap_or_default();
+    u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "an adapter may read the wall clock"
+)]
+pub(crate) fn now() -> u64 {
+    unix_nanos(SystemTime::now())
+}

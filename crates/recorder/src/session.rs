@@ -1,0 +1,147 @@
+use std::fs::File;
+use std::io;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures::FutureExt as _;
+use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
+use tokio::sync::watch;
+
+use crate::archive::{Archive, Claim};
+use crate::audio_file::AudioFile;
+use crate::error::blocking;
+use crate::participant::Participant;
+use crate::{Recording, RecordingEvent, SampleRate, Status};
+
+/// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
+const WRITE_INTERVAL: Duration = Duration::from_millis(400);
+/// Audio is written when it is this old, because a media thread catches up on 200 ms after a stall.
+const MEDIA_DELAY: Duration = Duration::from_millis(220);
+
+/// Writes one recording, from its start to its end.
+pub(crate) struct Session {
+    pub(crate) archive: Arc<Archive>,
+    pub(crate) claim: Claim,
+    pub(crate) rooms: Rooms,
+    pub(crate) handle: ParticipantHandle,
+    pub(crate) participant: Arc<Participant>,
+    pub(crate) sample_rate: SampleRate,
+    pub(crate) started_at: Instant,
+    /// The state as it was last saved.
+    pub(crate) saved: watch::Sender<Recording>,
+}
+
+impl Session {
+    /// Returns the ended recording, which may still need its upload.
+    pub(crate) async fn run(self) -> Recording {
+        let mut recording = self.saved.borrow().clone();
+        match self.archive.create_file(&mut recording).await {
+            Ok(file) => self.record(Arc::new(file), &mut recording).await,
+            Err(error) => {
+                recording.report("start", &error);
+                recording.error = Some(format!(
+                    "the file cannot be created: {error}: check `recordings.dir`"
+                ));
+            }
+        }
+        self.rooms.leave(&self.handle);
+        if self.participant.state().timeline.has_dropped() {
+            recording
+                .labels
+                .notices
+                .push("some audio is missing: the disk or the processor was too slow".to_owned());
+        }
+        self.archive.end(&mut recording).await;
+        // A client that learns of the end may delete the recording at once.
+        drop(self.claim);
+        self.saved.send_replace(recording.clone());
+        recording
+    }
+
+    /// Writing and syncing run side by side: a disk that takes seconds to sync must not keep audio in this process.
+    async fn record(&self, file: Arc<File>, recording: &mut Recording) {
+        let key = recording.is_encrypted.then_some(&self.archive.key);
+        let audio = AudioFile::new(
+            Arc::clone(&file),
+            recording.format,
+            self.participant.layout.channels(),
+            self.sample_rate,
+            key,
+        );
+        let (written, writes) = watch::channel(Ok(()));
+        let (ended_at, ()) = tokio::join!(
+            self.write(Box::new(audio), written),
+            self.sync(&file, writes, recording)
+        );
+        if recording.error.is_none() {
+            let length = u64::try_from((ended_at - self.started_at).as_nanos()).unwrap_or_default();
+            recording.ended_at = Some(recording.started_at + length);
+        }
+    }
+
+    /// Writes until the end, and returns its time. `written` gets the result of each write.
+    async fn write(
+        &self,
+        mut audio: Box<AudioFile>,
+        written: watch::Sender<Result<(), Arc<io::Error>>>,
+    ) -> Instant {
+        loop {
+            let next_at = tokio::time::Instant::now() + WRITE_INTERVAL;
+            let ended_at = self.participant.state().ended_at;
+            let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
+            let participant = Arc::clone(&self.participant);
+            let flushed;
+            (flushed, audio) = blocking(move || {
+                for frame in std::iter::from_fn(|| participant.state().timeline.pop(until)) {
+                    audio.add(&frame);
+                }
+                (audio.flush(ended_at.is_some()), audio)
+            })
+            .await;
+            written.send_modify(|last| *last = flushed.map_err(Arc::new));
+            if let Some(ended_at) = ended_at {
+                return ended_at;
+            }
+            if audio.is_congested() {
+                self.participant.end();
+            }
+            tokio::time::timeout_at(next_at, self.participant.changed.notified())
+                .map(drop)
+                .await;
+        }
+    }
+
+    /// After each write, makes it durable and publishes changes of the state.
+    async fn sync(
+        &self,
+        file: &Arc<File>,
+        mut writes: watch::Receiver<Result<(), Arc<io::Error>>>,
+        recording: &mut Recording,
+    ) {
+        while writes.changed().await.is_ok() {
+            let written = writes.borrow_and_update().clone();
+            let file = Arc::clone(file);
+            let error = written
+                .and(blocking(move || file.sync_data()).await.map_err(Arc::new))
+                .err();
+            if let (Some(error), None) = (&error, &recording.error) {
+                recording.report("write", error);
+            }
+            let event = if recording.status == Status::Starting {
+                RecordingEvent::Started
+            } else {
+                RecordingEvent::Updated
+            };
+            recording.error = error.map(|error| format!("the file cannot be written: {error}"));
+            recording.status = if self.participant.state().is_paused {
+                Status::Paused
+            } else {
+                Status::Active
+            };
+            if *self.saved.borrow() != *recording {
+                self.archive.publish(event, recording).await;
+                self.saved.send_replace(recording.clone());
+            }
+        }
+    }
+}

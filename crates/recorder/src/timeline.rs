@@ -1,0 +1,102 @@
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use tandem_audio::ROOM_FRAME;
+
+const FRAME_MS: u128 = 20;
+/// Frames that may wait for a slow disk: 30 s, or 5.8 MB. Later ones are dropped.
+const MAX_FRAMES: usize = 1_500;
+
+/// 20 ms of the left and the right channel at 48 kHz. Mono uses the left one.
+pub(crate) type Frame = [[i16; ROOM_FRAME]; 2];
+pub(crate) const SILENCE: Frame = [[0; ROOM_FRAME]; 2];
+
+/// Audio that waits to be written. Voices are placed by their time, so gaps and late speakers shift nothing.
+pub(crate) struct Timeline {
+    start: Instant,
+    /// The number of frames before the first of `frames`.
+    taken: usize,
+    frames: VecDeque<Frame>,
+    has_dropped: bool,
+}
+
+impl Timeline {
+    pub(crate) fn new(start: Instant) -> Self {
+        Self {
+            start,
+            taken: 0,
+            frames: VecDeque::new(),
+            has_dropped: false,
+        }
+    }
+
+    /// Mixes a voice into channel 0 or 1.
+    pub(crate) fn add(&mut self, channel: usize, at: Instant, samples: &[i16; ROOM_FRAME]) {
+        let Some(index) = self.index(at) else { return };
+        if index >= MAX_FRAMES {
+            self.has_dropped = true;
+            return;
+        }
+        if index >= self.frames.len() {
+            self.frames.resize(index + 1, SILENCE);
+        }
+        for (sum, sample) in self.frames[index][channel].iter_mut().zip(samples) {
+            *sum = sum.saturating_add(*sample);
+        }
+    }
+
+    /// Takes the next frame, if it has ended by `until`.
+    pub(crate) fn pop(&mut self, until: Instant) -> Option<Frame> {
+        self.index(until).filter(|ended| *ended > 0)?;
+        self.taken += 1;
+        Some(self.frames.pop_front().unwrap_or(SILENCE))
+    }
+
+    /// Whether audio was lost because too much was waiting.
+    pub(crate) fn has_dropped(&self) -> bool {
+        self.has_dropped
+    }
+
+    /// `None` if the frame is before the start, or has been taken.
+    fn index(&self, at: Instant) -> Option<usize> {
+        let number = at.checked_duration_since(self.start)?.as_millis() / FRAME_MS;
+        usize::try_from(number).ok()?.checked_sub(self.taken)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn voices_are_placed_by_time() {
+        let start = Instant::now();
+        let at = |ms| start + Duration::from_millis(ms);
+        let mut timeline = Timeline::new(start);
+        for (channel, ms, sample) in [
+            (0, 47, 1),
+            (1, 7, 30_000),
+            (1, 7, 30_000),
+            (0, 47, 2),
+            (0, 87, 9),
+        ] {
+            timeline.add(channel, at(ms), &[sample; ROOM_FRAME]);
+        }
+        let frames = std::iter::from_fn(|| timeline.pop(at(99)));
+        let firsts: Vec<_> = frames.map(|[left, right]| (left[0], right[0])).collect();
+        assert_eq!(firsts, [(0, i16::MAX), (0, 0), (3, 0), (0, 0)]);
+        // Too late for its frame.
+        timeline.add(0, at(67), &[5; ROOM_FRAME]);
+        assert_eq!(timeline.pop(at(100)).map(|frame| frame[0][0]), Some(9));
+    }
+
+    #[test]
+    fn waiting_audio_is_limited() {
+        let start = Instant::now();
+        let mut timeline = Timeline::new(start);
+        timeline.add(0, start + Duration::from_secs(30), &SILENCE[0]);
+        assert!(timeline.has_dropped() && timeline.frames.is_empty());
+    }
+}

@@ -1,0 +1,120 @@
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+use arc_swap::ArcSwap;
+use tandem_audio::ROOM_FRAME;
+use tandem_model::{ParticipantSid, TrackId};
+use tandem_room::{ParticipantKind, Room, Subject};
+use tandem_rtp_io::{LegId, VoiceSink};
+
+use crate::ParticipantSink;
+use crate::router::MediaRouter;
+
+/// A participant that receives the decoded audio of each track. None of its methods may block.
+pub trait RecorderSink: ParticipantSink {
+    /// Called on a media thread, as [`VoiceSink::voice`].
+    fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16; ROOM_FRAME]);
+
+    /// Called once, when the subject of the recording is gone or the recorder is no longer in the room.
+    fn end(&self);
+}
+
+/// The track that a frame of audio belongs to.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct VoiceSource {
+    pub publisher: ParticipantSid,
+    pub kind: ParticipantKind,
+    pub track: TrackId,
+    /// Counts the tracks of the room from 0, in the order in which recorders first received them.
+    pub number: usize,
+}
+
+/// The recorders of one room, and their connections to its legs.
+#[derive(Default)]
+pub(crate) struct Recorders {
+    /// Shared with media threads, which must not wait for a lock.
+    list: Arc<ArcSwap<Vec<Recorder>>>,
+    /// Legs hold weak references, so a connection ends when it is removed here. A command for that could overtake the
+    /// one of the room that the leg moves to.
+    connections: HashMap<(TrackId, LegId), Arc<dyn VoiceSink>>,
+    next_number: usize,
+}
+
+#[derive(Clone)]
+struct Recorder {
+    sid: ParticipantSid,
+    subject: Subject,
+    sink: Arc<dyn RecorderSink>,
+}
+
+/// Passes the audio of one leg to all recorders.
+struct Connection {
+    source: VoiceSource,
+    list: Arc<ArcSwap<Vec<Recorder>>>,
+}
+
+impl Recorders {
+    pub(crate) fn add(
+        &mut self,
+        sid: ParticipantSid,
+        subject: Subject,
+        sink: Arc<dyn RecorderSink>,
+    ) {
+        let mut list = self.list.load().to_vec();
+        list.push(Recorder { sid, subject, sink });
+        self.list.store(Arc::new(list));
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.list.load().is_empty()
+    }
+
+    /// Follows a change of the room: ends recordings, and connects new tracks.
+    pub(crate) fn follow(&mut self, room: &Room, router: &MediaRouter) {
+        let continues = |recorder: &Recorder| {
+            room.identity(&recorder.sid).is_some() && room.has_subject(&recorder.subject)
+        };
+        let (kept, ended): (Vec<_>, Vec<_>) = self.list.load().iter().cloned().partition(continues);
+        self.list.store(Arc::new(kept));
+        for recorder in ended {
+            recorder.sink.end();
+        }
+        let mut old = std::mem::take(&mut self.connections);
+        for (publisher, track, leg) in router.audio_legs() {
+            let key = (track.clone(), leg);
+            let connection = old.remove(&key).or_else(|| {
+                let connection = self.new_connection(room, publisher, track)?;
+                router.record(leg, Arc::downgrade(&connection));
+                Some(connection)
+            });
+            self.connections
+                .extend(connection.map(|connection| (key, connection)));
+        }
+    }
+
+    fn new_connection(
+        &mut self,
+        room: &Room,
+        publisher: &ParticipantSid,
+        track: &TrackId,
+    ) -> Option<Arc<dyn VoiceSink>> {
+        let source = VoiceSource {
+            publisher: publisher.clone(),
+            kind: room.participant_by_sid(publisher)?.kind,
+            track: track.clone(),
+            number: self.next_number,
+        };
+        self.next_number += 1;
+        let list = Arc::clone(&self.list);
+        Some(Arc::new(Connection { source, list }))
+    }
+}
+
+impl VoiceSink for Connection {
+    fn voice(&self, at: Instant, samples: &[i16; ROOM_FRAME]) {
+        for recorder in self.list.load().iter() {
+            recorder.sink.voice(&self.source, at, samples);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Recorders, and the requests of rooms for them.
+
+use std::sync::Arc;
+
+use tandem_audio::Sound;
+use tandem_model::{ParticipantSid, RoomName, Sealed, Timestamp};
+use tandem_room::{RoomSnapshot, Subject};
+
+use super::{NoSuchRoom, ParticipantHandle, Rooms};
+use crate::{ChangedRooms, RecorderSink};
+
+/// The parts of a room that may need a recording now.
+pub struct NewSubjects {
+    pub subjects: Vec<Subject>,
+    pub room: RoomSnapshot,
+    /// LiveKit's `RoomEgress` of the room.
+    pub egress: Option<Sealed>,
+}
+
+impl Rooms {
+    /// Adds a hidden participant that receives all audio until `subject` is gone. It must leave after that.
+    ///
+    /// # Errors
+    /// [`NoSuchRoom`].
+    pub fn add_recorder(
+        &self,
+        name: &RoomName,
+        identity: &str,
+        subject: Subject,
+        sink: Arc<dyn RecorderSink>,
+        at: Timestamp,
+    ) -> Result<ParticipantHandle, NoSuchRoom> {
+        let participant = self.change(name, |room| room.add_recorder(identity, subject, sink, at));
+        Ok(ParticipantHandle {
+            room: name.clone(),
+            participant: participant.ok_or(NoSuchRoom)?,
+        })
+    }
+
+    /// Plays a sound once to a caller, in place of the room.
+    pub fn announce(&self, name: &RoomName, caller: &ParticipantSid, sound: Sound) {
+        self.change(name, |room| room.router().announce(caller, sound));
+    }
+
+    /// The rooms that may have new subjects for recordings.
+    #[must_use]
+    pub fn with_subjects(&self) -> &ChangedRooms {
+        &self.shared.with_subjects
+    }
+
+    /// Returns each subject of a room once; `None` if there is no new one.
+    #[must_use]
+    pub fn take_new_subjects(&self, name: &RoomName) -> Option<NewSubjects> {
+        self.change(name, |room| {
+            let subjects = room.take_new_subjects();
+            (!subjects.is_empty()).then(|| NewSubjects {
+                subjects,
+                room: room.state().snapshot(),
+                egress: room.state().egress().cloned(),
+            })
+        })?
+    }
+}
