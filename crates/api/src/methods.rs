@@ -90,6 +90,9 @@ enum ServedBy {
 
 macro_rules! methods {
     ($($service:literal { $($node:ident $name:literal => $function:ident,)+ })+) => {
+        /// The full names of all services.
+        pub(crate) const SERVICES: &[&str] = &[$($service),+];
+
         /// The node that serves a method; `None` if the method does not exist.
         fn served_by(method: MethodName<'_>) -> Option<ServedBy> {
             match method {
@@ -193,6 +196,10 @@ methods! {
     }
 }
 
+pub(crate) fn exists(method: MethodName<'_>) -> bool {
+    served_by(method).is_some()
+}
+
 /// The methods that other nodes can call on this one.
 pub(crate) struct Services {
     pub(crate) api: Api,
@@ -256,7 +263,7 @@ impl Api {
     ///
     /// # Errors
     /// As [`Api::check_can_decide`] and [`Api::check_own_rooms`].
-    pub(crate) async fn check_served_here(
+    async fn check_served_here(
         &self,
         method: MethodName<'_>,
         context: &Context,

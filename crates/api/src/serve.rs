@@ -14,12 +14,7 @@ use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_webhooks::WebhooksConfig;
 use tandem_wire::DESCRIPTORS;
-use tandem_wire::admin::admin_server::AdminServer;
 use tandem_wire::internal::forward_server::ForwardServer;
-use tandem_wire::livekit::agent_dispatch_service_server::AgentDispatchServiceServer;
-use tandem_wire::livekit::egress_server::EgressServer;
-use tandem_wire::livekit::room_service_server::RoomServiceServer;
-use tandem_wire::livekit::sip_server::SipServer;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -39,7 +34,7 @@ use crate::forward::forwarder::{FORWARD_TIMEOUT, Forwarder};
 use crate::forward::leader_client::LeaderConnection;
 use crate::forward::service::ForwardService;
 use crate::grpc::health::HealthService;
-use crate::grpc::services::Grpc;
+use crate::grpc::services::{self, Grpc};
 use crate::http::listen::serve_http;
 use crate::http::router::router;
 use crate::http::state::Http;
@@ -333,23 +328,21 @@ fn grpc_services(
         watchers,
         keys: config.keys.clone(),
         timeout: config.timeout,
+        max_message: config.max_body,
     };
     let reflection = tonic_reflection::server::Builder::configure()
         .register_encoded_file_descriptor_set(DESCRIPTORS)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1()?;
+    let methods = axum::Router::new()
+        .fallback(services::serve)
+        .with_state(Arc::new(service));
     let server = Server::builder()
         .http2_keepalive_interval(Some(KEEP_ALIVE))
         .max_concurrent_streams(MOST_STREAMS)
+        .add_routes(methods.into())
         .add_service(HealthServer::new(health))
-        .add_service(reflection)
-        .add_service(SipServer::new(service.clone()).max_decoding_message_size(config.max_body))
-        .add_service(
-            RoomServiceServer::new(service.clone()).max_decoding_message_size(config.max_body),
-        )
-        .add_service(AgentDispatchServiceServer::new(service.clone()))
-        .add_service(EgressServer::new(service.clone()))
-        .add_service(AdminServer::new(service).max_decoding_message_size(config.max_body));
+        .add_service(reflection);
     Ok(server)
 }
 

@@ -26,6 +26,7 @@ fn generated_code_is_current() {
     config.btree_map(["."]).out_dir(dir.path());
     tonic_prost_build::configure()
         .build_client(true)
+        .build_server(false)
         .compile_well_known_types(true)
         .extern_path(".google.protobuf", "crate::well_known")
         .out_dir(dir.path())

@@ -49,7 +49,7 @@ impl Forwarder {
 
     /// Retries a request that this node could not decide, on the node that leads. That may be this one by now: then
     /// `here` serves the request.
-    pub(crate) async fn forward_undecided<F: Future<Output = Result<Reply, ApiError>>>(
+    async fn forward_undecided<F: Future<Output = Result<Reply, ApiError>>>(
         &self,
         method: MethodName<'_>,
         call: Call,

@@ -3,10 +3,6 @@
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt as _};
-use tandem_wire::admin::admin_server;
-use tandem_wire::livekit::{
-    agent_dispatch_service_server, egress_server, room_service_server, sip_server,
-};
 use tokio::sync::watch;
 use tonic::{Request, Response, Status};
 use tonic_health::pb::health_check_response::ServingStatus;
@@ -14,19 +10,10 @@ use tonic_health::pb::health_server::Health;
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
 use crate::admin::ready::Readiness;
+use crate::methods::SERVICES;
 
 /// How often a watch checks for a change.
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
-
-/// The services with a status; the empty name stands for the whole server.
-const SERVICES: [&str; 6] = [
-    "",
-    sip_server::SERVICE_NAME,
-    room_service_server::SERVICE_NAME,
-    agent_dispatch_service_server::SERVICE_NAME,
-    egress_server::SERVICE_NAME,
-    admin_server::SERVICE_NAME,
-];
 
 #[derive(Clone)]
 pub(crate) struct HealthService {
@@ -41,7 +28,8 @@ impl HealthService {
     }
 
     async fn status(&self, service: &str) -> ServingStatus {
-        if !SERVICES.contains(&service) {
+        // The empty name stands for the whole server.
+        if !service.is_empty() && !SERVICES.contains(&service) {
             return ServingStatus::ServiceUnknown;
         }
         match self.readiness.not_ready_reason().await {

@@ -1,4 +1,5 @@
 //! The gRPC server.
 
+mod codec;
 pub(crate) mod health;
 pub(crate) mod services;

@@ -1,22 +1,32 @@
 //! The methods of [`Api`] over gRPC.
 
+use std::future::ready;
+use std::sync::Arc;
 use std::time::Duration;
 
-use prost::Message;
+use axum::extract::State;
+use bytes::Bytes;
+use futures::FutureExt as _;
+use prost::Message as _;
 use tandem_telemetry::spans;
 use tandem_wire::admin as admin_wire;
-use tandem_wire::livekit as wire;
+
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
+use tower::service_fn;
 
+use super::codec::RawCodec;
 use crate::admin::watch::{Step, Steps, Watchers};
 use crate::auth::Keys;
-use crate::call::{Call, WARNING};
+use crate::call::{Call, Encoding, Reply, WARNING};
 use crate::context::{Context, NO_TEXT};
-use crate::forward::message::MethodName;
+use crate::methods::exists;
 use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
 use crate::traced::traced;
-use crate::{Answer, Api, ApiError, Code};
+use crate::{Api, ApiError, Code};
+
+/// The only method with a stream of responses.
+const WATCH: &str = "tandem.admin.v1.Admin/Watch";
 
 /// Implements the gRPC services.
 #[derive(Clone)]
@@ -26,6 +36,32 @@ pub(crate) struct Grpc {
     pub(crate) keys: Keys,
     /// The default timeout of a request.
     pub(crate) timeout: Duration,
+    /// The longest request, in octets.
+    pub(crate) max_message: usize,
+}
+
+/// Serves all methods by the table that Twirp uses. Generated servers would compile tonic again for each method.
+pub(crate) async fn serve(
+    State(grpc): State<Arc<Grpc>>,
+    request: axum::extract::Request,
+) -> http::Response<tonic::body::Body> {
+    let uri = request.uri().clone();
+    let route = uri.path().trim_start_matches('/');
+    let mut server = tonic::server::Grpc::new(RawCodec).max_decoding_message_size(grpc.max_message);
+    if route == WATCH {
+        return server
+            .server_streaming(service_fn(|request| ready(grpc.watch(request))), request)
+            .await;
+    }
+    if !route.split_once('/').is_some_and(exists) {
+        return Status::unimplemented("no such method").into_http();
+    }
+    server
+        .unary(
+            service_fn(|request| grpc.unary(route, request).boxed()),
+            request,
+        )
+        .await
 }
 
 impl Grpc {
@@ -55,27 +91,27 @@ impl Grpc {
             .min(LONGEST_TIMEOUT)
     }
 
-    /// Forwards a request that this node could not decide.
-    async fn forward_undecided<T: Message + Default>(
-        &self,
-        method: MethodName<'_>,
-        context: &Context,
-        request: &impl Message,
-        first: ApiError,
-    ) -> Result<Answer<T>, ApiError> {
-        let call = Call::of(context, request);
-        let reply = self
-            .api
-            .forwarder
-            .forward_undecided(method, call, first, |call| {
-                self.api.serve_here(method, call)
-            })
-            .await?;
-        Ok(Answer {
-            revision: reply.revision,
-            warnings: reply.warnings.clone(),
-            message: reply.read()?,
-        })
+    async fn unary(&self, route: &str, request: Request<Bytes>) -> Result<Response<Bytes>, Status> {
+        let method = route.split_once('/').unwrap_or_default();
+        let timeout = self.timeout(request.metadata(), method.1);
+        let span = spans::request(spans::sent_with(request.metadata()));
+        let call = Call {
+            context: self.context(&request, route)?.with_timeout(timeout),
+            encoding: Ok(Encoding::Protobuf),
+            body: request.into_inner(),
+        };
+        let here = |call| self.api.serve_here(method, call);
+        let reply = traced(span, self.api.forwarder.serve(method, call, here));
+        let reply = tokio::time::timeout(timeout, reply).await;
+        Ok(answered(reply.unwrap_or_else(|_| Err(too_slow()))?))
+    }
+
+    fn watch(&self, request: Request<Bytes>) -> Result<Response<Changes>, Status> {
+        let context = self.context(&request, WATCH)?;
+        let request = admin_wire::WatchRequest::decode(request.into_inner());
+        let request = request.map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
+        let watch = self.watchers.watch(&context, request.from)?;
+        Ok(Response::new(watch.into_stream(response)))
     }
 }
 
@@ -95,8 +131,8 @@ fn client_timeout(text: &str) -> Option<Duration> {
     unit.checked_mul(count)
 }
 
-fn answered<T>(answer: Answer<T>) -> Response<T> {
-    let mut response = Response::new(answer.message);
+fn answered(answer: Reply) -> Response<Bytes> {
+    let mut response = Response::new(answer.body);
     for warning in answer.warnings.iter().filter_map(|text| text.parse().ok()) {
         response.metadata_mut().append(WARNING, warning);
     }
@@ -108,146 +144,16 @@ fn answered<T>(answer: Answer<T>) -> Response<T> {
     response
 }
 
-macro_rules! service {
-    ($service:path as $path:literal { $($name:ident as $method:literal($request:path) -> $response:path;)+ } $($more:item)*) => {
-        #[tonic::async_trait]
-        impl $service for Grpc {
-            $($more)*
-
-            $(async fn $name(&self, request: Request<$request>) -> Result<Response<$response>, Status> {
-                let timeout = self.timeout(request.metadata(), $method);
-                let context = self.context(&request, concat!($path, "/", $method))?.with_timeout(timeout);
-                let span = spans::request(spans::sent_with(request.metadata()));
-                // Boxed, because the compiler limits the depth of nested futures.
-                let answer = traced(span, Box::pin(async {
-                    self.api.wait_for_revision(&context).await?;
-                    let request = request.into_inner();
-                    let method = ($path, $method);
-                    let served = match self.api.check_served_here(method, &context).await {
-                        Ok(()) => self.api.$name(&context, request.clone()).await,
-                        Err(error) => Err(error),
-                    };
-                    match served {
-                        Err(error) if error.undecided().is_some() => {
-                            self.forward_undecided(method, &context, &request, error).await
-                        }
-                        decided => decided,
-                    }
-                }));
-                let answer = tokio::time::timeout(timeout, answer).await.unwrap_or_else(|_| Err(too_slow()));
-                Ok(answered(answer?))
-            })+
-        }
-    };
-}
-
-service! {
-    wire::sip_server::Sip as "livekit.SIP" {
-        list_sip_trunk as "ListSIPTrunk"(wire::ListSipTrunkRequest) -> wire::ListSipTrunkResponse;
-        create_sip_inbound_trunk as "CreateSIPInboundTrunk"(wire::CreateSipInboundTrunkRequest) -> wire::SipInboundTrunkInfo;
-        create_sip_outbound_trunk as "CreateSIPOutboundTrunk"(wire::CreateSipOutboundTrunkRequest) -> wire::SipOutboundTrunkInfo;
-        update_sip_inbound_trunk as "UpdateSIPInboundTrunk"(wire::UpdateSipInboundTrunkRequest) -> wire::SipInboundTrunkInfo;
-        update_sip_outbound_trunk as "UpdateSIPOutboundTrunk"(wire::UpdateSipOutboundTrunkRequest) -> wire::SipOutboundTrunkInfo;
-        get_sip_inbound_trunk as "GetSIPInboundTrunk"(wire::GetSipInboundTrunkRequest) -> wire::GetSipInboundTrunkResponse;
-        get_sip_outbound_trunk as "GetSIPOutboundTrunk"(wire::GetSipOutboundTrunkRequest) -> wire::GetSipOutboundTrunkResponse;
-        list_sip_inbound_trunk as "ListSIPInboundTrunk"(wire::ListSipInboundTrunkRequest) -> wire::ListSipInboundTrunkResponse;
-        list_sip_outbound_trunk as "ListSIPOutboundTrunk"(wire::ListSipOutboundTrunkRequest) -> wire::ListSipOutboundTrunkResponse;
-        delete_sip_trunk as "DeleteSIPTrunk"(wire::DeleteSipTrunkRequest) -> wire::SipTrunkInfo;
-        create_sip_dispatch_rule as "CreateSIPDispatchRule"(wire::CreateSipDispatchRuleRequest) -> wire::SipDispatchRuleInfo;
-        update_sip_dispatch_rule as "UpdateSIPDispatchRule"(wire::UpdateSipDispatchRuleRequest) -> wire::SipDispatchRuleInfo;
-        list_sip_dispatch_rule as "ListSIPDispatchRule"(wire::ListSipDispatchRuleRequest) -> wire::ListSipDispatchRuleResponse;
-        delete_sip_dispatch_rule as "DeleteSIPDispatchRule"(wire::DeleteSipDispatchRuleRequest) -> wire::SipDispatchRuleInfo;
-        create_sip_participant as "CreateSIPParticipant"(wire::CreateSipParticipantRequest) -> wire::SipParticipantInfo;
-        transfer_sip_participant as "TransferSIPParticipant"(wire::TransferSipParticipantRequest) -> wire::TransferSipParticipantResponse;
-    }
-}
-
-service! {
-    wire::room_service_server::RoomService as "livekit.RoomService" {
-        create_room as "CreateRoom"(wire::CreateRoomRequest) -> wire::Room;
-        list_rooms as "ListRooms"(wire::ListRoomsRequest) -> wire::ListRoomsResponse;
-        delete_room as "DeleteRoom"(wire::DeleteRoomRequest) -> wire::DeleteRoomResponse;
-        list_participants as "ListParticipants"(wire::ListParticipantsRequest) -> wire::ListParticipantsResponse;
-        get_participant as "GetParticipant"(wire::RoomParticipantIdentity) -> wire::ParticipantInfo;
-        remove_participant as "RemoveParticipant"(wire::RoomParticipantIdentity) -> wire::RemoveParticipantResponse;
-        mute_published_track as "MutePublishedTrack"(wire::MuteRoomTrackRequest) -> wire::MuteRoomTrackResponse;
-        update_participant as "UpdateParticipant"(wire::UpdateParticipantRequest) -> wire::ParticipantInfo;
-        update_subscriptions as "UpdateSubscriptions"(wire::UpdateSubscriptionsRequest) -> wire::UpdateSubscriptionsResponse;
-        send_data as "SendData"(wire::SendDataRequest) -> wire::SendDataResponse;
-        update_room_metadata as "UpdateRoomMetadata"(wire::UpdateRoomMetadataRequest) -> wire::Room;
-        forward_participant as "ForwardParticipant"(wire::ForwardParticipantRequest) -> wire::ForwardParticipantResponse;
-        perform_rpc as "PerformRpc"(wire::PerformRpcRequest) -> wire::PerformRpcResponse;
-        move_participant as "MoveParticipant"(wire::MoveParticipantRequest) -> wire::MoveParticipantResponse;
-    }
-}
-
-service! {
-    wire::egress_server::Egress as "livekit.Egress" {
-        start_room_composite_egress as "StartRoomCompositeEgress"(wire::RoomCompositeEgressRequest) -> wire::EgressInfo;
-        start_participant_egress as "StartParticipantEgress"(wire::ParticipantEgressRequest) -> wire::EgressInfo;
-        start_track_egress as "StartTrackEgress"(wire::TrackEgressRequest) -> wire::EgressInfo;
-        list_egress as "ListEgress"(wire::ListEgressRequest) -> wire::ListEgressResponse;
-        stop_egress as "StopEgress"(wire::StopEgressRequest) -> wire::EgressInfo;
-        pause_egress as "PauseEgress"(wire::PauseEgressRequest) -> wire::EgressInfo;
-        delete_egress as "DeleteEgress"(wire::DeleteEgressRequest) -> wire::EgressInfo;
-        read_egress as "ReadEgress"(wire::ReadEgressRequest) -> wire::ReadEgressResponse;
-    }
-}
-
-service! {
-    wire::agent_dispatch_service_server::AgentDispatchService as "livekit.AgentDispatchService" {
-        create_dispatch as "CreateDispatch"(wire::CreateAgentDispatchRequest) -> wire::AgentDispatch;
-        delete_dispatch as "DeleteDispatch"(wire::DeleteAgentDispatchRequest) -> wire::AgentDispatch;
-        list_dispatch as "ListDispatch"(wire::ListAgentDispatchRequest) -> wire::ListAgentDispatchResponse;
-    }
-}
-
-service! {
-    admin_wire::admin_server::Admin as "tandem.admin.v1.Admin" {
-        list_agents as "ListAgents"(admin_wire::ListAgentsRequest) -> admin_wire::ListAgentsResponse;
-        list_webhook_events as "ListWebhookEvents"(admin_wire::ListWebhookEventsRequest) -> admin_wire::ListWebhookEventsResponse;
-        resend_webhook_events as "ResendWebhookEvents"(admin_wire::ResendWebhookEventsRequest) -> admin_wire::ResendWebhookEventsResponse;
-        explain as "Explain"(admin_wire::ExplainRequest) -> admin_wire::ExplainResponse;
-        list_calls as "ListCalls"(admin_wire::ListCallsRequest) -> admin_wire::ListCallsResponse;
-        get_call as "GetCall"(admin_wire::GetCallRequest) -> admin_wire::Call;
-        trace_call as "TraceCall"(admin_wire::TraceCallRequest) -> admin_wire::CallTrace;
-        set_country_route as "SetCountryRoute"(admin_wire::SetCountryRouteRequest) -> admin_wire::CountryRoute;
-        list_trunk_health as "ListTrunkHealth"(admin_wire::ListTrunkHealthRequest) -> admin_wire::ListTrunkHealthResponse;
-        list_country_routes as "ListCountryRoutes"(admin_wire::ListCountryRoutesRequest) -> admin_wire::ListCountryRoutesResponse;
-        delete_country_route as "DeleteCountryRoute"(admin_wire::DeleteCountryRouteRequest) -> admin_wire::CountryRoute;
-        explain_placement as "ExplainPlacement"(admin_wire::ExplainPlacementRequest) -> admin_wire::ExplainPlacementResponse;
-        cluster_status as "ClusterStatus"(admin_wire::ClusterStatusRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_init as "ClusterInit"(admin_wire::ClusterInitRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_add_learner as "ClusterAddLearner"(admin_wire::ClusterAddLearnerRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_promote as "ClusterPromote"(admin_wire::ClusterPromoteRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_demote as "ClusterDemote"(admin_wire::ClusterDemoteRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_remove as "ClusterRemove"(admin_wire::ClusterRemoveRequest) -> admin_wire::ClusterStatusResponse;
-        cluster_transfer_leader as "ClusterTransferLeader"(admin_wire::ClusterTransferLeaderRequest) -> admin_wire::ClusterStatusResponse;
-    }
-
-    type WatchStream = Changes;
-
-    async fn watch(
-        &self,
-        request: Request<admin_wire::WatchRequest>,
-    ) -> Result<Response<Changes>, Status> {
-        let context = self.context(&request, "tandem.admin.v1.Admin/Watch")?;
-        let watch = self.watchers.watch(&context, request.into_inner().from)?;
-        Ok(Response::new(watch.into_stream(response)))
-    }
-}
-
 /// The responses of a watch.
-type Changes = Steps<fn(Step) -> Result<admin_wire::WatchResponse, Status>>;
+type Changes = Steps<fn(Step) -> Result<Bytes, Status>>;
 
-fn response(step: Step) -> Result<admin_wire::WatchResponse, Status> {
-    match step {
-        Step::Change(change) => Ok(admin_wire::WatchResponse {
-            change: Some(*change),
-        }),
-        Step::Heartbeat => Ok(admin_wire::WatchResponse::default()),
-        Step::End(error) => Err(error.into()),
-    }
+fn response(step: Step) -> Result<Bytes, Status> {
+    let change = match step {
+        Step::Change(change) => Some(*change),
+        Step::Heartbeat => None,
+        Step::End(error) => return Err(error.into()),
+    };
+    Ok(admin_wire::WatchResponse { change }.encode_to_vec().into())
 }
 
 #[cfg(test)]
