@@ -130,7 +130,7 @@ impl Dispatcher {
             .filter(|job| job.is_waiting() && job.asked.contains(worker))?;
         match answer {
             Availability::Accepted(identity) => {
-                // Not before: the agent of a lost worker may still be talking.
+                // The previous agent is removed only now: it may keep talking after its worker is lost.
                 self.pool.remove_agent(job);
                 job.identity = Some(identity);
                 job.worker = Some(worker.clone());
@@ -219,7 +219,7 @@ impl Dispatcher {
         }
     }
 
-    /// Moves on the jobs that have waited too long. Call it several times a second while there are jobs.
+    /// Handles jobs whose deadline has passed. Call it several times a second while there are jobs.
     pub fn handle_timeout(&mut self, now: Instant) {
         let pool = &mut self.pool;
         for job in self

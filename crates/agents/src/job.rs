@@ -15,7 +15,7 @@ pub(crate) const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
 const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a worker may take to connect again and claim its jobs. Its first attempt is immediate.
 const RECLAIM_TIMEOUT: Duration = Duration::from_millis(500);
-/// Assignments of one job at most, so that an agent that always crashes is not started for ever.
+/// The maximum number of assignments of one job, so that an agent that always crashes is not started for ever.
 pub(crate) const MAX_ASSIGNMENTS: u32 = 5;
 /// The value of LiveKit's `JRP_NEVER`.
 pub(crate) const RESTART_NEVER: i32 = 1;

@@ -79,23 +79,24 @@ impl Concealer {
     /// The search runs at 4 kHz and is refined around the peaks found there. The coarse rate cannot tell which multiple
     /// of the period matches best in whole samples.
     fn pitch(&self) -> usize {
-        let mut heard = [0.0; MAX_HISTORY];
-        let heard = &mut heard[..self.history.len()];
-        for (slot, sample) in heard.iter_mut().zip(&self.history) {
+        let mut signal = [0.0; MAX_HISTORY];
+        let signal = &mut signal[..self.history.len()];
+        for (slot, sample) in signal.iter_mut().zip(&self.history) {
             *slot = f32::from(*sample);
         }
         let factor = self.rate / COARSE_RATE;
         let mut coarse = [0.0; COARSE_HISTORY];
-        for (slot, samples) in coarse.iter_mut().zip(heard.chunks_exact(factor)) {
+        for (slot, samples) in coarse.iter_mut().zip(signal.chunks_exact(factor)) {
             *slot = samples.iter().sum();
         }
-        let (least, most) = periods(self.rate);
+        let (shortest, longest) = periods(self.rate);
         let around = |period: usize| {
             let about = factor * period;
-            (about - factor + 1).max(least)..=(about + factor - 1).min(most)
+            (about - factor + 1).max(shortest)..=(about + factor - 1).min(longest)
         };
         let exact = peaks(&coarse).into_iter().flat_map(around);
-        best(exact.map(|period| (period, correlation(heard, self.rate, period)))).unwrap_or(least)
+        best(exact.map(|period| (period, correlation(signal, self.rate, period))))
+            .unwrap_or(shortest)
     }
 }
 
@@ -106,8 +107,8 @@ fn periods(rate: usize) -> (usize, usize) {
 
 /// Local maxima of the correlation at the coarse rate, best first.
 fn peaks(coarse: &[f32; COARSE_HISTORY]) -> Vec<usize> {
-    let (least, most) = periods(COARSE_RATE);
-    let scores: Vec<f32> = (least..=most)
+    let (shortest, longest) = periods(COARSE_RATE);
+    let scores: Vec<f32> = (shortest..=longest)
         .map(|period| correlation(coarse, COARSE_RATE, period))
         .collect();
     let is_peak = |at: usize| {
@@ -119,7 +120,7 @@ fn peaks(coarse: &[f32; COARSE_HISTORY]) -> Vec<usize> {
     let mut peaks: Vec<usize> = (0..scores.len()).filter(|at| is_peak(*at)).collect();
     peaks.sort_unstable_by(|one, other| scores[*other].total_cmp(&scores[*one]));
     peaks.truncate(MAX_PEAKS);
-    peaks.into_iter().map(|at| at + least).collect()
+    peaks.into_iter().map(|at| at + shortest).collect()
 }
 
 fn best(scored: impl Iterator<Item = (usize, f32)>) -> Option<usize> {
@@ -128,10 +129,10 @@ fn best(scored: impl Iterator<Item = (usize, f32)>) -> Option<usize> {
 }
 
 /// Correlation of the last 10 ms with the 10 ms one period earlier, normalized by the loudness of the earlier part.
-fn correlation(heard: &[f32], rate: usize, period: usize) -> f32 {
-    let latest = heard.len() - rate * 10 / 1000;
-    let recent = &heard[latest..];
-    let before = &heard[latest - period..][..recent.len()];
+fn correlation(signal: &[f32], rate: usize, period: usize) -> f32 {
+    let latest = signal.len() - rate * 10 / 1000;
+    let recent = &signal[latest..];
+    let before = &signal[latest - period..][..recent.len()];
     dot(recent, before) / (dot(before, before).sqrt() + 1.0)
 }
 
@@ -220,8 +221,8 @@ mod tests {
                 let mut voice = voiced(hertz, rate);
                 let frame = usize::try_from(rate / 50).expect("small");
                 let mut concealer = Concealer::new(rate);
-                for heard in voice[..3 * frame].chunks_exact_mut(frame) {
-                    concealer.receive(heard);
+                for signal in voice[..3 * frame].chunks_exact_mut(frame) {
+                    concealer.receive(signal);
                 }
                 let mut concealed = vec![0; frame];
                 concealer.conceal(&mut concealed);
@@ -238,10 +239,10 @@ mod tests {
                 let mut voice = voiced(10.0 * f32::from(tens) + 3.0, rate);
                 let mut concealer = Concealer::new(rate);
                 concealer.receive(&mut voice);
-                let heard: Vec<f32> = concealer.history.iter().copied().map(f32::from).collect();
-                let (least, most) = periods(concealer.rate);
-                let score = |period| (period, correlation(&heard, concealer.rate, period));
-                let full = best((least..=most).map(score));
+                let signal: Vec<f32> = concealer.history.iter().copied().map(f32::from).collect();
+                let (shortest, longest) = periods(concealer.rate);
+                let score = |period| (period, correlation(&signal, concealer.rate, period));
+                let full = best((shortest..=longest).map(score));
                 assert_eq!(Some(concealer.pitch()), full, "{rate}, {tens}3 Hz");
             }
         }

@@ -31,10 +31,10 @@ pub enum Signal {
 pub struct SignalTone {
     signal: Signal,
     sines: [Sine; 2],
-    /// The tone is on for the first `sounds` samples of a cycle of `of`.
-    sounds: usize,
-    of: usize,
-    at: usize,
+    /// The tone is on for the first `on_samples` of each cycle.
+    on_samples: usize,
+    cycle_samples: usize,
+    cycle_position: usize,
 }
 
 impl SignalTone {
@@ -42,7 +42,7 @@ impl SignalTone {
     #[must_use]
     pub fn new(signal: Signal, rate: u32) -> Self {
         let second = usize::try_from(rate).unwrap_or(8_000);
-        let (sounds, of) = match signal {
+        let (on_samples, cycle_samples) = match signal {
             Signal::Dial | Signal::Key(_) => (second, second),
             Signal::Ringback => (second, 5 * second),
             Signal::Busy => (second / 2, second),
@@ -54,9 +54,9 @@ impl SignalTone {
         Self {
             signal,
             sines: hertz.map(|hertz| Sine::new(hertz, rate, amplitude)),
-            sounds,
-            of,
-            at: 0,
+            on_samples,
+            cycle_samples,
+            cycle_position: 0,
         }
     }
 
@@ -67,7 +67,7 @@ impl SignalTone {
 
     /// The tone and the pause after it.
     pub(crate) fn into_cycle(mut self) -> Vec<i16> {
-        let mut samples = vec![0; self.of];
+        let mut samples = vec![0; self.cycle_samples];
         self.fill(&mut samples);
         samples
     }
@@ -77,12 +77,12 @@ impl SignalTone {
         let [one, other] = &mut self.sines;
         for sample in samples {
             let mut both = [[0; 1]; 2];
-            if self.at < self.sounds {
+            if self.cycle_position < self.on_samples {
                 one.fill(&mut both[0]);
                 other.fill(&mut both[1]);
             }
             *sample = both[0][0] + both[1][0];
-            self.at = (self.at + 1) % self.of;
+            self.cycle_position = (self.cycle_position + 1) % self.cycle_samples;
         }
     }
 }

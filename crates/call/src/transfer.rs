@@ -1,7 +1,7 @@
 use std::time::{Duration, Instant};
 
 /// How long a transferred peer has to send BYE before we do.
-const GRACE: Duration = Duration::from_secs(1);
+const BYE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A transfer by REFER (RFC 3515), from the request to its outcome.
 ///
@@ -97,7 +97,7 @@ impl Transfer {
             // A NOTIFY may overtake the response to the REFER (RFC 3515 §2.4.4).
             (_, Notified(0..=199)) | (State::Accepted { .. }, Accepted) => return None,
             (_, Notified(200..=299)) => {
-                let hangs_up_at = now + GRACE;
+                let hangs_up_at = now + BYE_TIMEOUT;
                 self.state = State::Completed { hangs_up_at };
                 return Some(TransferStep::Outcome(TransferOutcome::Completed));
             }

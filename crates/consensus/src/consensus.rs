@@ -223,7 +223,7 @@ impl Consensus {
         })
     }
 
-    /// Decides, records and applies a change.
+    /// Turns a change into an envelope of events, commits the envelope to the log and applies it.
     ///
     /// `decide` receives the catalog as it will be when all earlier submissions are applied. The closure runs on the
     /// decider's task. An envelope without events is not recorded.

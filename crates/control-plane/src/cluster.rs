@@ -76,10 +76,10 @@ impl ControlPlane {
     /// Waits until the node's whole log is applied, and returns whether that happened in time. After a restart this
     /// needs a leader, because only the leader knows which entries are committed.
     pub async fn recovered(&self, max_wait: Duration) -> bool {
-        let held = self.status().last_log_index;
+        let last_index = self.status().last_log_index;
         let is_applied = self
             .consensus()
-            .status_when(|status| status.applied_index >= held);
+            .status_when(|status| status.applied_index >= last_index);
         matches!(timeout(max_wait, is_applied).await, Ok(Some(_)))
     }
 

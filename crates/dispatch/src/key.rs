@@ -65,9 +65,9 @@ impl Hasher {
     pub(crate) fn pairs(&self, callers: &[PhoneNumber], called: &[PhoneNumber]) -> Vec<Numbers> {
         let callers = each(callers);
         let pairs = each(called).into_iter().flat_map(|called| {
-            let of =
+            let hash_pair =
                 |caller: &Option<Cow<'_, str>>| self.numbers(caller.as_deref(), called.as_deref());
-            callers.iter().map(of).collect::<Vec<_>>()
+            callers.iter().map(hash_pair).collect::<Vec<_>>()
         });
         pairs.collect()
     }
@@ -79,16 +79,16 @@ pub(crate) fn each(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
     if numbers.is_empty() {
         return vec![None];
     }
-    let mut spelled: Vec<_> = numbers
+    let mut distinct: Vec<_> = numbers
         .iter()
         .map(|number| Some(number.normalized()))
         .collect();
-    spelled.sort_unstable();
-    spelled.dedup();
-    spelled
+    distinct.sort_unstable();
+    distinct.dedup();
+    distinct
 }
 
-/// Which of its two numbers a key names, most specific first.
+/// The numbers that a key specifies, most specific first. An unspecified number is a wildcard.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Shape {
     Both,
@@ -102,7 +102,7 @@ pub(crate) enum Shape {
 pub(crate) struct Shapes([u32; 4]);
 
 impl Numbers {
-    /// The key of these numbers in a map, without the numbers that the shape leaves open.
+    /// The key of these numbers in a map, with a wildcard for each number that the shape does not specify.
     pub(crate) fn key(self, shape: Shape) -> Key {
         let (caller, called) = match shape {
             Shape::Both => (self.caller, self.called),
@@ -124,7 +124,7 @@ impl Numbers {
         self.own_key().0
     }
 
-    /// Whether these numbers of a rule admit a call with those numbers.
+    /// Whether a rule's numbers (`self`) match those of a call.
     pub(crate) fn admit(self, call: Self) -> bool {
         (self.caller == ANY || self.caller == call.caller)
             && (self.called == ANY || self.called == call.called)
@@ -149,7 +149,7 @@ impl Numbers {
 impl Shape {
     pub(crate) const ALL: [Self; 4] = [Self::Both, Self::Called, Self::Caller, Self::Neither];
 
-    /// The count of numbers left open. Each adds 1,000 to a rule's priority value in LiveKit, where lower wins.
+    /// The number of wildcards. Each adds 1,000 to a rule's priority value in LiveKit, where lower wins.
     pub(crate) fn open_numbers(self) -> u8 {
         match self {
             Self::Both => 0,

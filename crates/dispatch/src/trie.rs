@@ -4,11 +4,11 @@ use crate::key::Key;
 
 /// Children of a branch. To copy a branch, a change touches the reference count of each child, which is a cache miss
 /// each in a large trie. Branches are narrow for this reason, and small enough to stay in the cache.
-const FAN: usize = 16;
+const FANOUT: usize = 16;
 /// Bits of the path that select a child.
-const BITS: u32 = FAN.ilog2();
+const BITS: u32 = FANOUT.ilog2();
 /// The maximum number of values in a leaf; with one more it becomes a branch.
-const LEAF: usize = 32;
+const MAX_LEAF_VALUES: usize = 32;
 /// The maximum number of branches above a leaf, which use up all bits of a path.
 const MAX_DEPTH: u32 = u64::BITS / BITS;
 
@@ -27,7 +27,7 @@ pub(crate) struct Trie<T> {
 
 #[derive(Clone)]
 enum Node<T> {
-    Branch(Arc<[Option<Self>; FAN]>),
+    Branch(Arc<[Option<Self>; FANOUT]>),
     Leaf(Leaf<T>),
 }
 
@@ -35,9 +35,9 @@ enum Node<T> {
 /// reads only the value that it looks for.
 #[derive(Clone)]
 struct Leaf<T> {
-    /// The tags of the first `LEAF` values, in the same order. Further values have no tag; they exist only if all bits
-    /// of their paths are equal.
-    tags: [u8; LEAF],
+    /// The tags of the first `MAX_LEAF_VALUES` values, in the same order. Further values have no tag; they exist only
+    /// if all bits of their paths are equal.
+    tags: [u8; MAX_LEAF_VALUES],
     values: Arc<[T]>,
 }
 
@@ -81,7 +81,7 @@ impl<T: Keyed> Trie<T> {
             (true, false) => self.count -= 1,
             (true, true) => {}
         }
-        self.root = placed(self.root.take(), key, 0, new);
+        self.root = set_or_remove(self.root.take(), key, 0, new);
     }
 
     /// Inserts a value, or replaces the one with the same key.
@@ -98,7 +98,7 @@ impl<T: Keyed> Trie<T> {
 
 impl<T: Keyed> Leaf<T> {
     fn new(values: Vec<T>) -> Self {
-        let mut tags = [0; LEAF];
+        let mut tags = [0; MAX_LEAF_VALUES];
         for (tag, value) in tags.iter_mut().zip(&values) {
             *tag = value.key().tag();
         }
@@ -111,8 +111,8 @@ impl<T: Keyed> Leaf<T> {
     fn position(&self, key: Key) -> Option<usize> {
         let tag = key.tag();
         // Compares all tags without a conditional jump, which the processor could not predict.
-        let of = |(at, other): (usize, &u8)| u32::from(*other == tag) << at;
-        let mut tagged: u32 = self.tags.iter().enumerate().map(of).sum();
+        let match_bit = |(at, other): (usize, &u8)| u32::from(*other == tag) << at;
+        let mut tagged: u32 = self.tags.iter().enumerate().map(match_bit).sum();
         while tagged != 0 {
             let at = tagged.trailing_zeros() as usize;
             if self.values.get(at)?.key() == key {
@@ -120,16 +120,16 @@ impl<T: Keyed> Leaf<T> {
             }
             tagged &= tagged - 1;
         }
-        (LEAF..self.values.len()).find(|at| self.values[*at].key() == key)
+        (MAX_LEAF_VALUES..self.values.len()).find(|at| self.values[*at].key() == key)
     }
 }
 
 fn child(path: u64) -> usize {
-    usize::try_from(path % FAN as u64).expect("a remainder below the fan fits")
+    usize::try_from(path % FANOUT as u64).expect("a remainder below the fan fits")
 }
 
 /// Sets or removes one value below a node at this depth. Copies only shared nodes.
-fn placed<T: Keyed>(
+fn set_or_remove<T: Keyed>(
     node: Option<Node<T>>,
     key: Key,
     depth: u32,
@@ -139,7 +139,7 @@ fn placed<T: Keyed>(
         Some(Node::Branch(mut children)) => {
             let slots = Arc::make_mut(&mut children);
             let slot = &mut slots[child(key.path() >> (depth * BITS))];
-            *slot = placed(slot.take(), key, depth + 1, value);
+            *slot = set_or_remove(slot.take(), key, depth + 1, value);
             let is_empty = slots.iter().all(Option::is_none);
             return (!is_empty).then_some(Node::Branch(children));
         }
@@ -156,18 +156,18 @@ fn placed<T: Keyed>(
         },
         None => value.into_iter().collect(),
     };
-    if values.len() > LEAF && depth < MAX_DEPTH {
+    if values.len() > MAX_LEAF_VALUES && depth < MAX_DEPTH {
         return Some(split(values, depth));
     }
     (!values.is_empty()).then(|| Node::Leaf(Leaf::new(values)))
 }
 
 fn split<T: Keyed>(values: Vec<T>, depth: u32) -> Node<T> {
-    let mut children = [const { None }; FAN];
+    let mut children = [const { None }; FANOUT];
     for value in values {
         let key = value.key();
         let slot = &mut children[child(key.path() >> (depth * BITS))];
-        *slot = placed(slot.take(), key, depth + 1, Some(value));
+        *slot = set_or_remove(slot.take(), key, depth + 1, Some(value));
     }
     Node::Branch(Arc::new(children))
 }

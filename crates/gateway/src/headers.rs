@@ -5,7 +5,7 @@ use tandem_model::{Attributes, CallId, HeaderRules};
 use tandem_sip_proto::{Message, NameAddr, check_header};
 
 /// Attributes of fields that name the caller.
-const NAMING: [&str; 7] = [
+const CALLER_IDENTITY_ATTRIBUTES: [&str; 7] = [
     "sip.h.from",
     "sip.h.f",
     "sip.h.contact",
@@ -20,13 +20,13 @@ pub(crate) fn asks_for_privacy(invite: &Message) -> bool {
     let mut lines = invite.all_headers();
     lines.any(|(name, value)| {
         let values = || value.split(|octet| matches!(octet, b';' | b','));
-        let mut wishes = values().map(<[u8]>::trim_ascii);
-        let is_wish = |wish: &[u8]| {
+        let mut priv_values = values().map(<[u8]>::trim_ascii);
+        let hides_identity = |priv_value: &[u8]| {
             [&b"id"[..], b"user", b"header"]
                 .iter()
-                .any(|known| wish.eq_ignore_ascii_case(known))
+                .any(|known| priv_value.eq_ignore_ascii_case(known))
         };
-        name.eq_ignore_ascii_case(b"Privacy") && wishes.any(is_wish)
+        name.eq_ignore_ascii_case(b"Privacy") && priv_values.any(hides_identity)
     })
 }
 
@@ -38,7 +38,7 @@ pub(crate) fn attributes(
 ) -> Vec<(Box<str>, Box<str>)> {
     let mut attributes = header_attributes(|| invite.all_headers(), rules);
     if is_private {
-        attributes.retain(|name, _| !NAMING.contains(&&**name));
+        attributes.retain(|name, _| !CALLER_IDENTITY_ATTRIBUTES.contains(&&**name));
     }
     if let Some(tag) = invite.from().ok().and_then(|from: NameAddr<'_>| from.tag()) {
         attributes.insert("sip.callTag".into(), text(tag));
@@ -95,8 +95,8 @@ pub(crate) fn peer_reason(message: &Message) -> Option<Box<str>> {
         .map(|(_, value)| String::from_utf8_lossy(value))
         .collect();
     let is_shown = |letter: &char| !letter.is_control();
-    let said = reasons.join(", ");
-    let shown: String = said
+    let joined = reasons.join(", ");
+    let shown: String = joined
         .chars()
         .filter(is_shown)
         .take(MAX_PEER_REASON)

@@ -1,5 +1,5 @@
-//! REFER from a peer (RFC 3515): calls the target into the peer's room, over the outbound trunk that the peer's trunk
-//! names for it.
+//! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
+//! trunk that is set as `refer_trunk` in the peer's trunk.
 
 use std::time::Instant;
 
@@ -51,19 +51,19 @@ pub struct Referred {
     found: LookupResult,
 }
 
-/// The parts of the new INVITE that a REFER specifies, in the peer's octets.
+/// The parts of the new INVITE that a REFER specifies, as the peer sent them.
 #[derive(Debug)]
 pub(crate) struct ReferTarget {
     /// The call whose peer sent the REFER.
     pub(crate) referrer: Slot,
-    wanted: ReferRequest,
+    refer_request: ReferRequest,
 }
 
 impl ReferTarget {
     /// Writes the target and the header fields of Refer-To into the INVITE. The trunk's own fields take precedence: its
     /// operator knows better than the peer what the provider needs.
     pub(crate) fn complete(&self, invitation: &mut Invitation, own: &OwnAddresses) {
-        let to = &self.wanted.to;
+        let to = &self.refer_request.to;
         if own.request_uri.is_some() {
             invitation.uri.clone_from(&to.uri);
             invitation.to = [b"<", &*to.uri, b">"].concat();
@@ -78,7 +78,7 @@ impl ReferTarget {
             .collect();
         headers.extend(added);
         let replaces = to.replaces.as_ref().map(Replaces::value);
-        let by = self.wanted.referred_by.clone();
+        let by = self.refer_request.referred_by.clone();
         for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
             if let Some(value) = value {
                 headers.retain(|one| !is_named(name, one));
@@ -123,12 +123,12 @@ impl Gateway {
         let Some(slot) = self.find_or_refuse(refer, (tx, flow), endpoint, now) else {
             return;
         };
-        let (wanted, request, resolver) = match self.referred_request(slot, refer) {
+        let (refer_request, request, resolver) = match self.referred_request(slot, refer) {
             Ok(all) => all,
             Err(refusal) => return Self::refuse_request(tx, refusal, &[], endpoint, now),
         };
         let reply = Reply::new(202);
-        let reply = match wanted.wants_notify {
+        let reply = match refer_request.wants_notify {
             true => reply,
             false => reply.header("Refer-Sub", "false"),
         };
@@ -138,15 +138,15 @@ impl Gateway {
         let contact = call.contact();
         endpoint.respond(tx, &reply.header("Contact", &contact), now);
         let sequence = refer.cseq().map(|cseq| cseq.sequence).ok();
-        let had_one = call.referral.is_some();
+        let had_referral = call.referral.is_some();
         call.referral = Some(Box::new(LiveReferral {
-            state_machine: Referral::new(wanted.wants_notify),
-            id: sequence.filter(|_| had_one),
+            state_machine: Referral::new(refer_request.wants_notify),
+            id: sequence.filter(|_| had_referral),
         }));
         self.notify_referrer(slot, 100, endpoint, now);
         let referral = ReferTarget {
             referrer: slot,
-            wanted,
+            refer_request,
         };
         self.look_up_referred(referral, request, resolver);
     }
@@ -178,19 +178,19 @@ impl Gateway {
         if self.is_draining {
             return Err((503, ReasonCode::Draining));
         }
-        let wanted = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
+        let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
         let room = room(call).ok_or(refused)?;
         let hides_number = call.hides_number();
-        let here = self.replaced_here(&wanted);
-        let dial = dial(&wanted, trunk, (here, &self.config.redirects));
+        let here = self.own_uri_if_replacing(&refer_request);
+        let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
         let request = request_into_room(dial, room, hides_number, catalog.revision());
-        Ok((wanted, request, resolver))
+        Ok((refer_request, request, resolver))
     }
 
     /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
-    fn replaced_here(&mut self, wanted: &ReferRequest) -> Option<Box<str>> {
-        let (slot, _) = self.replaces_target(wanted.to.replaces.as_ref()?);
+    fn own_uri_if_replacing(&mut self, refer_request: &ReferRequest) -> Option<Box<str>> {
+        let (slot, _) = self.replaces_target(refer_request.to.replaces.as_ref()?);
         let flow = self.calls.get_mut(slot?)?.flow;
         let transport = flow.transport.as_str().to_ascii_lowercase();
         Some(format!("sip:{};transport={transport}", flow.local).into())
@@ -202,7 +202,7 @@ impl Gateway {
         request: OutboundRequest,
         resolver: Resolver,
     ) {
-        let replaces = referral.wanted.to.replaces.as_ref();
+        let replaces = referral.refer_request.to.replaces.as_ref();
         // In an attended transfer, the call to replace may be on this node, too.
         let lookups = match replaces.and_then(|replaces| self.replaces_target(replaces).0) {
             Some(_) => resolver.reaching_own(),
@@ -375,11 +375,11 @@ fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
 ///
 /// `here` is this node's own URI if the call to be replaced is here: no provider knows that call.
 fn dial(
-    wanted: &ReferRequest,
+    refer_request: &ReferRequest,
     trunk: &OutboundTrunk,
     (here, policy): (Option<Box<str>>, &RedirectPolicy),
 ) -> Option<Dial> {
-    let uri = Uri::parse(&wanted.to.uri).ok()?;
+    let uri = Uri::parse(&refer_request.to.uri).ok()?;
     let host = String::from_utf8_lossy(uri.host());
     let goes_there = here.is_some() || (uri.is_sip() && policy.allows(&host, &trunk.spec));
     let user = uri.user_decoded();
@@ -395,7 +395,8 @@ fn dial(
         number,
         own: OwnAddresses {
             // Enough to find the server; `ReferTarget::complete` writes the exact octets.
-            request_uri: goes_there.then(|| here.unwrap_or_else(|| headers::text(&wanted.to.uri))),
+            request_uri: goes_there
+                .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
             ..OwnAddresses::default()
         },
         from_number,

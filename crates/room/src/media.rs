@@ -143,6 +143,7 @@ impl Room {
                 .tracks
                 .iter()
                 .position(|other| other.info.id == *track)?;
+            // In the room `echo`, a participant subscribes only to its own tracks; elsewhere, only to those of others.
             ((publisher == index) == self.is_echo()).then_some((publisher, position))
         });
         let (publisher, position) = found.ok_or(SubscribeError::UnknownTrack)?;

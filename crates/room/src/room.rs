@@ -246,7 +246,7 @@ impl Room {
     /// The next instant at which [`Self::handle_timeout`] must run. `None` while a participant is in the room.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
-        // A timeout beyond the end of time never passes.
+        // A timeout that overflows `Instant` never expires.
         self.empty_since?.checked_add(self.timeout())
     }
 

@@ -1,4 +1,4 @@
-//! Feedback that passes from subscribers to the publisher of a video: requests for whole pictures (RFC 4585 §6.3.1,
+//! Feedback that passes from subscribers to the publisher of a video: requests for keyframes (RFC 4585 §6.3.1,
 //! RFC 5104 §4.3.1) and estimates of the bandwidth (REMB, draft-alvestrand-rmcat-remb).
 
 use std::collections::VecDeque;
@@ -11,7 +11,7 @@ use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEs
 use rtc::sansio::Protocol;
 use rtc::shared::error::Error;
 
-/// One slow subscriber cannot limit a video to fewer bit/s for all.
+/// The lowest limit in bit/s, so that one slow subscriber cannot ruin a video for all others.
 const LOWEST_BITRATE: u32 = 300_000;
 /// How long an estimate counts as a limit after it has fallen.
 const CONGESTION_TIME: Duration = Duration::from_secs(15);
@@ -73,7 +73,7 @@ pub(crate) struct FeedbackFilter {
     outbound: VecDeque<TaggedPacket>,
 }
 
-/// The SSRCs of which pictures are requested.
+/// The SSRCs for which keyframes are requested.
 pub(crate) fn requested_pictures(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Vec<u32> {
     let requests = packets.iter().filter(|packet| {
         let packet = packet.as_any();

@@ -9,8 +9,8 @@ use crate::PeerId;
 use crate::quality::LossMeter;
 use crate::speaker::SpeakerMeter;
 
-/// How often a publisher is asked for a whole picture at most. One costs as much as many ordinary ones.
-const PICTURE_INTERVAL: Duration = Duration::from_millis(500);
+/// The minimum time between keyframe requests to a publisher. A keyframe is as large as many other frames.
+const KEYFRAME_REQUEST_INTERVAL: Duration = Duration::from_millis(500);
 
 /// A published track and its receivers.
 pub(crate) struct Track {
@@ -24,9 +24,9 @@ pub(crate) struct Track {
     pub(crate) is_muted: bool,
     pub(crate) meter: SpeakerMeter,
     pub(crate) loss: LossMeter,
-    /// Whether the publisher was given a highest bitrate.
+    /// Whether the publisher was given a bitrate limit.
     pub(crate) is_limited: bool,
-    /// When the publisher was last asked for a whole picture.
+    /// When the publisher was last asked for a keyframe.
     pub(crate) picture_requested_at: Option<Instant>,
 }
 
@@ -57,11 +57,11 @@ impl Track {
         }
     }
 
-    /// Whether the publisher should be asked for a whole picture now. If not, a subscriber asks again.
+    /// Whether the publisher should be asked for a keyframe now. If not, a subscriber asks again.
     pub(crate) fn may_request_picture(&mut self, now: Instant) -> bool {
         let last = self.picture_requested_at;
         let is_due = self.kind == RtpCodecKind::Video
-            && last.is_none_or(|last| now.duration_since(last) >= PICTURE_INTERVAL);
+            && last.is_none_or(|last| now.duration_since(last) >= KEYFRAME_REQUEST_INTERVAL);
         if is_due {
             self.picture_requested_at = Some(now);
         }

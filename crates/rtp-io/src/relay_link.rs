@@ -6,7 +6,7 @@ use tandem_rtp_proto::{RtpHeader, RtpPacket};
 use crate::MediaEvents;
 use crate::relay::{Frame, KEEP_ALIVE_INTERVAL, Kind, MediaFormat, RELAY_TIMEOUT, RelayEnd};
 
-/// The connection of a leg to the other end of its audio.
+/// Connects a leg to another node that relays its audio, or to a WebRTC participant's track.
 pub(crate) struct RelayLink {
     /// The other node that handles the call. `None` for a track of a WebRTC participant, which does not play the mix.
     end: Option<RelayEnd>,
@@ -78,7 +78,7 @@ impl RelayLink {
             self.sent_at = now;
             let keep_alive = Frame {
                 kind: Kind::KeepAlive,
-                ..frame(format, NOTHING)
+                ..frame(format, EMPTY_HEADER)
             };
             self.send(&keep_alive, &[]);
         }
@@ -104,7 +104,7 @@ impl Frame {
     }
 }
 
-const NOTHING: RtpHeader = RtpHeader {
+const EMPTY_HEADER: RtpHeader = RtpHeader {
     marker: false,
     payload_type: 0,
     sequence: 0,

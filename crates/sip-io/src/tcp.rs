@@ -209,11 +209,11 @@ impl Connections {
             let is_slow = connection
                 .waiting_since
                 .is_some_and(|since| now - since > config.message_timeout);
-            let is_refused = connection
+            let is_connect_overdue = connection
                 .connecting
                 .as_ref()
                 .is_some_and(|connecting| now - connecting.since > CONNECT_TIMEOUT);
-            is_slow || is_refused || now - connection.last_read_at > config.idle_timeout
+            is_slow || is_connect_overdue || now - connection.last_read_at > config.idle_timeout
         };
         self.by_id
             .iter()

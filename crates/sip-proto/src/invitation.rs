@@ -45,7 +45,7 @@ pub enum InvitationError {
 }
 
 /// Fields that a call writes, in addition to those of every message.
-const OWN: [HeaderName; 6] = [
+const RESERVED_HEADERS: [HeaderName; 6] = [
     HeaderName::Contact,
     HeaderName::ContentType,
     HeaderName::Allow,
@@ -68,7 +68,7 @@ impl Invitation {
         for (name, value) in &self.headers {
             check_header(name, value)?;
             let known = HeaderName::of(name.as_bytes());
-            if known.is_written_here() || OWN.contains(&known) {
+            if known.is_written_here() || RESERVED_HEADERS.contains(&known) {
                 return Err(InvitationError::Reserved(name.clone()));
             }
         }

@@ -108,9 +108,9 @@ impl ReferRequest {
     /// [`HeaderError`] if there is not exactly one valid Refer-To: answer 400.
     pub fn of(refer: &Message) -> Result<Self, HeaderError> {
         let fields = refer.all_headers();
-        let is_its =
+        let is_refer_to =
             |name: &[u8]| name.eq_ignore_ascii_case(b"Refer-To") || name.eq_ignore_ascii_case(b"r");
-        let mut targets = fields.filter(|(name, _)| is_its(name));
+        let mut targets = fields.filter(|(name, _)| is_refer_to(name));
         let (Some((_, value)), None) = (targets.next(), targets.next()) else {
             return Err(HeaderError("REFER must have one Refer-To"));
         };

@@ -167,20 +167,20 @@ fn address(value: &[u8]) -> Parsed {
     // `rsip` does not find a user with a dot. The escaped form is equivalent (RFC 3261 §19.1.4).
     let (plain, escaped) = (format!(":{user}"), format!(":{}", user.replace('.', "%2E")));
     let name = b"Contact";
-    let read = strict(HeaderField { name, value }).and_then(|strict| {
+    let parsed = strict(HeaderField { name, value }).and_then(|strict| {
         let strict = strict.replacen(&plain, &escaped, 1);
-        let read = headers::Contact::from(strict.as_str()).typed().ok()?;
-        let is_same = read.to_string().eq_ignore_ascii_case(&strict);
-        (is_same && has_host(&read.uri, own.uri().host())).then_some(read)
+        let parsed = headers::Contact::from(strict.as_str()).typed().ok()?;
+        let is_same = parsed.to_string().eq_ignore_ascii_case(&strict);
+        (is_same && has_host(&parsed.uri, own.uri().host())).then_some(parsed)
     });
-    Ok(read.map(|read| {
-        let mut parameters = parameters(&read.params);
+    Ok(parsed.map(|parsed| {
+        let mut parameters = parameters(&parsed.params);
         FieldParts::Address(AddressParts {
             display_name: own.display_text().into_owned(),
             uri: text(own.uri().raw()),
             user,
-            host: read.uri.host().to_string(),
-            port: read.uri.port().map(|port| *port.value()),
+            host: parsed.uri.host().to_string(),
+            port: parsed.uri.port().map(|port| *port.value()),
             tag: parameters.remove("tag").unwrap_or_default(),
             parameters,
         })
@@ -189,17 +189,17 @@ fn address(value: &[u8]) -> Parsed {
 
 fn via(field: HeaderField<'_>) -> Parsed {
     let own = Via::parse(field.value)?;
-    let read = strict(field).and_then(|strict| {
-        let read = headers::Via::from(strict.as_str()).typed().ok()?;
-        let is_same = read.to_string().eq_ignore_ascii_case(&strict);
-        (is_same && has_host(&read.uri, own.host())).then_some(read)
+    let parsed = strict(field).and_then(|strict| {
+        let parsed = headers::Via::from(strict.as_str()).typed().ok()?;
+        let is_same = parsed.to_string().eq_ignore_ascii_case(&strict);
+        (is_same && has_host(&parsed.uri, own.host())).then_some(parsed)
     });
-    Ok(read.map(|read| {
-        let mut parameters = parameters(&read.params);
+    Ok(parsed.map(|parsed| {
+        let mut parameters = parameters(&parsed.params);
         FieldParts::Via(ViaParts {
-            transport: read.transport.to_string(),
-            host: read.uri.host().to_string(),
-            port: read.uri.port().map(|port| *port.value()),
+            transport: parsed.transport.to_string(),
+            host: parsed.uri.host().to_string(),
+            port: parsed.uri.port().map(|port| *port.value()),
             branch: parameters.remove("branch").unwrap_or_default(),
             parameters,
         })
@@ -208,13 +208,13 @@ fn via(field: HeaderField<'_>) -> Parsed {
 
 fn cseq(field: HeaderField<'_>) -> Parsed {
     CSeq::parse(field.value)?;
-    let read = strict(field).and_then(|strict| {
-        let read = headers::CSeq::from(strict.as_str()).typed().ok()?;
-        (read.to_string() == strict).then_some(read)
+    let parsed = strict(field).and_then(|strict| {
+        let parsed = headers::CSeq::from(strict.as_str()).typed().ok()?;
+        (parsed.to_string() == strict).then_some(parsed)
     });
-    Ok(read.map(|read| FieldParts::CSeq {
-        sequence: read.seq,
-        method: read.method.to_string(),
+    Ok(parsed.map(|parsed| FieldParts::CSeq {
+        sequence: parsed.seq,
+        method: parsed.method.to_string(),
     }))
 }
 

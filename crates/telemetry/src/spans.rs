@@ -96,7 +96,7 @@ pub fn log_commit(command: &Span) -> Span {
     child(command, || info_span!(parent: command, "log.commit"))
 }
 
-/// The time from there until the leader has applied the command.
+/// The time from the commit until the leader has applied the command.
 #[must_use]
 pub fn log_apply(command: &Span) -> Span {
     child(command, || info_span!(parent: command, "log.apply"))
@@ -168,7 +168,7 @@ pub fn room_join(call: &Span) -> Span {
     child(call, || info_span!(parent: call, "room.join"))
 }
 
-/// The stay of a caller in a room of this node, if the call is on another node.
+/// The time that a caller spends in a room of this node, if the call is on another node.
 #[must_use]
 pub fn room_participant(traceparent: &str) -> Span {
     let span = info_span!(parent: None, "room.participant", otel.kind = "server");

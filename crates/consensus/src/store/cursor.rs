@@ -11,7 +11,7 @@ use super::journal::{Journal, Records, files_of};
 /// A position in the journal. Does not keep the journal open.
 pub(crate) struct Cursor {
     next: u64,
-    /// The file that was read last, positioned at the end of the previous envelope.
+    /// The file that was read last: its first revision, and a reader at the end of the previous envelope.
     file: Option<(u64, Records)>,
 }
 
@@ -36,6 +36,7 @@ impl Cursor {
         if journal.is_missing(self.next) {
             return Ok(found);
         }
+        // The newest records may still be buffered, and the cursor reads only files.
         journal.write()?;
         let last = journal.last().0;
         let mut bytes = 0;
@@ -77,7 +78,7 @@ impl Cursor {
     }
 }
 
-/// Finds the file that contains a revision, by the first revision of the file.
+/// Finds the file that contains a revision. Returns the first revision of that file, which identifies it.
 fn file_of(journal: &Journal, revision: u64) -> io::Result<Option<u64>> {
     let files = files_of(journal.dir())?;
     let end = files.partition_point(|first| *first <= revision);

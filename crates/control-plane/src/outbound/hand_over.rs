@@ -1,4 +1,7 @@
 //! The requesting side of a call that another node's gateway places.
+//!
+//! This node sends the request, the gateway answers `ready`, and this node confirms with `go`. The gateway sends no
+//! INVITE before `go`, so until then another gateway can be tried without calling twice.
 
 use std::time::Duration;
 
@@ -46,8 +49,8 @@ struct GatewayStream {
 impl ControlPlane {
     pub(super) async fn hand_over(&self, node: NodeId, request: &OutboundRequest) -> HandedOver {
         let ready = timeout(READY_TIMEOUT, self.offer_to(node, request)).await;
-        let late = || gateway_away("it did not answer in time");
-        match ready.unwrap_or_else(|_| Err(late())) {
+        let timed_out = || gateway_unreachable("it did not answer in time");
+        match ready.unwrap_or_else(|_| Err(timed_out())) {
             Err(why) => HandedOver::NotTaken(why),
             Ok(stream) => stream.go(request.wait_until_answered).await,
         }
@@ -60,34 +63,40 @@ impl ControlPlane {
         request: &OutboundRequest,
     ) -> Result<GatewayStream, NotTaken> {
         let channel = self.channel_to(node);
-        let channel = channel.ok_or_else(|| gateway_away("it has left the cluster"))?;
+        let channel = channel.ok_or_else(|| gateway_unreachable("it has left the cluster"))?;
         let (sender, messages) = mpsc::channel(MESSAGES);
         let word = ToGateway::Request(to_wire::request(self.node_id(), request));
-        // A new channel has room.
+        // Cannot fail: the channel is still empty.
         let _ = sender.try_send(wire::PlaceWord { word: Some(word) });
         let messages = self.to_node(ReceiverStream::new(messages));
         let stream = CallsClient::new(channel).place(messages).await;
-        let mut receiver = stream.map_err(|status| broken(&status))?.into_inner();
-        match receiver.message().await.map_err(|status| broken(&status))? {
+        let mut receiver = stream
+            .map_err(|status| stream_failed(&status))?
+            .into_inner();
+        match receiver
+            .message()
+            .await
+            .map_err(|status| stream_failed(&status))?
+        {
             Some(wire::PlacedWord {
                 word: Some(FromGateway::Ready(_)),
             }) => Ok(GatewayStream { sender, receiver }),
             Some(wire::PlacedWord {
                 word: Some(FromGateway::NotTaken(why)),
             }) => Err(from_wire::not_taken(&why)),
-            Some(_) | None => Err(gateway_away("its answer is malformed")),
+            Some(_) | None => Err(gateway_unreachable("its answer is malformed")),
         }
     }
 }
 
 impl GatewayStream {
-    async fn go(mut self, waits: bool) -> HandedOver {
+    async fn go(mut self, wait_for_answer: bool) -> HandedOver {
         let go = wire::PlaceWord {
             word: Some(ToGateway::Go(wire::Go {})),
         };
         if self.sender.send(go).await.is_err() {
             // The stream was closed before `go` was sent.
-            return HandedOver::NotTaken(gateway_away("the connection was lost"));
+            return HandedOver::NotTaken(gateway_unreachable("the connection was lost"));
         }
         let placed = match self.next(PLACED_TIMEOUT).await {
             Some(FromGateway::Placed(placed)) => placed,
@@ -102,7 +111,7 @@ impl GatewayStream {
         let Some(call) = from_wire::placed(placed) else {
             return HandedOver::Lost;
         };
-        if !waits {
+        if !wait_for_answer {
             return HandedOver::Placed(call);
         }
         match self.next(ANSWER_TIMEOUT).await {
@@ -114,16 +123,16 @@ impl GatewayStream {
     }
 
     async fn next(&mut self, max_wait: Duration) -> Option<FromGateway> {
-        let heard = timeout(max_wait, self.receiver.message()).await;
-        heard.ok()?.ok()??.word
+        let received = timeout(max_wait, self.receiver.message()).await;
+        received.ok()?.ok()??.word
     }
 }
 
-fn broken(status: &Status) -> NotTaken {
-    gateway_away(status.message())
+fn stream_failed(status: &Status) -> NotTaken {
+    gateway_unreachable(status.message())
 }
 
-fn gateway_away(why: &str) -> NotTaken {
+fn gateway_unreachable(why: &str) -> NotTaken {
     NotTaken {
         reason: ReasonCode::GatewaysAway,
         text: format!("the gateway cannot be reached: {why}").into(),

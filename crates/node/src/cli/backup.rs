@@ -22,22 +22,22 @@ const PARTIAL_EXTENSION: &str = "new";
 pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&args.common.connection)?;
     let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
-    let taken = fetch(&client, &partial).and_then(|summary| {
-        let placed = fs::rename(&partial, &args.file).and_then(|()| sync_folder(&args.file));
-        placed.map_err(|error| unusable(&args.file, &error))?;
+    let outcome = fetch(&client, &partial).and_then(|summary| {
+        let renamed = fs::rename(&partial, &args.file).and_then(|()| sync_folder(&args.file));
+        renamed.map_err(|error| file_error(&args.file, &error))?;
         Ok(summary)
     });
-    if taken.is_err() {
+    if outcome.is_err() {
         // Only the error of the backup itself is reported.
         let _ = fs::remove_file(&partial);
     }
-    show(&args.common.output, &value(&taken?), out, record)
+    show(&args.common.output, &summary_json(&outcome?), out, record)
 }
 
 /// Verifies a backup.
 pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let summary = verify(&args.file).map_err(|error| unusable(&args.file, &error))?;
-    show(&args.output, &value(&summary), out, record)
+    let summary = verify(&args.file).map_err(|error| file_error(&args.file, &error))?;
+    show(&args.output, &summary_json(&summary), out, record)
 }
 
 /// Creates the data of the configured node from a backup.
@@ -47,12 +47,12 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let cluster = config.cluster.as_ref();
     let first = cluster.map(|cluster| (cluster.name.as_str(), member::own(&config, cluster)));
     let runtime = Builder::new_current_thread().build();
-    let runtime = runtime.map_err(|error| unusable(&args.file, &error))?;
+    let runtime = runtime.map_err(|error| file_error(&args.file, &error))?;
     let dir = config.log_dir();
     let restored = runtime.block_on(restore(&args.file, &dir, config.node.id, first));
-    let summary = restored.map_err(|error| unusable(&args.file, &error))?;
-    private_data::protect(&config).map_err(|error| unusable(&config.storage.dir, &error))?;
-    show(&args.output, &value(&summary), out, record)?;
+    let summary = restored.map_err(|error| file_error(&args.file, &error))?;
+    private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
+    show(&args.output, &summary_json(&summary), out, record)?;
     if args.output.json {
         return Ok(());
     }
@@ -90,13 +90,14 @@ fn fetch(client: &Client, partial: &Path) -> Result<Summary, Fault> {
     let options = options.write(true).create(true).truncate(true).mode(0o600);
     let mut file = options
         .open(partial)
-        .map_err(|error| unusable(partial, &error))?;
+        .map_err(|error| file_error(partial, &error))?;
     // A leftover file keeps its old mode when it is opened.
     file.set_permissions(Permissions::from_mode(0o600))
-        .map_err(|error| unusable(partial, &error))?;
+        .map_err(|error| file_error(partial, &error))?;
     client.download("/v1/backup", &mut file)?;
-    file.sync_all().map_err(|error| unusable(partial, &error))?;
-    verify(partial).map_err(|error| unusable(partial, &error))
+    file.sync_all()
+        .map_err(|error| file_error(partial, &error))?;
+    verify(partial).map_err(|error| file_error(partial, &error))
 }
 
 fn sync_folder(file: &Path) -> io::Result<()> {
@@ -105,7 +106,7 @@ fn sync_folder(file: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-fn value(summary: &Summary) -> Value {
+fn summary_json(summary: &Summary) -> Value {
     json!({
         "cluster": summary.cluster,
         "revision": summary.revision.0,
@@ -114,6 +115,6 @@ fn value(summary: &Summary) -> Value {
     })
 }
 
-fn unusable(file: &Path, error: &dyn std::fmt::Display) -> Fault {
+fn file_error(file: &Path, error: &dyn std::fmt::Display) -> Fault {
     Fault::Input(format!("{}: {error}", file.display()))
 }

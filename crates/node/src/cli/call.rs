@@ -37,7 +37,7 @@ pub(super) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
             let answer = client.call("tandem.admin.v1.Admin/ListCalls", &request)?;
             show(&common.output, &answer, out, table)
         }
-        CallCommand::Show(args) => one(args, out),
+        CallCommand::Show(args) => show_call(args, out),
         CallCommand::Create(args) => {
             let request = read(&args.file)?;
             let client = Client::new(&args.common.connection)?;
@@ -84,7 +84,7 @@ fn end(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn one(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn show_call(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     show(&args.common.output, &record_of(args)?, out, explain::render)
 }
 

@@ -1,4 +1,7 @@
 //! Decides which node hosts a room.
+//!
+//! Rendezvous hashing of a room's name gives an order of all nodes. The first live node is the room's owner. The host
+//! (`holder`) is the node that has the room; it may differ from the owner after the set of live nodes has changed.
 
 use std::time::Instant;
 
@@ -39,8 +42,8 @@ impl LocalNode {
         let before = local_rank.unwrap_or(order.len());
         let (earlier, others) = order.split_at(before);
         let later = others.iter().skip(1).filter(|node| node.is_alive);
-        let around = if is_settled { 0 } else { MAX_LATER_NODES };
-        let asked = earlier.iter().chain(later.clone().take(around));
+        let later_count = if is_settled { 0 } else { MAX_LATER_NODES };
+        let asked = earlier.iter().chain(later.clone().take(later_count));
         let answers = self.ask_all(asked, room).await;
         let holder = answers.iter().find_map(|(_, holder)| *holder);
         let first_earlier = earlier
@@ -68,7 +71,7 @@ impl LocalNode {
         nodes: impl Iterator<Item = &'a RoomNode>,
         room: &RoomName,
     ) -> Vec<(u64, Option<u64>)> {
-        let mut asking = JoinSet::new();
+        let mut queries = JoinSet::new();
         for node in nodes.filter(|node| node.id != self.id) {
             let Ok(mut client) = self.connections.client(node) else {
                 continue;
@@ -78,12 +81,12 @@ impl LocalNode {
                 room: room.as_str().to_owned(),
             };
             let (id, request) = (node.id, self.request(node.id, query));
-            asking.spawn(async move {
+            queries.spawn(async move {
                 let reply = tokio::time::timeout(FIND_TIMEOUT, client.find(request)).await;
                 Some((id, reply.ok()?.ok()?.into_inner().holder))
             });
         }
-        let answers = asking.join_all().await;
+        let answers = queries.join_all().await;
         answers.into_iter().flatten().collect()
     }
 
@@ -126,7 +129,7 @@ impl Cluster {
         local.elsewhere().retain(|_, (_, reported_at)| {
             now.saturating_duration_since(*reported_at) < super::REPORT_VALIDITY
         });
-        let mut telling = JoinSet::new();
+        let mut reports = JoinSet::new();
         for (node, rooms) in local.misplaced_rooms(&self.rooms) {
             let Ok(mut client) = local.connections.client(&node) else {
                 continue;
@@ -136,14 +139,14 @@ impl Cluster {
                 rooms,
             };
             let request = local.request(node.id, held);
-            telling.spawn(async move {
+            reports.spawn(async move {
                 // An owner that is away receives the next report after its return.
-                let told: Result<Result<_, Status>, _> =
+                let response: Result<Result<_, Status>, _> =
                     tokio::time::timeout(REQUEST_TIMEOUT, client.held(request)).await;
-                drop(told);
+                drop(response);
             });
         }
-        telling.join_all().await;
+        reports.join_all().await;
     }
 }
 

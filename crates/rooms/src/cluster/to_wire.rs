@@ -15,7 +15,7 @@ pub(crate) fn attributes<'a>(
     owned.collect()
 }
 
-fn all(attributes_by_name: &Attributes) -> std::collections::BTreeMap<String, String> {
+fn attribute_map(attributes_by_name: &Attributes) -> std::collections::BTreeMap<String, String> {
     attributes(
         attributes_by_name
             .iter()
@@ -29,7 +29,7 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
         metadata: agent.metadata.to_string(),
         restart_policy: agent.restart_policy,
         deployment: agent.deployment.to_string(),
-        attributes: all(&agent.attributes),
+        attributes: attribute_map(&agent.attributes),
     });
     wire::RoomSettings {
         empty_timeout_s: config.empty_timeout_s,
@@ -53,7 +53,7 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         identity: join.identity.to_string(),
         name: join.name.to_string(),
         metadata: join.metadata.to_string(),
-        attributes: all(&join.attributes),
+        attributes: attribute_map(&join.attributes),
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
     }
@@ -90,7 +90,7 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
         identity: info.identity.to_string(),
         name: info.name.to_string(),
         metadata: info.metadata.to_string(),
-        attributes: all(&info.attributes),
+        attributes: attribute_map(&info.attributes),
         kind: match info.kind {
             ParticipantKind::Standard => 0,
             ParticipantKind::Sip => 3,

@@ -4,6 +4,8 @@ use super::Leg;
 use crate::input::{InputFrame, Payload};
 
 /// Audio from the peer, and forwarding of other legs' audio to it.
+///
+/// A frame is *late* on the leg that should have received it, and *awaited* on the leg that will send it on.
 impl Leg {
     /// The peer's next 20 ms, for mixing.
     pub(crate) fn next_frame(&mut self, now: Instant) -> InputFrame {
@@ -37,7 +39,7 @@ impl Leg {
         (!reception.is_silent()).then(|| reception.jitter.expected_frames())
     }
 
-    /// The number of late frames that the peer is waiting for. `None` if a prompt or a key has used the current 20 ms.
+    /// The number of late frames that the peer is waiting for. `None` if a prompt or DTMF has used the current 20 ms.
     pub(crate) fn awaited_frames(&self) -> Option<u8> {
         (!self.has_prompted).then_some(self.awaited)
     }

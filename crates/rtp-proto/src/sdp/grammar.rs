@@ -35,8 +35,8 @@ impl Grammar {
     /// Takes the next line, without its end.
     pub(super) fn read(&mut self, line: &str) {
         let is_followed = field(line).is_some_and(|(kind, value)| {
-            let is_tidy = line.starts_with(kind) && line[1..].starts_with('=');
-            is_tidy && self.is_in_order(kind) && is_value(kind, value, &line[2..])
+            let has_exact_prefix = line.starts_with(kind) && line[1..].starts_with('=');
+            has_exact_prefix && self.is_in_order(kind) && is_valid_value(kind, value, &line[2..])
         });
         self.is_followed &= is_followed;
     }
@@ -63,11 +63,11 @@ impl Grammar {
 }
 
 /// Whether a value has the form of its line type. `raw` includes the blanks around it.
-fn is_value(kind: char, value: &str, raw: &str) -> bool {
+fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
     if value.contains(char::REPLACEMENT_CHARACTER) {
         return false;
     }
-    // A single blank is the usual name of a session without one.
+    // Text may have blanks around it: a session without a name usually has `s= `.
     let is_text = matches!(kind, 's' | 'i' | 'u' | 'e' | 'p');
     let words: Vec<&str> = value.split(' ').collect();
     let is_number = |word: &str| word.parse::<u64>().is_ok();

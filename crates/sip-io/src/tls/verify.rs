@@ -28,7 +28,7 @@ impl ServerCertVerifier for DomainVerifier {
             .verify_server_cert(end_entity, intermediates, name, ocsp, now);
         // The chain is checked before the name, so any other error means that the chain is invalid.
         if let Err(error) = &by_dns_name
-            && !is_of_name(error)
+            && !is_name_mismatch(error)
         {
             return by_dns_name;
         }
@@ -36,8 +36,11 @@ impl ServerCertVerifier for DomainVerifier {
         if domains.is_empty() {
             return by_dns_name;
         }
-        let asked = name.to_str();
-        match domains.iter().any(|one| one.eq_ignore_ascii_case(&asked)) {
+        let requested = name.to_str();
+        match domains
+            .iter()
+            .any(|one| one.eq_ignore_ascii_case(&requested))
+        {
             true => Ok(ServerCertVerified::assertion()),
             false => Err(CertificateError::NotValidForName.into()),
         }
@@ -66,7 +69,7 @@ impl ServerCertVerifier for DomainVerifier {
     }
 }
 
-fn is_of_name(error: &Error) -> bool {
+fn is_name_mismatch(error: &Error) -> bool {
     matches!(
         error,
         Error::InvalidCertificate(

@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use tandem_sip_proto::Transport;
 
 /// The longest packet: its length field has 16 bits.
-const MOST_OCTETS: usize = u16::MAX as usize;
+const MAX_OCTETS: usize = u16::MAX as usize;
 
 /// Chunk types of the generic vendor (HEP3 rev 36 §3).
 mod chunk {
@@ -101,7 +101,7 @@ impl Packet<'_> {
 /// Writes a chunk: vendor (0), type, length including these six octets, value.
 fn put(out: &mut Vec<u8>, kind: u16, value: &[u8]) -> Option<()> {
     let length = u16::try_from(value.len() + 6).ok()?;
-    if out.len() + usize::from(length) > MOST_OCTETS {
+    if out.len() + usize::from(length) > MAX_OCTETS {
         return None;
     }
     out.extend_from_slice(&[0, 0]);
