@@ -1,4 +1,7 @@
 //! Requests that we send inside a dialog.
+//!
+//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! that they can be routed back here.
 
 use std::time::{Duration, Instant};
 

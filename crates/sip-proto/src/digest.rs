@@ -97,7 +97,7 @@ pub struct Credentials {
     response: Vec<u8>,
     algorithm: Algorithm,
     /// The parsed `nc`, the `nc` as written, and the `cnonce`; present with `qop=auth`.
-    quality: Option<(u32, Vec<u8>, Vec<u8>)>,
+    qop_auth: Option<(u32, Vec<u8>, Vec<u8>)>,
 }
 
 impl Credentials {
@@ -118,7 +118,7 @@ impl Credentials {
                 Algorithm::of(&name).ok_or(HeaderError("the digest algorithm is unknown"))?
             }
         };
-        let quality = match part("qop") {
+        let qop_auth = match part("qop") {
             None => None,
             Some(qop) if qop.eq_ignore_ascii_case(b"auth") => {
                 let nc = need("nc", "qop without nc")?;
@@ -136,7 +136,7 @@ impl Credentials {
             uri: need("uri", "the digest has no uri")?,
             response: need("response", "the digest has no response")?,
             algorithm,
-            quality,
+            qop_auth,
         })
     }
 
@@ -154,13 +154,14 @@ impl Credentials {
     /// The nonce count (`nc`); `None` without `qop`.
     #[must_use]
     pub fn count(&self) -> Option<u32> {
-        self.quality.as_ref().map(|(count, _, _)| *count)
+        self.qop_auth.as_ref().map(|(count, _, _)| *count)
     }
 
     /// Whether the credentials match this password. Takes the same time if they do not.
     #[must_use]
     pub fn prove(&self, username: &str, realm: &str, password: &str, method: &[u8]) -> bool {
-        let names = same(&self.username, username.as_bytes()) & same(&self.realm, realm.as_bytes());
+        let names = constant_time_eq(&self.username, username.as_bytes())
+            & constant_time_eq(&self.realm, realm.as_bytes());
         // RFC 2617 §3.2.2.2 hashes the text between the quotes. Some clients include the escapes, some do not.
         let written = |text: &str| -> String { text.chars().flat_map(escaped).collect() };
         names
@@ -172,7 +173,7 @@ impl Credentials {
         let hash = |parts: &[&[u8]]| self.algorithm.hash(parts);
         let secret = hash(&[username.as_bytes(), realm.as_bytes(), password.as_bytes()]);
         let request = hash(&[method, &self.uri]);
-        let expected = match &self.quality {
+        let expected = match &self.qop_auth {
             None => hash(&[secret.as_bytes(), &self.nonce, request.as_bytes()]),
             Some((_, count, cnonce)) => hash(&[
                 secret.as_bytes(),
@@ -183,7 +184,7 @@ impl Credentials {
                 request.as_bytes(),
             ]),
         };
-        same(&self.response.to_ascii_lowercase(), expected.as_bytes())
+        constant_time_eq(&self.response.to_ascii_lowercase(), expected.as_bytes())
     }
 }
 
@@ -251,7 +252,7 @@ fn escaped_octets(text: &[u8]) -> Vec<u8> {
 }
 
 /// Compares in constant time, so that an attacker cannot measure where the strings differ.
-fn same(one: &[u8], other: &[u8]) -> bool {
+fn constant_time_eq(one: &[u8], other: &[u8]) -> bool {
     let difference = one
         .iter()
         .zip(other)
@@ -354,7 +355,7 @@ impl NonceKeeper {
             return Err(Nonce::Foreign);
         };
         let expected = self.seal(source, issued, number);
-        if !same(seal.as_bytes(), expected.as_bytes()) {
+        if !constant_time_eq(seal.as_bytes(), expected.as_bytes()) {
             return Err(Nonce::Foreign);
         }
         if unix_s.saturating_sub(issued) > Self::LIFETIME_S || number <= self.forgotten {

@@ -134,8 +134,8 @@ impl Destination {
         let Some(transports) = self.transports(abilities) else {
             return Located::Found(Vec::new());
         };
-        let plain = transports.first().copied();
-        if let (Ok(ip), Some(transport)) = (self.host.parse::<IpAddr>(), plain) {
+        let preferred = transports.first().copied();
+        if let (Ok(ip), Some(transport)) = (self.host.parse::<IpAddr>(), preferred) {
             let port = self.port.unwrap_or_else(|| transport.default_port());
             let target = Target {
                 transport,
@@ -148,8 +148,8 @@ impl Destination {
                     .collect(),
             );
         }
-        let (Some(transport), None) = (plain, self.port) else {
-            return match (plain, self.port) {
+        let (Some(transport), None) = (preferred, self.port) else {
+            return match (preferred, self.port) {
                 (Some(transport), Some(port)) => {
                     self.hosts(&[(transport, self.host.clone(), port)], abilities, answers)
                 }
@@ -219,8 +219,9 @@ impl Destination {
             .collect();
         records.sort_by_key(|(record, _)| (record.order, record.preference));
         if records.is_empty() {
-            let unasked = |transport: &&Transport| self.is_secure || **transport != Transport::Tls;
-            return Ok(transports.iter().filter(unasked).map(by_name).collect());
+            let is_allowed =
+                |transport: &&Transport| self.is_secure || **transport != Transport::Tls;
+            return Ok(transports.iter().filter(is_allowed).map(by_name).collect());
         }
         let services = records
             .into_iter()

@@ -13,7 +13,7 @@ const MASK: u8 = b'x';
 pub fn masked(message: &[u8]) -> Vec<u8> {
     let mut shown = message.to_vec();
     let (head, body) = shown.split_at_mut(head_length(message));
-    let mut is_one_key = false;
+    let mut is_dtmf_body = false;
     let mut rest = head;
     while !rest.is_empty() {
         let (field, others) = rest.split_at_mut(field_length(rest));
@@ -21,12 +21,12 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
         match Field::of(field) {
             Field::Credentials => mask_credentials(field),
             Field::AuthenticationInfo => mask_parameter(field, b"rspauth"),
-            Field::ContentType => is_one_key |= ends_with(field, b"application/dtmf"),
+            Field::ContentType => is_dtmf_body |= ends_with(field, b"application/dtmf"),
             Field::Other => {}
         }
     }
-    if is_one_key {
-        cover(body);
+    if is_dtmf_body {
+        mask(body);
     } else {
         lines(body).for_each(mask_body);
     }
@@ -86,12 +86,12 @@ impl Field {
 fn mask_credentials(field: &mut [u8]) {
     let value = field.iter().position(|octet| *octet == b':');
     let scheme = value.map_or(0, |colon| colon + 1);
-    let scheme = scheme + skip(&field[scheme..], is_space);
+    let scheme = scheme + count_while(&field[scheme..], is_space);
     if starts_with(&field[scheme..], b"digest") {
         return mask_parameter(field, b"response");
     }
-    let secret = scheme + skip(&field[scheme..], |octet| !is_space(octet));
-    cover(&mut field[secret..]);
+    let secret = scheme + count_while(&field[scheme..], |octet| !is_space(octet));
+    mask(&mut field[secret..]);
 }
 
 /// Masks the value of a parameter, with or without quotes.
@@ -100,19 +100,19 @@ fn mask_parameter(field: &mut [u8], name: &[u8]) {
     while let Some(found) = find(&field[from..], name) {
         let mut at = from + found + name.len();
         from = at;
-        at += skip(&field[at..], is_space);
+        at += count_while(&field[at..], is_space);
         if field.get(at) != Some(&b'=') {
             continue;
         }
         at += 1;
-        at += skip(&field[at..], is_space);
+        at += count_while(&field[at..], is_space);
         let is_quoted = field.get(at) == Some(&b'"');
         at += usize::from(is_quoted);
-        let length = skip(&field[at..], |octet| match is_quoted {
+        let length = count_while(&field[at..], |octet| match is_quoted {
             true => octet != b'"',
             false => octet != b',' && !is_space(octet),
         });
-        cover(&mut field[at..at + length]);
+        mask(&mut field[at..at + length]);
         from = at + length;
     }
 }
@@ -122,23 +122,23 @@ fn mask_body(line: &mut [u8]) {
         let mut from = 0;
         while let Some(found) = find(&line[from..], b"inline:") {
             let key = from + found + b"inline:".len();
-            let length = skip(&line[key..], |octet| {
+            let length = count_while(&line[key..], |octet| {
                 !matches!(octet, b'|' | b';') && !is_space(octet)
             });
-            cover(&mut line[key..key + length]);
+            mask(&mut line[key..key + length]);
             from = key + length;
         }
     } else if starts_with(line, b"a=key-mgmt") || starts_with(line, b"k=") {
-        let secret = skip(line, |octet| !matches!(octet, b':' | b' '));
-        cover(&mut line[secret..]);
+        let secret = count_while(line, |octet| !matches!(octet, b':' | b' '));
+        mask(&mut line[secret..]);
     } else if starts_with(line, b"signal") {
-        let secret = skip(line, |octet| octet != b'=');
-        cover(&mut line[secret..]);
+        let secret = count_while(line, |octet| octet != b'=');
+        mask(&mut line[secret..]);
     }
 }
 
 /// Masks everything except spaces, line ends and the separators `"`, `:` and `=`.
-fn cover(secret: &mut [u8]) {
+fn mask(secret: &mut [u8]) {
     for octet in secret {
         if !is_space(*octet) && !matches!(octet, b'"' | b':' | b'=') {
             *octet = MASK;
@@ -150,7 +150,7 @@ fn is_space(octet: u8) -> bool {
     matches!(octet, b' ' | b'\t' | b'\r' | b'\n')
 }
 
-fn skip(text: &[u8], fits: impl Fn(u8) -> bool) -> usize {
+fn count_while(text: &[u8], fits: impl Fn(u8) -> bool) -> usize {
     text.iter().take_while(|octet| fits(**octet)).count()
 }
 

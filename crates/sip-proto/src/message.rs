@@ -26,6 +26,7 @@ pub struct Message {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Header {
     pub(crate) name: HeaderName,
+    /// The field name as written.
     pub(crate) text: Span,
     pub(crate) value: Span,
 }

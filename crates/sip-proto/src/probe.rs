@@ -1,4 +1,7 @@
 //! Checks the health of a target by sending OPTIONS at an interval (RFC 3261 §11).
+//!
+//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! that they can be routed back here.
 
 use std::time::{Duration, Instant};
 
@@ -140,7 +143,7 @@ impl Probe {
                 self.record_result(None, None, now);
             }
             Some(_) => {}
-            None if self.next <= now => self.ask(endpoint, now),
+            None if self.next <= now => self.send_options(endpoint, now),
             None => {}
         }
     }
@@ -180,7 +183,7 @@ impl Probe {
         self.next = now + self.shortened(self.interval, 100);
     }
 
-    fn ask(&mut self, endpoint: &mut Endpoint, now: Instant) {
+    fn send_options(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.sequence += 1;
         let own = contact(self.target, false, &self.host);
         let headers = [

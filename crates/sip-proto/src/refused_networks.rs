@@ -81,15 +81,15 @@ impl RefusedNetworks {
         let is_here = ip.is_loopback() || ip == source.to_canonical();
         let is_datagram = |transport| transport == Transport::Udp;
         self.own.iter().any(|own| {
-            let of_own = own.address.ip();
-            let meets = match of_own.is_unspecified() {
-                true => is_here && of_own.is_ipv4() == ip.is_ipv4(),
-                false => of_own.to_canonical() == ip,
+            let own_ip = own.address.ip();
+            let is_same_host = match own_ip.is_unspecified() {
+                true => is_here && own_ip.is_ipv4() == ip.is_ipv4(),
+                false => own_ip.to_canonical() == ip,
             };
-            let speaks = own
+            let is_same_protocol = own
                 .transport
                 .is_none_or(|own| is_datagram(own) == is_datagram(transport));
-            meets && speaks && own.address.port() == address.port()
+            is_same_host && is_same_protocol && own.address.port() == address.port()
         })
     }
 }

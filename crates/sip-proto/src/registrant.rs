@@ -1,4 +1,7 @@
 //! Registers this node at a registrar (RFC 3261 §10.2).
+//!
+//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! that they can be routed back here.
 
 use std::time::{Duration, Instant};
 
@@ -232,7 +235,7 @@ impl Registrant {
         };
         self.status = Some(status);
         match status {
-            200..=299 => self.granted(message, &open.flow, now),
+            200..=299 => self.handle_success(message, &open.flow, now),
             401 | 407 if self.answer_challenge(message) => self.send(endpoint, now),
             423 if self.adopt_min_expires(message) => self.send(endpoint, now),
             408 | 500..=599 => {
@@ -242,7 +245,7 @@ impl Registrant {
             }
             _ => {
                 let at_least = retry_after(message).max(LONGEST_WAIT);
-                self.failed(now);
+                self.record_failure(now);
                 self.wait_at_least(at_least, now);
             }
         }
@@ -266,7 +269,7 @@ impl Registrant {
         raised.is_some()
     }
 
-    fn granted(&mut self, message: &Message, flow: &Flow, now: Instant) {
+    fn handle_success(&mut self, message: &Message, flow: &Flow, now: Instant) {
         if let Some(digest) = &mut self.digest {
             digest.accepted();
         }
@@ -278,7 +281,7 @@ impl Registrant {
         let granted_s = self.granted_s(message, flow);
         if granted_s == 0 {
             self.until = None;
-            return self.failed(now);
+            return self.record_failure(now);
         }
         self.state = RegistrationState::Registered;
         self.failures = 0;
@@ -289,13 +292,13 @@ impl Registrant {
     /// The granted duration: from our Contact in the response, else from Expires, else as requested (RFC 3261 §10.2.4).
     fn granted_s(&self, message: &Message, flow: &Flow) -> u32 {
         let seconds = |value: &[u8]| number(value.trim_ascii());
-        let own = message.list(HeaderName::Contact).find_map(|value| {
+        let expires = message.list(HeaderName::Contact).find_map(|value| {
             let contact = NameAddr::parse(value).ok()?;
             let expires = contact.param(b"expires").flatten();
             self.is_ours(contact.uri(), flow).then_some(expires)?
         });
-        let own = own.or_else(|| message.header_by_text(b"Expires"));
-        let granted = own.and_then(seconds).unwrap_or(self.expires_s);
+        let expires = expires.or_else(|| message.header_by_text(b"Expires"));
+        let granted = expires.and_then(seconds).unwrap_or(self.expires_s);
         granted.min(LONGEST_EXPIRES_S)
     }
 
@@ -313,10 +316,10 @@ impl Registrant {
             return self.send(endpoint, now);
         }
         self.at = 0;
-        self.failed(now);
+        self.record_failure(now);
     }
 
-    fn failed(&mut self, now: Instant) {
+    fn record_failure(&mut self, now: Instant) {
         if self.is_ending() {
             self.state = RegistrationState::Removed;
             self.until = None;

@@ -92,9 +92,11 @@ pub struct SessionTimer {
     interval_s: u32,
     /// The interval that the next refresh requests.
     asked_s: u32,
-    is_ours: bool,
+    /// Whether this side sends the refreshes.
+    is_refresher: bool,
     /// When the session was last negotiated or refreshed.
     since: Instant,
+    /// When the next refresh or the expiry is due.
     at: Instant,
     method: RefreshMethod,
     /// Refusals since then that were followed by an immediate refresh.
@@ -164,8 +166,8 @@ impl SessionTimer {
     #[must_use]
     pub fn of_response(response: &Message, now: Instant) -> Option<Self> {
         let agreed = SessionExpires::of(response)?;
-        let is_ours = agreed.refresher != Some(Refresher::Uas);
-        Some(Self::new(agreed.interval_s, is_ours, now))
+        let is_refresher = agreed.refresher != Some(Refresher::Uas);
+        Some(Self::new(agreed.interval_s, is_refresher, now))
     }
 
     /// Evaluates an INVITE or UPDATE from the peer (RFC 4028 §9). If no refresher is specified, the peer refreshes if
@@ -197,15 +199,15 @@ impl SessionTimer {
     /// The timer negotiated by our own 2xx with this Session-Expires.
     #[must_use]
     pub fn of_answer(agreed: SessionExpires, now: Instant) -> Self {
-        let is_ours = agreed.refresher == Some(Refresher::Uas);
-        Self::new(agreed.interval_s, is_ours, now)
+        let is_refresher = agreed.refresher == Some(Refresher::Uas);
+        Self::new(agreed.interval_s, is_refresher, now)
     }
 
     /// Handles an INVITE or UPDATE from the peer that has no Session-Expires. If this side refreshes, the timer
     /// restarts, as the peer is alive. Otherwise the timer ends, as the peer no longer requests it (RFC 4028 §9).
     #[must_use]
     pub fn heard(self, now: Instant) -> Option<Self> {
-        self.is_ours
+        self.is_refresher
             .then(|| Self::new(self.interval_s, true, now).by(self.method))
     }
 
@@ -328,10 +330,10 @@ impl SessionTimer {
 
     /// The refresher acts after half the interval. The other side ends the session 32 s before the interval is over, or
     /// a third of it if that is shorter (§10).
-    fn new(interval_s: u32, is_ours: bool, now: Instant) -> Self {
+    fn new(interval_s: u32, is_refresher: bool, now: Instant) -> Self {
         let interval_s = interval_s.max(MIN_SE_S);
         let interval = Duration::from_secs(interval_s.into());
-        let wait = if is_ours {
+        let wait = if is_refresher {
             interval / 2
         } else {
             interval - (interval / 3).min(Duration::from_secs(32))
@@ -339,7 +341,7 @@ impl SessionTimer {
         Self {
             interval_s,
             asked_s: interval_s,
-            is_ours,
+            is_refresher,
             since: now,
             at: now + wait,
             method: RefreshMethod::default(),
@@ -352,7 +354,7 @@ impl SessionTimer {
     /// The Session-Expires for a refresh. Roles are relative to the request, so the sender of the refresh is the UAC.
     #[must_use]
     pub fn asked(&self) -> SessionExpires {
-        let refresher = if self.is_ours {
+        let refresher = if self.is_refresher {
             Refresher::Uac
         } else {
             Refresher::Uas
@@ -374,7 +376,7 @@ impl SessionTimer {
         if self.at > now {
             return None;
         }
-        if !self.is_ours || now >= self.ends_at() {
+        if !self.is_refresher || now >= self.ends_at() {
             return Some(SessionDue::Expired);
         }
         // No further action until the refresh has an outcome.

@@ -1,4 +1,7 @@
 //! Outgoing calls.
+//!
+//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! that they can be routed back here.
 
 mod event;
 
@@ -277,7 +280,7 @@ impl Uac {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if !self.is_over && self.is_of_attempt(tx) {
+        if !self.is_over && self.is_current_attempt(tx) {
             self.handle_failure_of_attempt(failure, endpoint, now);
         }
     }
@@ -298,7 +301,7 @@ impl Uac {
         });
     }
 
-    fn is_of_attempt(&self, tx: ClientTx) -> bool {
+    fn is_current_attempt(&self, tx: ClientTx) -> bool {
         self.attempt
             .as_ref()
             .is_some_and(|attempt| attempt.tx == tx)
@@ -313,7 +316,7 @@ impl Uac {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if self.is_over || !self.is_of_attempt(tx) {
+        if self.is_over || !self.is_current_attempt(tx) {
             return;
         }
         if let Some(attempt) = &mut self.attempt {
@@ -453,6 +456,7 @@ impl Uac {
             sequence,
             digest: self.digest.clone(),
         })));
+        // The ACK must carry our SDP answer, so `acknowledge` still needs the attempt.
         if self.invitation.body.is_none() {
             self.attempt = Some(attempt);
         }
@@ -461,11 +465,11 @@ impl Uac {
     fn handle_challenge(&mut self, message: Message, endpoint: &mut Endpoint, now: Instant) {
         self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let cnonce = self.seed;
-        let met = match &mut self.digest {
+        let outcome = match &mut self.digest {
             None => Err(DigestRefusal::NoLogin),
             Some(digest) => digest.take_challenge(&message, cnonce),
         };
-        match (met, self.attempt.take()) {
+        match (outcome, self.attempt.take()) {
             (Ok(()), Some(attempt)) => self.invite(attempt.flow, endpoint, now),
             (Ok(()), None) => {}
             (Err(refusal), _) => self.end(Refused {
@@ -481,10 +485,10 @@ impl Uac {
     fn raise_interval(&mut self, refusal: &Message) -> bool {
         let headers = &mut self.invitation.headers;
         let least = session_timer::min_se(refusal);
-        let mut own = headers
+        let mut session_expires = headers
             .iter_mut()
             .filter(|(name, _)| name.eq_ignore_ascii_case("Session-Expires"));
-        let Some((_, value)) = own.next() else {
+        let Some((_, value)) = session_expires.next() else {
             return false;
         };
         let Ok(asked) = SessionExpires::parse(value) else {

@@ -201,8 +201,8 @@ fn ipv6(text: &str) -> Option<Ipv6Addr> {
     if let Some((high, low)) = text.split_once(":::") {
         // RFC 3261's grammar allows three colons before an IPv4 part by mistake, and RFC 5118 §4.10 requires tolerating
         // them.
-        let is_slip = low.contains('.') && !low.contains(':');
-        return is_slip
+        let has_ipv4_tail = low.contains('.') && !low.contains(':');
+        return has_ipv4_tail
             .then(|| format!("{high}::{low}").parse().ok())
             .flatten();
     }

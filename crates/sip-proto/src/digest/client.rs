@@ -67,8 +67,9 @@ struct Challenge {
     algorithm: Algorithm,
     /// Whether the challenge has an `algorithm` parameter. Servers that omit it may not understand it.
     names_algorithm: bool,
+    /// Whether the algorithm is a `-sess` variant, such as `MD5-sess`.
     is_session: bool,
-    has_quality: bool,
+    has_qop: bool,
     is_stale: bool,
 }
 
@@ -87,12 +88,12 @@ impl Challenge {
         };
         let algorithm =
             Algorithm::of(name).ok_or(HeaderError("the digest algorithm is unknown"))?;
-        let quality = parts.get("qop");
+        let qop_options = parts.get("qop");
         let takes_auth = |qop: &Vec<u8>| {
             qop.split(|octet| *octet == b',')
                 .any(|one| one.trim_ascii().eq_ignore_ascii_case(b"auth"))
         };
-        if quality.as_ref().is_some_and(|qop| !takes_auth(qop)) {
+        if qop_options.as_ref().is_some_and(|qop| !takes_auth(qop)) {
             return Err(HeaderError("the digest quality is unknown"));
         }
         let is_stale = parts
@@ -105,7 +106,7 @@ impl Challenge {
             algorithm,
             names_algorithm: named.is_some(),
             is_session,
-            has_quality: quality.is_some(),
+            has_qop: qop_options.is_some(),
             is_stale,
         })
     }
@@ -168,12 +169,12 @@ impl DigestClient {
             });
         }
         for challenge in best {
-            self.meet(is_proxy, challenge, cnonce)?;
+            self.store_challenge(is_proxy, challenge, cnonce)?;
         }
         Ok(())
     }
 
-    fn meet(
+    fn store_challenge(
         &mut self,
         is_proxy: bool,
         challenge: Challenge,
@@ -243,10 +244,7 @@ pub(crate) fn add_credentials(
 }
 
 fn strength(challenge: &Challenge) -> (bool, bool) {
-    (
-        challenge.algorithm == Algorithm::Sha256,
-        challenge.has_quality,
-    )
+    (challenge.algorithm == Algorithm::Sha256, challenge.has_qop)
 }
 
 impl Realm {
@@ -266,7 +264,7 @@ impl Realm {
         }
         let request = hash(&[method.as_bytes(), uri]);
         let (secret, request) = (secret.as_bytes(), request.as_bytes());
-        let response = if challenge.has_quality {
+        let response = if challenge.has_qop {
             hash(&[secret, nonce, count.as_bytes(), cnonce, b"auth", request])
         } else {
             hash(&[secret, nonce, request])
@@ -294,10 +292,10 @@ impl Realm {
             let session = if challenge.is_session { "-sess" } else { "" };
             text.extend(format!(", algorithm={}{session}", challenge.algorithm.as_str()).bytes());
         }
-        if challenge.has_quality {
+        if challenge.has_qop {
             text.extend(format!(", qop=auth, nc={count}").bytes());
         }
-        if challenge.has_quality || challenge.is_session {
+        if challenge.has_qop || challenge.is_session {
             text.extend(format!(", cnonce=\"{}\"", self.cnonce).bytes());
         }
         if let Some(opaque) = &challenge.opaque {

@@ -1,3 +1,5 @@
+//! Client transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
+
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -49,7 +51,7 @@ pub(super) struct Client {
     reports_events: bool,
     /// Present if this is the BYE that ends an unwanted dialog.
     pub(super) unwanted: Option<Box<UnwantedDialog>>,
-    /// The fallback, used if this flow fails before any response.
+    /// The UDP flow and octets of a request that was moved to TCP for its size. Used if TCP fails before any response.
     fallback: Option<(Flow, Bytes)>,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
@@ -312,6 +314,7 @@ impl Endpoint {
             &branch,
             plan,
         );
+        // The user only needs the final response to the INVITE, so the outcome of the CANCEL is not reported.
         self.release(ClientTx(own), now);
     }
 

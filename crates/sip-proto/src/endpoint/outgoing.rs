@@ -53,6 +53,7 @@ impl OutgoingRequest {
         self
     }
 
+    /// Sets the owner, which the events of this transaction will carry.
     #[must_use]
     pub fn of(mut self, owner: u64) -> Self {
         self.owner = owner;

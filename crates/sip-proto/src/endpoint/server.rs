@@ -20,7 +20,9 @@ pub(super) struct Server {
     /// The CSeq number of the request.
     sequence: u32,
     key: Key,
+    /// Detects the same request arriving by another path (RFC 3261 §8.2.2.2).
     merge_key: Option<Key>,
+    /// Matches the ACK of our 2xx, which normally has a new branch.
     ack_key: Option<Key>,
     is_cancelled: bool,
     /// Its share of [`Endpoint::held_octets`].
@@ -235,8 +237,8 @@ impl Endpoint {
         if self.is_full() {
             self.answer_statelessly(&cancel, flow, &answer);
         } else {
-            let own = self.begin(cancel, key, None, flow, now);
-            self.respond(own, &answer, now);
+            let cancel_tx = self.begin(cancel, key, None, flow, now);
+            self.respond(cancel_tx, &answer, now);
         }
     }
 
