@@ -25,7 +25,7 @@ pub fn opus_ms(packet: &[u8]) -> Option<u16> {
 }
 
 /// The most octets of a packet that are not its frames: two, and a length for each frame but the last (§3.2.5).
-const MOST_BESIDE: usize = 2 + OpusFrames::MOST;
+const MAX_HEADER_OCTETS: usize = 2 + OpusFrames::MOST;
 
 /// Opus frames that wait to be sent in packets (RFC 6716 §3.2). All have the same mode and duration.
 #[derive(Default, Debug)]
@@ -43,7 +43,7 @@ impl OpusFrames {
     /// The largest packet whose frames have this many octets in total.
     #[must_use]
     pub const fn longest(octets: usize) -> usize {
-        octets + MOST_BESIDE
+        octets + MAX_HEADER_OCTETS
     }
 
     /// Adds the frames of a packet that has one frame, or several in the form that [`Self::take`] writes. Returns
@@ -87,8 +87,8 @@ impl OpusFrames {
     /// Writes the first frames as a packet of at most `most_ms`, but of at least one frame. Returns its octets and its
     /// milliseconds. `None` without frames, or if `space` is smaller than [`Self::longest`] for these frames.
     pub fn take(&mut self, most_ms: u16, space: &mut [u8]) -> Option<(usize, u16)> {
-        let each = self.frame_ms();
-        let count = usize::from(most_ms.checked_div(each)?).clamp(1, self.lengths.len());
+        let frame_ms = self.frame_ms();
+        let count = usize::from(most_ms.checked_div(frame_ms)?).clamp(1, self.lengths.len());
         let mut length = match count {
             1 => 1,
             _ => {
@@ -107,7 +107,7 @@ impl OpusFrames {
             .copy_from_slice(frames);
         self.octets.drain(..taken);
         length += taken;
-        Some((length, each * u16::try_from(count).ok()?))
+        Some((length, frame_ms * u16::try_from(count).ok()?))
     }
 
     /// Drops all frames.
@@ -120,9 +120,9 @@ impl OpusFrames {
 /// The frames of a packet and their lengths, each below 252 octets (§3.2.1). `None` unless the packet has one frame, or
 /// several with a length for each and no padding.
 fn frames_of(toc: u8, rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
-    let own = |length: usize| u8::try_from(length).ok().filter(|length| *length < 252);
+    let length_octet = |length: usize| u8::try_from(length).ok().filter(|length| *length < 252);
     if toc & 3 == 0 {
-        return Some((vec![own(rest.len())?], rest));
+        return Some((vec![length_octet(rest.len())?], rest));
     }
     let (head, rest) = rest.split_first()?;
     let count = usize::from(head & 0x3f);
@@ -132,7 +132,7 @@ fn frames_of(toc: u8, rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
     let (lengths, frames) = rest.split_at_checked(count - 1)?;
     let before: usize = lengths.iter().map(|length| usize::from(*length)).sum();
     let mut lengths = lengths.to_vec();
-    lengths.push(own(frames.len().checked_sub(before)?)?);
+    lengths.push(length_octet(frames.len().checked_sub(before)?)?);
     let are_short = lengths.iter().all(|length| *length < 252);
     are_short.then_some((lengths, frames))
 }

@@ -143,11 +143,11 @@ pub fn parse_reports(octets: &[u8], ours: u32) -> (Option<SenderReport>, Option<
             RECEIVER_REPORT => body.get(4..),
             _ => None,
         };
-        let mine = blocks
+        let reports = blocks
             .unwrap_or_default()
             .chunks_exact(24)
             .map(reception_report);
-        reception = mine
+        reception = reports
             .flatten()
             .find(|report| report.ssrc == ours)
             .or(reception);

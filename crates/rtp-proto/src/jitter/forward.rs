@@ -19,7 +19,7 @@ impl JitterBuffer {
             .as_ref()
             .is_some_and(|stream| stream.is_silent(now))
         {
-            self.forget();
+            self.end_stream();
         }
         let expected = self.expected.min(MAX_EXPECTED);
         self.expected = expected + 1;

@@ -1,3 +1,7 @@
+//! The jitter buffer. Timestamps and delays are in ticks of an 8 kHz clock, also for Opus. The *transit* of a packet is
+//! its arrival time minus its timestamp. The *spread* is the longest recent transit minus the shortest, and sets the
+//! playout delay.
+
 mod forward;
 mod store;
 #[cfg(test)]
@@ -67,7 +71,7 @@ struct Stream {
     late_since: Option<(Instant, i64)>,
     /// The last frame was concealed.
     is_concealing: bool,
-    /// Ticks of delay added while waiting for the next frame.
+    /// Frames of delay added while waiting for the next frame.
     added_delay: u8,
     transit: Window,
 }
@@ -81,7 +85,7 @@ struct Window {
     min_spread: i64,
 }
 
-/// The output of one tick of 20 ms.
+/// The output for 20 ms.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Frame<'a> {
     /// Payload of G.711 or G.722.
@@ -136,7 +140,7 @@ impl JitterBuffer {
     }
 
     fn put(&mut self, timestamp: u32, payload: &[u8], now: Instant, is_arrival_known: bool) {
-        let factor = self.store.factor();
+        let factor = self.store.clock_ratio();
         let timestamp = match &self.stream {
             Some(stream) => unwrapped(factor * stream.newest, timestamp),
             None => i64::from(timestamp),
@@ -175,7 +179,7 @@ impl JitterBuffer {
 
     /// Begins a stream. The transit spread of the previous one is kept, as the network is the same.
     fn begin(&mut self, timestamp: i64, transit: i64, now: Instant) {
-        self.forget();
+        self.end_stream();
         self.store.clear();
         self.filled = [i64::MIN; CHUNKS];
         let transit = Window::with_spread(self.last_spread, transit, now);
@@ -199,7 +203,7 @@ impl JitterBuffer {
             return Frame::Empty;
         };
         if stream.is_silent(now) {
-            self.forget();
+            self.end_stream();
             return Frame::Empty;
         }
         let due = stream.due(now);
@@ -234,10 +238,10 @@ impl JitterBuffer {
 
     /// Ends the stream, for example when another source begins.
     pub fn reset(&mut self) {
-        self.forget();
+        self.end_stream();
     }
 
-    fn forget(&mut self) {
+    fn end_stream(&mut self) {
         self.expected = 0;
         if let Some(stream) = self.stream.take() {
             let spread = stream.transit.spread();

@@ -47,7 +47,7 @@ impl Store {
     }
 
     /// Ticks of the stream's clock in one tick of 8 kHz.
-    pub(super) fn factor(&self) -> i64 {
+    pub(super) fn clock_ratio(&self) -> i64 {
         match self {
             Self::Octets(_) => 1,
             Self::Packets(_) => 6,

@@ -2,13 +2,13 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 /// The most sources to track. They take 4 kB, which a call only needs when strangers send to it.
-const MOST: usize = 64;
+const MAX_SOURCES: usize = 64;
 /// Packets in sequence that make a source valid (RFC 3550 §A.1).
 const MIN_SEQUENTIAL: u8 = 2;
 /// Sequence numbers that a valid source may skip (RFC 3550 §A.1).
 pub(super) const MAX_DROPOUT: u16 = 3000;
 /// A source that is silent for this long has to become valid again.
-const MEMORY: Duration = Duration::from_secs(1);
+const MAX_SILENCE: Duration = Duration::from_secs(1);
 
 /// Sources that are not locked, with the progress of each towards a valid stream.
 ///
@@ -19,7 +19,7 @@ const MEMORY: Duration = Duration::from_secs(1);
 pub(super) struct Candidates {
     sources: Vec<Candidate>,
     /// Chooses the source to replace. Every packet changes it, so that no sender can predict it.
-    draw: u32,
+    random: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -33,14 +33,14 @@ struct Candidate {
 
 impl Candidates {
     /// Takes a packet. Returns whether its source is now valid.
-    pub(super) fn take(
+    pub(super) fn record_packet(
         &mut self,
         address: SocketAddr,
         sequence: u16,
         ssrc: u32,
         now: Instant,
     ) -> bool {
-        self.draw = (self.draw ^ ssrc ^ u32::from(sequence))
+        self.random = (self.random ^ ssrc ^ u32::from(sequence))
             .wrapping_mul(0x9e37_79b1)
             .rotate_left(15);
         let known = self
@@ -48,7 +48,7 @@ impl Candidates {
             .iter_mut()
             .find(|candidate| candidate.address == address);
         if let Some(candidate) = known {
-            return candidate.take(sequence, ssrc, now);
+            return candidate.record_packet(sequence, ssrc, now);
         }
         let first = Candidate {
             address,
@@ -57,10 +57,10 @@ impl Candidates {
             in_sequence: 1,
             heard_at: now,
         };
-        if self.sources.len() < MOST {
+        if self.sources.len() < MAX_SOURCES {
             self.sources.push(first);
         } else {
-            let place = self.place_for(address);
+            let place = self.index_to_replace(address);
             self.sources[place] = first;
         }
         false
@@ -75,24 +75,24 @@ impl Candidates {
         self.sources.clear();
     }
 
-    fn place_for(&self, address: SocketAddr) -> usize {
-        let of_its_host = self
+    fn index_to_replace(&self, address: SocketAddr) -> usize {
+        let same_host = self
             .sources
             .iter()
             .position(|candidate| candidate.address.ip() == address.ip());
-        let drawn = usize::try_from(self.draw >> 16).unwrap_or(0) % MOST;
-        of_its_host.unwrap_or(drawn)
+        let drawn = usize::try_from(self.random >> 16).unwrap_or(0) % MAX_SOURCES;
+        same_host.unwrap_or(drawn)
     }
 }
 
 impl Candidate {
-    fn take(&mut self, sequence: u16, ssrc: u32, now: Instant) -> bool {
+    fn record_packet(&mut self, sequence: u16, ssrc: u32, now: Instant) -> bool {
         let is_valid = self.in_sequence >= MIN_SEQUENTIAL;
         let ahead = sequence.wrapping_sub(self.highest);
         let is_older = ahead > u16::MAX - MAX_DROPOUT;
         // A valid source may lose, repeat and reorder packets; others may not.
         let in_sequence =
-            if ssrc != self.ssrc || now.saturating_duration_since(self.heard_at) > MEMORY {
+            if ssrc != self.ssrc || now.saturating_duration_since(self.heard_at) > MAX_SILENCE {
                 1
             } else if is_valid && (is_older || ahead < MAX_DROPOUT) {
                 self.in_sequence

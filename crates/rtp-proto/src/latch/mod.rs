@@ -116,12 +116,12 @@ impl SourceLatch {
         now: Instant,
     ) -> Latched {
         if let Some(lock) = self.lock.as_mut().filter(|lock| lock.source == source) {
-            lock.hear(sequence, ssrc, now);
+            lock.record_packet(sequence, ssrc, now);
             return Latched::Peer;
         }
-        let is_valid = self.candidates.take(source, sequence, ssrc, now);
+        let is_valid = self.candidates.record_packet(source, sequence, ssrc, now);
         let locks = match &self.lock {
-            Some(lock) => is_valid && self.yields(lock, source, sequence, ssrc, now),
+            Some(lock) => is_valid && self.should_move_lock(lock, source, sequence, ssrc, now),
             None => source == self.signalled || (is_valid && self.may_lock(source)),
         };
         if locks {
@@ -216,7 +216,7 @@ impl SourceLatch {
     }
 
     /// Whether the lock moves to another source, which is valid.
-    fn yields(
+    fn should_move_lock(
         &self,
         lock: &Lock,
         source: SocketAddr,
@@ -225,7 +225,8 @@ impl SourceLatch {
         now: Instant,
     ) -> bool {
         let is_closer = self.closeness(source) > self.closeness(lock.source);
-        let goes_on = ssrc == lock.ssrc && sequence.wrapping_sub(lock.highest) < MAX_DROPOUT;
+        let continues_stream =
+            ssrc == lock.ssrc && sequence.wrapping_sub(lock.highest) < MAX_DROPOUT;
         let silence = now.saturating_duration_since(lock.heard_at);
         // A muted peer may be silent for minutes. Without this check, any host could take over its call just by
         // sending.
@@ -233,7 +234,7 @@ impl SourceLatch {
             || source.ip() == lock.source.ip()
             || self.closeness(source) > Closeness::Elsewhere;
         is_closer
-            || (goes_on && silence >= SILENCE_OF_THE_STREAM)
+            || (continues_stream && silence >= SILENCE_OF_THE_STREAM)
             || (is_known && silence >= SILENCE)
     }
 
@@ -253,7 +254,7 @@ impl SourceLatch {
 }
 
 impl Lock {
-    fn hear(&mut self, sequence: u16, ssrc: u32, now: Instant) {
+    fn record_packet(&mut self, sequence: u16, ssrc: u32, now: Instant) {
         let is_older = sequence.wrapping_sub(self.highest) > u16::MAX - MAX_DROPOUT;
         if ssrc != self.ssrc || !is_older {
             self.highest = sequence;

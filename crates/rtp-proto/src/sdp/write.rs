@@ -34,7 +34,7 @@ pub(super) struct Audio {
 /// The lines after `o=`: every section in its order, with port 0 for all but the audio section in use (RFC 3264 §6).
 pub(super) fn body(
     local: SocketAddr,
-    (sections, own): (&[Section], usize),
+    (sections, audio_index): (&[Section], usize),
     audio: &Audio,
     policy: &Policy,
 ) -> String {
@@ -47,7 +47,7 @@ pub(super) fn body(
             format,
         } = section;
         // Writing into a string cannot fail.
-        if index == own {
+        if index == audio_index {
             let _ = write!(text, "m=audio {} {proto}", local.port());
             write_audio(&mut text, audio, policy);
         } else {

@@ -36,19 +36,19 @@ pub(super) struct Gcm {
 
 impl Cipher {
     pub(super) fn new(suite: Suite, master: &MasterKey, protocol: Protocol) -> Self {
-        let draw = |label, key: &mut [u8]| derive((suite, master), protocol, label, key);
+        let derive_key = |label, key: &mut [u8]| derive((suite, master), protocol, label, key);
         let mut secret = [0; 32];
         let secret = &mut secret[..suite.key_octets()];
-        draw(Label::Encryption, secret);
+        derive_key(Label::Encryption, secret);
         if suite.is_aead() {
             let mut salt = [0; NONCE];
-            draw(Label::Salt, &mut salt);
+            derive_key(Label::Salt, &mut salt);
             return Self::Gcm(Gcm::keyed(secret, &salt));
         }
         let mut salt = [0; COUNTER];
-        draw(Label::Salt, &mut salt[..suite.salt_octets()]);
+        derive_key(Label::Salt, &mut salt[..suite.salt_octets()]);
         let mut mac_key = [0; MAC_KEY];
-        draw(Label::Authentication, &mut mac_key);
+        derive_key(Label::Authentication, &mut mac_key);
         Self::Counter(Counter {
             aes: CounterMode::new(secret),
             salt,

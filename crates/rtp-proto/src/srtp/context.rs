@@ -232,9 +232,9 @@ impl Unprotector {
         let (end, tag) = match &self.rtcp {
             Cipher::Counter(counter) => {
                 let (rest, tag) = split_tail(packet, counter.tag_octets())?;
-                let mut own = [0; 20];
-                own[..tag.len()].copy_from_slice(tag);
-                (without_mki(rest, &self.mki)?, own)
+                let mut tag_copy = [0; 20];
+                tag_copy[..tag.len()].copy_from_slice(tag);
+                (without_mki(rest, &self.mki)?, tag_copy)
             }
             Cipher::Gcm(_) => (without_mki(packet, &self.mki)?, [0; 20]),
         };
