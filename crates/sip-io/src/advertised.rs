@@ -31,8 +31,8 @@ impl Advertised {
     pub fn to(&self, peer: IpAddr) -> Option<IpAddr> {
         let peer = peer.to_canonical();
         let mut networks = self.networks.iter();
-        let own = networks.find(|(network, _)| network.contains(&peer));
-        let address = own.map_or(self.usual, |(_, address)| *address);
+        let narrowest = networks.find(|(network, _)| network.contains(&peer));
+        let address = narrowest.map_or(self.usual, |(_, address)| *address);
         address.filter(|ip| ip.is_ipv4() == peer.is_ipv4())
     }
 

@@ -86,7 +86,7 @@ pub(crate) fn send(
     };
     match sent {
         // This host no longer has the address: let the kernel choose another.
-        Some(Err(error)) if is_of_source(&error) => {}
+        Some(Err(error)) if is_bad_source_address(&error) => {}
         Some(sent) => return sent,
         None => {}
     }
@@ -105,7 +105,7 @@ fn send_with(
     Ok(())
 }
 
-fn is_of_source(error: &io::Error) -> bool {
+fn is_bad_source_address(error: &io::Error) -> bool {
     matches!(
         error.kind(),
         io::ErrorKind::InvalidInput

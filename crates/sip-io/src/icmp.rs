@@ -12,7 +12,7 @@ use nix::sys::socket::{
 
 /// The ICMP type *destination unreachable* (RFC 792), and its code *fragmentation needed*.
 const UNREACHABLE: u8 = 3;
-const TOO_LONG: u8 = 4;
+const FRAGMENTATION_NEEDED: u8 = 4;
 /// The same type in ICMPv6 (RFC 4443), where *packet too big* is a type of its own.
 const UNREACHABLE_V6: u8 = 1;
 
@@ -36,19 +36,19 @@ pub(crate) fn next(socket: &UdpSocket) -> io::Result<Option<SocketAddr>> {
         recvmsg::<SockaddrStorage>(socket.as_raw_fd(), &mut octets, Some(&mut control), flags)?;
     let mut messages = received.cmsgs()?;
     let is_unreachable = messages.any(|message| {
-        matches!(&message, ControlMessageOwned::Ipv4RecvErr(error, _) if is_of_v4(error))
-            || matches!(&message, ControlMessageOwned::Ipv6RecvErr(error, _) if is_of_v6(error))
+        matches!(&message, ControlMessageOwned::Ipv4RecvErr(error, _) if is_unreachable_v4(error))
+            || matches!(&message, ControlMessageOwned::Ipv6RecvErr(error, _) if is_unreachable_v6(error))
     });
     Ok(received.address.filter(|_| is_unreachable).and_then(peer))
 }
 
-fn is_of_v4(error: &sock_extended_err) -> bool {
+fn is_unreachable_v4(error: &sock_extended_err) -> bool {
     error.ee_origin == libc::SO_EE_ORIGIN_ICMP
         && error.ee_type == UNREACHABLE
-        && error.ee_code != TOO_LONG
+        && error.ee_code != FRAGMENTATION_NEEDED
 }
 
-fn is_of_v6(error: &sock_extended_err) -> bool {
+fn is_unreachable_v6(error: &sock_extended_err) -> bool {
     error.ee_origin == libc::SO_EE_ORIGIN_ICMP6 && error.ee_type == UNREACHABLE_V6
 }
 

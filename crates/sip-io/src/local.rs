@@ -11,7 +11,7 @@ use crate::{Advertised, Listener};
 pub struct Locals {
     listeners: Vec<Listener>,
     advertised: Advertised,
-    /// The names that peers must prove over TLS; `None` if TLS is not used for outbound requests.
+    /// The host names expected in peers' certificates; `None` if TLS is not used for outbound requests.
     names: Option<PeerNames>,
 }
 
@@ -36,8 +36,8 @@ impl Locals {
     #[must_use]
     pub fn abilities(&self) -> Abilities {
         let has = |transport: &Transport| {
-            let is_called = *transport != Transport::Tls || self.names.is_some();
-            is_called && self.port(*transport).is_some()
+            let can_connect = *transport != Transport::Tls || self.names.is_some();
+            can_connect && self.port(*transport).is_some()
         };
         let all = [Transport::Udp, Transport::Tcp, Transport::Tls];
         let is_v4 = |listener: &Listener| listener.address.is_ipv4();
@@ -74,9 +74,9 @@ impl Locals {
             1 if !first.ip().is_unspecified() => first.ip(),
             _ => route(peer).unwrap_or(first.ip()),
         };
-        let takes =
+        let covers_source =
             |listener: &&SocketAddr| listener.ip() == source || listener.ip().is_unspecified();
-        let listener = *fitting.iter().find(takes).unwrap_or(&first);
+        let listener = *fitting.iter().find(covers_source).unwrap_or(&first);
         let local = match listener.ip().is_unspecified() {
             true => SocketAddr::new(source, listener.port()),
             false => listener,

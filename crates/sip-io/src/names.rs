@@ -6,8 +6,8 @@ use tandem_sip_proto::PeerName;
 /// The most names to remember. Beyond that, the oldest is forgotten; it gets another number when it is used again.
 const KNOWN_NAMES: usize = 4096;
 
-/// Numbers for the names that peers must prove over TLS. A number is never reused, so that no peer is taken for
-/// another. Clones share the names.
+/// Assigns numbers to the host names expected in the TLS certificates of peers, so that a `Flow` needs no string.
+/// A number is never reused, so that no peer is taken for another. Clones share the names.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct PeerNames(Arc<Mutex<Known>>);
 

@@ -79,6 +79,7 @@ type Reply = Box<dyn FnOnce(LookupResult) + Send>;
 pub struct Resolver {
     sender: mpsc::Sender<Query>,
     search: Arc<Search>,
+    /// Whether results may include this node's own addresses.
     reaches_own: bool,
 }
 
@@ -214,6 +215,7 @@ async fn serve(
     }
 }
 
+/// The DNS client and settings that all look-ups share.
 struct Search {
     dns: TokioResolver,
     config: ResolverConfig,

@@ -1,3 +1,6 @@
+//! The event loop of the SIP thread. A *shard* is the state that this thread owns: the sockets, the transaction layer
+//! and the transaction user.
+
 mod send;
 
 use std::io;
@@ -32,6 +35,7 @@ const LONGEST_SLEEP: Duration = Duration::from_millis(1000);
 /// The most ready sockets that one call of `epoll_wait` returns.
 const MAX_READY: usize = 64;
 
+/// The epoll token of the eventfd that signals new commands.
 const WAKER: u64 = u64::MAX;
 /// Lower epoll tokens are listeners, this and higher ones are connections.
 const FIRST_CONNECTION: u64 = 1 << 16;
@@ -235,7 +239,7 @@ impl<T: TransactionUser> Shard<T> {
             self.run_timers(now);
             self.handle_commands();
             self.sweep(now);
-            let count = match self.epoll.wait(&mut events, self.sleep()) {
+            let count = match self.epoll.wait(&mut events, self.epoll_timeout()) {
                 Ok(count) => count,
                 Err(Errno::EINTR) => 0,
                 Err(error) => {
@@ -252,7 +256,7 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
-    fn sleep(&self) -> EpollTimeout {
+    fn epoll_timeout(&self) -> EpollTimeout {
         let next = [self.endpoint.poll_timeout(), self.user.poll_timeout()]
             .into_iter()
             .flatten()
@@ -273,11 +277,11 @@ impl<T: TransactionUser> Shard<T> {
     fn run_timers(&mut self, now: Instant) {
         if self.endpoint.poll_timeout().is_some_and(|at| at <= now) {
             self.endpoint.handle_timeout(now);
-            self.settle(now);
+            self.drain_endpoint(now);
         }
         if self.user.poll_timeout().is_some_and(|at| at <= now) {
             self.user.handle_timeout(&mut self.endpoint, now);
-            self.settle(now);
+            self.drain_endpoint(now);
         }
     }
 
@@ -289,7 +293,7 @@ impl<T: TransactionUser> Shard<T> {
             };
             let now = Instant::now();
             self.user.handle_command(command, &mut self.endpoint, now);
-            self.settle(now);
+            self.drain_endpoint(now);
         }
     }
 
@@ -326,7 +330,7 @@ impl<T: TransactionUser> Shard<T> {
         match &self.sockets[index].0 {
             Bound::Udp(_) => {
                 if flags.contains(EpollFlags::EPOLLERR) {
-                    self.read_refusals(index);
+                    self.read_icmp_errors(index);
                 }
                 self.read_datagrams(index, buffer);
             }
@@ -334,7 +338,7 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
-    fn read_refusals(&mut self, index: usize) {
+    fn read_icmp_errors(&mut self, index: usize) {
         for _ in 0..DATAGRAM_BUDGET {
             let Bound::Udp(socket) = &self.sockets[index].0 else {
                 return;
@@ -345,7 +349,7 @@ impl<T: TransactionUser> Shard<T> {
                 Ok(None) => {}
                 Err(_) => return,
             }
-            self.settle(now);
+            self.drain_endpoint(now);
         }
     }
 
@@ -384,7 +388,7 @@ impl<T: TransactionUser> Shard<T> {
             Received::Message(message) => self.endpoint.handle_message(message, flow, now),
             Received::Malformed(malformed) => self.endpoint.handle_malformed(&malformed, flow),
         }
-        self.settle(now);
+        self.drain_endpoint(now);
     }
 
     fn accept(&mut self, index: usize) {
@@ -442,18 +446,18 @@ impl<T: TransactionUser> Shard<T> {
             .get(id)
             .filter(|one| flags.contains(EpollFlags::EPOLLOUT) || one.has_unsent())
         {
-            self.await_writable(connection, id, connection.has_unsent());
+            self.set_write_interest(connection, id, connection.has_unsent());
         }
     }
 
     fn close(&mut self, id: u64, failure: Failure, now: Instant) {
-        if self.forget(id, failure) {
-            self.settle(now);
+        if self.remove_connection(id, failure) {
+            self.drain_endpoint(now);
         }
     }
 
-    /// Removes a connection and notifies the endpoint.
-    fn forget(&mut self, id: u64, failure: Failure) -> bool {
+    /// Removes a connection and notifies the endpoint. Returns whether the connection existed.
+    fn remove_connection(&mut self, id: u64, failure: Failure) -> bool {
         let Some(waiting) = self.connections.remove(id) else {
             return false;
         };
@@ -466,7 +470,7 @@ impl<T: TransactionUser> Shard<T> {
     }
 
     /// Passes events to the user and sends messages until none are left.
-    fn settle(&mut self, now: Instant) {
+    fn drain_endpoint(&mut self, now: Instant) {
         loop {
             while let Some(transmit) = self.endpoint.poll_transmit() {
                 self.send(&transmit);

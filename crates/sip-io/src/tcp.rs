@@ -25,7 +25,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most flows that are notified if a new connection fails. The transactions of further ones fail by their timers.
 const WAITING_FLOWS: usize = 1024;
 
-/// All TCP connections of a shard.
+/// All TCP and TLS connections of the SIP thread.
 pub(crate) struct Connections {
     by_id: HashMap<u64, Connection, RandomState>,
     /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names.

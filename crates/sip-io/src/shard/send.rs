@@ -57,9 +57,9 @@ impl<T: TransactionUser> Shard<T> {
     /// (RFC 3261 §18.2.2). A connection that fails now is skipped.
     fn send_on_connection(&mut self, transmit: &Transmit) {
         let flow = transmit.flow;
-        let own = Some(flow.connection).filter(|id| self.connections.get(*id).is_some());
+        let current = Some(flow.connection).filter(|id| self.connections.get(*id).is_some());
         let opened = self.connections.opened_to(&flow);
-        let is_sent = [own, opened]
+        let is_sent = [current, opened]
             .into_iter()
             .flatten()
             .any(|id| self.send_over(id, transmit))
@@ -78,26 +78,27 @@ impl<T: TransactionUser> Shard<T> {
             return false;
         };
         if connection.send(&transmit.bytes).is_err() {
-            self.forget(id, Failure::Unreachable);
+            self.remove_connection(id, Failure::Unreachable);
             return false;
         }
         connection.notify_on_failure(transmit.flow);
         let flow = connection.flow(id, &self.config.advertised);
         self.trace.sent(&transmit.bytes, flow);
+        // 0 means that the flow had no connection yet. The endpoint needs the ID to fail requests if it is lost.
         if transmit.flow.connection == 0 {
             self.endpoint.handle_connected(&transmit.flow, id);
         }
         if let Some(connection) = self.connections.get(id)
             && connection.has_unsent()
         {
-            self.await_writable(connection, id, true);
+            self.set_write_interest(connection, id, true);
         }
         true
     }
 
     fn connect(&mut self, flow: Flow) -> Option<u64> {
         let opened = self
-            .layer(flow)
+            .prepare_connection(flow)
             .and_then(|(local, tls)| self.connections.open(local, &flow, tls, Instant::now()));
         let watched = opened.and_then(|id| {
             let connection = self.connections.get(id);
@@ -117,7 +118,7 @@ impl<T: TransactionUser> Shard<T> {
 
     /// The local address and TLS session of a new connection for this flow. Fails for a peer that has connected to us
     /// over TLS: there is no name to verify.
-    fn layer(&self, flow: Flow) -> io::Result<(SocketAddr, Option<TlsLayer>)> {
+    fn prepare_connection(&self, flow: Flow) -> io::Result<(SocketAddr, Option<TlsLayer>)> {
         let none = || io::Error::from(io::ErrorKind::AddrNotAvailable);
         let fits = |(bound, address): &&(Bound, SocketAddr)| {
             let transport = match bound {
@@ -127,12 +128,12 @@ impl<T: TransactionUser> Shard<T> {
             };
             transport == flow.transport && address.is_ipv4() == flow.peer.is_ipv4()
         };
-        let is_its_own = |(_, address): &&(Bound, SocketAddr)| {
+        let has_local_ip = |(_, address): &&(Bound, SocketAddr)| {
             address.ip() == flow.local.ip() || address.ip().is_unspecified()
         };
         let fitting = || self.sockets.iter().filter(fits);
-        let own = fitting().find(is_its_own).or_else(|| fitting().next());
-        let (bound, listener) = own.ok_or_else(none)?;
+        let chosen = fitting().find(has_local_ip).or_else(|| fitting().next());
+        let (bound, listener) = chosen.ok_or_else(none)?;
         let local = match listener.ip().is_unspecified() {
             true => SocketAddr::new(flow.local.ip(), listener.port()),
             false => *listener,
@@ -147,8 +148,8 @@ impl<T: TransactionUser> Shard<T> {
         Ok((local, tls))
     }
 
-    pub(super) fn await_writable(&self, connection: &Connection, id: u64, is_wanted: bool) {
-        let out = if is_wanted {
+    pub(super) fn set_write_interest(&self, connection: &Connection, id: u64, has_unsent: bool) {
+        let out = if has_unsent {
             EpollFlags::EPOLLOUT
         } else {
             EpollFlags::empty()

@@ -38,7 +38,7 @@ pub struct TlsFiles {
 }
 
 impl TlsFiles {
-    fn own(&self) -> CertFiles {
+    fn default_cert(&self) -> CertFiles {
         CertFiles {
             cert: self.cert.clone(),
             key: self.key.clone(),
@@ -132,7 +132,7 @@ impl Tls {
     pub fn server_config(&self, protocols: &[&[u8]]) -> Result<Arc<ServerConfig>, TlsError> {
         let builder = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
-            .map_err(|source| pair_fault(&self.files.own(), source))?;
+            .map_err(|source| pair_fault(&self.files.default_cert(), source))?;
         let certificates = CurrentCertificates(Arc::clone(&self.current));
         let mut config = builder
             .with_no_client_auth()
@@ -192,14 +192,14 @@ fn own_certificates(
     files: &TlsFiles,
     provider: &Arc<CryptoProvider>,
 ) -> Result<SniResolver, TlsError> {
-    let own = files.own();
-    let all = std::iter::once(&own).chain(&files.others);
-    let certified = |own: &CertFiles| {
-        let (chain, key) = pair(own)?;
+    let cert_files = files.default_cert();
+    let all = std::iter::once(&cert_files).chain(&files.others);
+    let certified = |cert_files: &CertFiles| {
+        let (chain, key) = pair(cert_files)?;
         let certified = CertifiedKey::from_der(chain, key, provider);
         certified
             .map(Arc::new)
-            .map_err(|source| pair_fault(own, source))
+            .map_err(|source| pair_fault(cert_files, source))
     };
     all.map(certified)
         .collect::<Result<_, TlsError>>()
@@ -211,11 +211,11 @@ fn server(
     provider: &Arc<CryptoProvider>,
     certificates: Arc<SniResolver>,
 ) -> Result<ServerConfig, TlsError> {
-    let own = files.own();
-    let wrong = |source| pair_fault(&own, source);
+    let cert_files = files.default_cert();
+    let to_error = |source| pair_fault(&cert_files, source);
     let builder = ServerConfig::builder_with_provider(Arc::clone(provider))
         .with_safe_default_protocol_versions()
-        .map_err(wrong)?;
+        .map_err(to_error)?;
     let builder = match &files.client_ca {
         None => builder.with_no_client_auth(),
         Some(file) => {
@@ -229,8 +229,8 @@ fn server(
 }
 
 fn client(files: &TlsFiles, provider: &Arc<CryptoProvider>) -> Result<ClientConfig, TlsError> {
-    let own = files.own();
-    let wrong = |source| pair_fault(&own, source);
+    let cert_files = files.default_cert();
+    let to_error = |source| pair_fault(&cert_files, source);
     let roots = match &files.ca {
         Some(file) => authorities(file)?,
         None => RootCertStore {
@@ -241,14 +241,14 @@ fn client(files: &TlsFiles, provider: &Arc<CryptoProvider>) -> Result<ClientConf
         WebPkiServerVerifier::builder_with_provider(Arc::new(roots), Arc::clone(provider)).build();
     let in_use = files.ca.as_deref().unwrap_or(Path::new("the web's roots"));
     let verifier = verifier.map_err(|error| no_authority(in_use, error))?;
-    let (chain, key) = pair(&own)?;
+    let (chain, key) = pair(&cert_files)?;
     ClientConfig::builder_with_provider(Arc::clone(provider))
         .with_safe_default_protocol_versions()
-        .map_err(wrong)?
+        .map_err(to_error)?
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(DomainVerifier(verifier)))
         .with_client_auth_cert(chain, key)
-        .map_err(wrong)
+        .map_err(to_error)
 }
 
 type Pair = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);

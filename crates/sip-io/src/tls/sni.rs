@@ -14,14 +14,14 @@ impl ResolvesServerCert for SniResolver {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let name = hello.server_name();
         let name = name.and_then(|name| ServerName::try_from(name).ok());
-        let own = name.and_then(|name| self.0.iter().find(|own| is_of(own, &name)));
-        own.or_else(|| self.0.first()).cloned()
+        let matching = name.and_then(|name| self.0.iter().find(|key| is_valid_for(key, &name)));
+        matching.or_else(|| self.0.first()).cloned()
     }
 }
 
-fn is_of(own: &CertifiedKey, name: &ServerName<'_>) -> bool {
-    let certificate = own.cert.first().map(EndEntityCert::try_from);
+fn is_valid_for(key: &CertifiedKey, name: &ServerName<'_>) -> bool {
+    let certificate = key.cert.first().map(EndEntityCert::try_from);
     certificate.is_some_and(|certificate| {
-        certificate.is_ok_and(|own| own.verify_is_valid_for_subject_name(name).is_ok())
+        certificate.is_ok_and(|parsed| parsed.verify_is_valid_for_subject_name(name).is_ok())
     })
 }
