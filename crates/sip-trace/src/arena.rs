@@ -106,7 +106,7 @@ impl Arena {
         octets
     }
 
-    pub(crate) fn is(&self, run: Run, octets: &[u8]) -> bool {
+    pub(crate) fn equals(&self, run: Run, octets: &[u8]) -> bool {
         run.length as usize == octets.len()
             && self
                 .pieces(run)
@@ -142,8 +142,8 @@ mod tests {
             let runs = texts.each_ref().map(|text| arena.put(text).expect("room"));
             for (text, run) in texts.iter().zip(runs) {
                 assert_eq!(arena.read(run), *text);
-                assert!(arena.is(run, text));
-                assert!(!arena.is(run, &[text.as_slice(), b"x"].concat()));
+                assert!(arena.equals(run, text));
+                assert!(!arena.equals(run, &[text.as_slice(), b"x"].concat()));
             }
             assert_eq!(arena.used(), 15 * BLOCK);
             runs.into_iter().for_each(|run| arena.give_back(run));

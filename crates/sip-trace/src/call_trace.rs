@@ -25,12 +25,15 @@ pub(crate) struct CallTrace {
     pub(crate) generation: u32,
     /// Whether this is a call of the gateway.
     pub(crate) is_call: bool,
+    /// Whether the call has begun and not yet ended.
     pub(crate) is_live: bool,
+    /// The number of messages and media events that were dropped because of a limit.
     pub(crate) left_out: u32,
     /// Octets in the arena, in whole blocks.
     pub(crate) arena_octets: usize,
     octets: usize,
     messages: Vec<StoredMessage>,
+    /// Media events, each with its nanoseconds since the capture began.
     facts: Vec<(u64, MediaFact)>,
     flows: Vec<Flow>,
     next_serial: u32,
@@ -46,6 +49,7 @@ pub(crate) struct StoredMessage {
     serial: u32,
     /// The serial number of the original message, if this is a retransmission.
     repeats: Option<u32>,
+    /// An index into the flows of the trace.
     flow: u8,
     pub(crate) direction: Direction,
 }
@@ -88,7 +92,7 @@ impl CallTrace {
             + self.flows.capacity() * size_of::<Flow>()
     }
 
-    pub(crate) fn message(
+    pub(crate) fn record_message(
         &mut self,
         at: u64,
         (direction, flow): (Direction, Flow),
@@ -105,7 +109,7 @@ impl CallTrace {
             return;
         };
         self.octets += run.length as usize;
-        let flow = self.flow(flow, arena);
+        let flow = self.intern_flow(flow, arena);
         self.messages.push(StoredMessage {
             at,
             run,
@@ -117,7 +121,7 @@ impl CallTrace {
         self.next_serial = self.next_serial.wrapping_add(1);
     }
 
-    pub(crate) fn fact(&mut self, at: u64, fact: MediaFact) {
+    pub(crate) fn record_fact(&mut self, at: u64, fact: MediaFact) {
         if self.facts.len() >= MOST_FACTS {
             self.facts.remove(KEPT_FIRST);
             self.left_out = self.left_out.saturating_add(1);
@@ -166,12 +170,13 @@ impl CallTrace {
         let mut same = recent.filter(|stored| {
             stored.direction == direction
                 && stored.repeats.is_none()
-                && arena.is(stored.run, octets)
+                && arena.equals(stored.run, octets)
         });
         Some(same.next()?.serial)
     }
 
-    fn flow(&mut self, flow: Flow, arena: &mut Arena) -> u8 {
+    /// Returns the index of a flow, and adds the flow if it is new. A full list of flows may drop old messages.
+    fn intern_flow(&mut self, flow: Flow, arena: &mut Arena) -> u8 {
         let known = self.flows.iter().position(|known| *known == flow);
         let index = known.unwrap_or_else(|| {
             if self.flows.len() >= MOST_FLOWS {

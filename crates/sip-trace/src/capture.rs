@@ -76,7 +76,7 @@ impl Capture {
     pub fn note(&self, sip_call_id: &[u8], fact: MediaFact, now: Instant) {
         let at = self.nanos(now);
         self.store()
-            .write(sip_call_id, 0, |trace, _| trace.fact(at, fact));
+            .write(sip_call_id, 0, |trace, _| trace.record_fact(at, fact));
     }
 
     /// Marks the end of a call.
@@ -141,7 +141,8 @@ impl Capture {
     ) {
         self.0.messages.fetch_add(1, Ordering::Relaxed);
         let at = self.nanos(now);
-        self.store().message(call_id, at, (direction, flow), octets);
+        self.store()
+            .record_message(call_id, at, (direction, flow), octets);
         if let Some(hep) = &self.0.hep {
             hep.push(QueuedMessage {
                 direction,

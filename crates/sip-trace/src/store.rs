@@ -1,3 +1,7 @@
+//! Keeps one trace for each `Call-ID` within the memory limits. The *arena* holds the octets of messages. The *index*
+//! is the rest of the traces' memory: message lists, flows and media events. A trace counts among the *others*, like an
+//! OPTIONS or a refused INVITE, until `begin_call` marks it as a call.
+
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
@@ -60,7 +64,7 @@ pub(crate) struct Store {
     /// Usage by traces outside the gateway's calls.
     usage_of_others: Usage,
     /// Octets of the index.
-    index: usize,
+    index_octets: usize,
 }
 
 /// Refers to a trace until it is reused for another `Call-ID`.
@@ -118,13 +122,13 @@ impl Store {
             calls: VecDeque::with_capacity(traces),
             others: VecDeque::with_capacity(traces),
             usage_of_others: Usage::default(),
-            index: 0,
+            index_octets: 0,
         }
     }
 
     /// The number of `Call-ID`s, and their octets of memory.
     pub(crate) fn held(&self) -> (usize, usize) {
-        (self.by_call_id.len(), self.arena.used() + self.index)
+        (self.by_call_id.len(), self.arena.used() + self.index_octets)
     }
 
     pub(crate) fn get(&self, call_id: &[u8]) -> Option<(&CallTrace, &Arena)> {
@@ -133,7 +137,7 @@ impl Store {
     }
 
     /// Records a message. Drops old records if necessary.
-    pub(crate) fn message(
+    pub(crate) fn record_message(
         &mut self,
         call_id: &[u8],
         at: u64,
@@ -141,36 +145,36 @@ impl Store {
         octets: &[u8],
     ) {
         self.write(call_id, octets.len(), |trace, arena| {
-            trace.message(at, way, octets, arena);
+            trace.record_message(at, way, octets, arena);
         });
     }
 
-    /// Changes the trace of a `Call-ID` after making room for `more` octets. Then enforces all limits.
+    /// Changes the trace of a `Call-ID` after making room for `needed_octets`. Then enforces all limits.
     pub(crate) fn write(
         &mut self,
         call_id: &[u8],
-        more: usize,
+        needed_octets: usize,
         change: impl FnOnce(&mut CallTrace, &mut Arena),
     ) {
         if self.bounds.calls == 0 || call_id.is_empty() || call_id.len() > LONGEST_CALL_ID {
             return;
         }
         let known = self.by_call_id.get(call_id).copied();
-        let index = known.unwrap_or_else(|| self.begin(call_id));
+        let index = known.unwrap_or_else(|| self.create_trace(call_id));
         let most_octets = self.bounds.call_octets.min(self.bounds.octets / 16);
-        self.forget_until(index, |store| store.arena.has_room(more));
+        self.forget_until(index, |store| store.arena.has_room(needed_octets));
         let trace = &mut self.traces[index as usize];
         let (before, used) = (Usage::of(trace), self.arena.used());
         change(trace, &mut self.arena);
         trace.shorten(self.bounds.call_messages, most_octets, &mut self.arena);
         trace.arena_octets = trace.arena_octets + self.arena.used() - used;
-        self.index = self.index + trace.size() - before.index;
+        self.index_octets = self.index_octets + trace.size() - before.index;
         if !trace.is_call {
             self.usage_of_others.subtract(before);
             self.usage_of_others.add(Usage::of(trace));
         }
         let most_index = self.bounds.octets / SHARE_OF_INDEX;
-        self.forget_until(index, |store| store.index <= most_index);
+        self.forget_until(index, |store| store.index_octets <= most_index);
     }
 
     /// Drops other records until the condition is true.
@@ -207,20 +211,20 @@ impl Store {
         }
     }
 
-    fn begin(&mut self, call_id: &[u8]) -> u32 {
+    fn create_trace(&mut self, call_id: &[u8]) -> u32 {
         if self.by_call_id.len() >= self.bounds.calls {
             self.forget_one(None, |trace, arena| trace.reset(Arc::default(), arena));
         }
         let index = self.free.pop().unwrap_or_else(|| {
             self.traces.push(CallTrace::default());
-            self.index += size_of::<CallTrace>();
+            self.index_octets += size_of::<CallTrace>();
             u32::try_from(self.traces.len() - 1).expect("calls are bounded")
         });
         let call_id: Arc<[u8]> = call_id.into();
         let trace = &mut self.traces[index as usize];
         let before = trace.size();
         trace.reset(Arc::clone(&call_id), &mut self.arena);
-        self.index = self.index + trace.size() - before;
+        self.index_octets = self.index_octets + trace.size() - before;
         let generation = trace.generation;
         self.by_call_id.insert(call_id, index);
         self.usage_of_others.add(Usage::of(trace));
@@ -236,7 +240,7 @@ impl Store {
     fn forget_one(&mut self, spared: Option<u32>, clear: impl FnOnce(&mut CallTrace, &mut Arena)) {
         let is_call = !self.exceeds_share_of_others() && !self.calls.is_empty();
         for skipped in 0..=MAX_SKIPPED {
-            let Some(trace_ref) = self.oldest(is_call) else {
+            let Some(trace_ref) = self.pop_oldest(is_call) else {
                 return;
             };
             let trace = &mut self.traces[trace_ref.trace as usize];
@@ -251,7 +255,7 @@ impl Store {
             self.by_call_id.remove(&trace.call_id);
             let before = Usage::of(trace);
             clear(trace, &mut self.arena);
-            self.index = self.index + trace.size() - before.index;
+            self.index_octets = self.index_octets + trace.size() - before.index;
             if !is_call {
                 self.usage_of_others.subtract(before);
             }
@@ -274,7 +278,7 @@ impl Store {
 
     /// Takes the oldest valid reference from a queue. Others refer to traces that were reused, or that have become
     /// calls.
-    fn oldest(&mut self, is_call: bool) -> Option<TraceRef> {
+    fn pop_oldest(&mut self, is_call: bool) -> Option<TraceRef> {
         let queue = match is_call {
             true => &mut self.calls,
             false => &mut self.others,

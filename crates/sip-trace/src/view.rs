@@ -1,3 +1,6 @@
+//! Splits recorded messages into fields for display. Addresses, Via and CSeq are parsed twice: our parser decides
+//! whether a value is valid, and the `rsip` crate supplies most of its parts.
+
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -162,8 +165,8 @@ fn address(value: &[u8]) -> Parsed {
     if value == b"*" {
         return Ok(Some(FieldParts::Text));
     }
-    let own = NameAddr::parse(value)?;
-    let user = text(own.uri().user());
+    let validated = NameAddr::parse(value)?;
+    let user = text(validated.uri().user());
     // `rsip` does not find a user with a dot. The escaped form is equivalent (RFC 3261 §19.1.4).
     let (plain, escaped) = (format!(":{user}"), format!(":{}", user.replace('.', "%2E")));
     let name = b"Contact";
@@ -171,13 +174,13 @@ fn address(value: &[u8]) -> Parsed {
         let strict = strict.replacen(&plain, &escaped, 1);
         let parsed = headers::Contact::from(strict.as_str()).typed().ok()?;
         let is_same = parsed.to_string().eq_ignore_ascii_case(&strict);
-        (is_same && has_host(&parsed.uri, own.uri().host())).then_some(parsed)
+        (is_same && has_host(&parsed.uri, validated.uri().host())).then_some(parsed)
     });
     Ok(parsed.map(|parsed| {
         let mut parameters = parameters(&parsed.params);
         FieldParts::Address(AddressParts {
-            display_name: own.display_text().into_owned(),
-            uri: text(own.uri().raw()),
+            display_name: validated.display_text().into_owned(),
+            uri: text(validated.uri().raw()),
             user,
             host: parsed.uri.host().to_string(),
             port: parsed.uri.port().map(|port| *port.value()),
@@ -188,11 +191,11 @@ fn address(value: &[u8]) -> Parsed {
 }
 
 fn via(field: HeaderField<'_>) -> Parsed {
-    let own = Via::parse(field.value)?;
+    let validated = Via::parse(field.value)?;
     let parsed = strict(field).and_then(|strict| {
         let parsed = headers::Via::from(strict.as_str()).typed().ok()?;
         let is_same = parsed.to_string().eq_ignore_ascii_case(&strict);
-        (is_same && has_host(&parsed.uri, own.host())).then_some(parsed)
+        (is_same && has_host(&parsed.uri, validated.host())).then_some(parsed)
     });
     Ok(parsed.map(|parsed| {
         let mut parameters = parameters(&parsed.params);
