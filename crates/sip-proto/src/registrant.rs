@@ -325,6 +325,9 @@ impl Registrant {
             self.until = None;
             return;
         }
+        // The limit of challenges holds for one attempt. Otherwise an account that was suspended for a while would never
+        // register again.
+        self.digest = self.binding.login.clone().map(DigestClient::new);
         self.failures = self.failures.saturating_add(1);
         if self.until.is_none_or(|until| until <= now) {
             self.until = None;

@@ -268,3 +268,13 @@ fn registration_of_a_host_name() {
     assert!(bench.advance(seconds(79)).is_empty());
     assert_eq!(bench.advance(seconds(2)).len(), 1);
 }
+
+#[test]
+fn challenges_are_answered_after_many_failures() {
+    let mut bench = Bench::new(vec![udp()]);
+    for attempt in 0..10 {
+        assert_eq!(bench.receive(401, &[CHALLENGE]).len(), 1, "{attempt}");
+        bench.receive(403, &[]);
+        bench.advance(seconds(300));
+    }
+}
