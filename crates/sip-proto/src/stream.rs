@@ -46,10 +46,10 @@ impl StreamFramer {
         self.buffer.extend_from_slice(octets);
     }
 
-    /// Whether an incomplete message is buffered.
+    /// Whether an incomplete message is buffered. A single CRLF is none: it is the keep-alive of some peers.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
-        !self.buffer.is_empty()
+        !PING.starts_with(&self.buffer)
     }
 
     /// Returns the next message or keep-alive, if it is complete.
@@ -177,6 +177,16 @@ mod tests {
         for at in 0..stream.len() {
             let (one, other) = stream.split_at(at);
             assert_eq!(frames([one.to_vec(), other.to_vec()]), expected, "at {at}");
+        }
+    }
+
+    #[test]
+    fn single_line_end_begins_no_message() {
+        let mut framer = StreamFramer::default();
+        for (octets, is_waiting) in [(b"\r\n", false), (b"IN", true)] {
+            framer.push(octets);
+            assert!(matches!(framer.next_frame(), Ok(None)));
+            assert_eq!(framer.is_waiting(), is_waiting);
         }
     }
 
