@@ -21,7 +21,13 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
         match Field::of(field) {
             Field::Credentials => mask_credentials(field),
             Field::AuthenticationInfo => mask_parameter(field, b"rspauth"),
-            Field::ContentType => is_dtmf_body |= ends_with(field, b"application/dtmf"),
+            Field::ContentType => {
+                let media_type = field
+                    .split(|octet| *octet == b';')
+                    .next()
+                    .unwrap_or_default();
+                is_dtmf_body |= ends_with(media_type, b"application/dtmf");
+            }
             Field::Other => {}
         }
     }
@@ -207,6 +213,10 @@ mod tests {
             (
                 "INFO sip:x SIP/2.0\r\nc: application/dtmf\r\n\r\n5",
                 "INFO sip:x SIP/2.0\r\nc: application/dtmf\r\n\r\nx",
+            ),
+            (
+                "INFO sip:x SIP/2.0\r\nc: application/dtmf ;charset=utf-8\r\n\r\n5",
+                "INFO sip:x SIP/2.0\r\nc: application/dtmf ;charset=utf-8\r\n\r\nx",
             ),
             ("", ""),
             ("Authorization:", "Authorization:"),
