@@ -61,8 +61,8 @@ impl Waker {
 
     /// Resets the eventfd, so that the next command wakes the thread again.
     pub(crate) fn reset(&self) {
-        if self.is_pending.load(Ordering::Acquire) {
-            let _ = self.event.read();
+        // If the sender has not written yet, the flag must stay: nothing else would read its write, and epoll would spin.
+        if self.is_pending.load(Ordering::Acquire) && self.event.read().is_ok() {
             self.is_pending.store(false, Ordering::Release);
         }
     }
@@ -87,4 +87,19 @@ pub(crate) fn command_queue<M>() -> std::io::Result<(CommandSender<M>, Receiver<
         receiver,
         waker,
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reset_in_the_middle_of_a_wake() {
+        let (_, _, waker) = command_queue::<()>().expect("an eventfd");
+        waker.is_pending.store(true, Ordering::Release);
+        waker.reset();
+        waker.event.write(1).expect("written");
+        waker.reset();
+        assert!(waker.event.read().is_err(), "the eventfd is still readable");
+    }
 }
