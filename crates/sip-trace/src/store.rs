@@ -228,6 +228,13 @@ impl Store {
         let generation = trace.generation;
         self.by_call_id.insert(call_id, index);
         self.usage_of_others.add(Usage::of(trace));
+        // Traces that become calls leave their references here, and nothing else removes them while there are few others.
+        if self.others.len() >= 2 * self.traces.len() {
+            self.others.retain(|other| {
+                let trace = &self.traces[other.trace as usize];
+                trace.generation == other.generation && !trace.is_call
+            });
+        }
         self.others.push_back(TraceRef {
             trace: index,
             generation,
@@ -290,5 +297,23 @@ impl Store {
                 return Some(trace_ref);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn references_to_past_calls_are_dropped() {
+        let mut store = Store::new(Bounds {
+            calls: 10,
+            ..Bounds::default()
+        });
+        for call_id in (0..1_000_u32).map(u32::to_be_bytes) {
+            store.begin_call(&call_id);
+            store.end_call(&call_id);
+        }
+        assert!(store.others.len() <= 20);
     }
 }
