@@ -1,4 +1,8 @@
 //! The handle to the replicated log, and its owner.
+//!
+//! An *envelope* holds the events of one change and has one revision. The *log* is Raft's: it replicates envelopes and
+//! is purged after snapshots. The *journal* keeps every applied envelope, for history and backups. The *catalog* is the
+//! resulting state: trunks, rules, country routes and webhooks.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

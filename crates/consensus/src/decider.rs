@@ -1,4 +1,8 @@
 //! The task that decides all submissions, in order, against the applied and the pending changes.
+//!
+//! To *decide* a submission is to run its closure on the catalog, which gives an envelope of events or a refusal. The
+//! leader does not wait for each commit: it decides against a speculative catalog that includes uncommitted envelopes.
+//! After a failed write, all pending batches are answered and that catalog is reset to the applied one.
 
 use std::collections::{HashMap, VecDeque};
 use std::mem;
@@ -245,7 +249,7 @@ impl Decider {
     }
 
     async fn decide_all(&mut self, waiting: &mut Vec<Box<dyn Proposal>>) {
-        let term = match self.term().await {
+        let term = match self.ensure_leader_term().await {
             Ok(term) => term,
             Err(reason) => {
                 for proposal in waiting.drain(..) {
@@ -334,7 +338,7 @@ impl Decider {
     }
 
     /// The term for decisions. When this node has become leader, waits until all entries of earlier terms are applied.
-    async fn term(&mut self) -> Result<u64, NotApplied> {
+    async fn ensure_leader_term(&mut self) -> Result<u64, NotApplied> {
         if let Some(term) = self.term {
             return self.check_quorum().map(|()| term);
         }

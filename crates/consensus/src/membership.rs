@@ -110,7 +110,9 @@ impl Consensus {
         let known = known.membership().get_node(&node);
         if known.is_some_and(|known| *known != member) {
             let set = ChangeMembers::SetNodes(BTreeMap::from([(node, member)]));
-            return self.changed(self.raft().change_membership(set, true)).await;
+            return self
+                .wait_committed(self.raft().change_membership(set, true))
+                .await;
         }
         self.change(|_, members| {
             members.insert(node, member);
@@ -149,7 +151,7 @@ impl Consensus {
             if !members.contains_key(&node) {
                 return Err(MembershipError::NoMember(node));
             }
-            without(voters, node)
+            remove_voter(voters, node)
         })
         .await
     }
@@ -164,7 +166,7 @@ impl Consensus {
             if members.remove(&node).is_none() {
                 return Err(MembershipError::NoMember(node));
             }
-            without(voters, node)
+            remove_voter(voters, node)
         })
         .await
     }
@@ -175,7 +177,7 @@ impl Consensus {
     /// [`MembershipError`]. Only the leader accepts this call. [`MembershipError::Unknown`] if the other node does not
     /// take over in time; this node may then continue to lead.
     pub async fn transfer_leader(&self, node: NodeId) -> Result<(), MembershipError> {
-        self.as_leader()?;
+        self.check_is_leader()?;
         let membership = self.membership();
         if !membership.voter_ids().any(|voter| voter == node) {
             return Err(MembershipError::NoVoter(node));
@@ -198,7 +200,7 @@ impl Consensus {
             &mut BTreeMap<NodeId, Member>,
         ) -> Result<(), MembershipError>,
     ) -> Result<(), MembershipError> {
-        self.as_leader()?;
+        self.check_is_leader()?;
         let present = self.membership();
         let before: BTreeSet<NodeId> = present.voter_ids().collect();
         let mut voters = before.clone();
@@ -216,11 +218,14 @@ impl Consensus {
         let written = self
             .raft()
             .append_membership(wanted, EntryPayload::Blank, [unchanged]);
-        self.changed(written).await
+        self.wait_committed(written).await
     }
 
     /// Waits until a change is committed and visible in the metrics, from which the next change starts.
-    async fn changed(&self, change: impl Future<Output = Change>) -> Result<(), MembershipError> {
+    async fn wait_committed(
+        &self,
+        change: impl Future<Output = Change>,
+    ) -> Result<(), MembershipError> {
         let changed = async {
             let log_id = change.await.map_err(change_error)?.log_id;
             let mut metrics = self.raft().metrics();
@@ -239,7 +244,7 @@ impl Consensus {
         std::sync::Arc::clone(&metrics.borrow_watched().membership_config)
     }
 
-    fn as_leader(&self) -> Result<(), MembershipError> {
+    fn check_is_leader(&self) -> Result<(), MembershipError> {
         self.raft()
             .as_leader()
             .map(|_| ())
@@ -248,7 +253,7 @@ impl Consensus {
 
     /// Number of entries that a member lacks.
     fn behind(&self, node: NodeId) -> Result<u64, MembershipError> {
-        self.as_leader()?;
+        self.check_is_leader()?;
         let status = self.status();
         let member = status.members.get(&node);
         let member = member.ok_or(MembershipError::NoMember(node))?;
@@ -257,7 +262,7 @@ impl Consensus {
     }
 }
 
-fn without(voters: &mut BTreeSet<NodeId>, node: NodeId) -> Result<(), MembershipError> {
+fn remove_voter(voters: &mut BTreeSet<NodeId>, node: NodeId) -> Result<(), MembershipError> {
     voters.remove(&node);
     match voters.is_empty() {
         true => Err(MembershipError::LastVoter(node)),

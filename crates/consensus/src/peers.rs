@@ -107,7 +107,7 @@ pub trait Peer: Send + Sync + 'static {
 pub struct NoPeers;
 
 impl Peers for NoPeers {
-    fn peer(&self, hello: Hello, _member: &Member, _lane: Purpose) -> Arc<dyn Peer> {
+    fn peer(&self, hello: Hello, _member: &Member, _purpose: Purpose) -> Arc<dyn Peer> {
         Arc::new(NoPeer(hello.to))
     }
 }

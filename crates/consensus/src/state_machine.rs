@@ -160,7 +160,10 @@ impl StateMachine {
     }
 
     /// Writes envelopes to the journal, applies and publishes them, notifies the observer and sends the answers.
-    fn fold(&mut self, groups: Vec<(Group, Option<ApplyResponder<TypeConfig>>)>) -> io::Result<()> {
+    fn apply_and_answer(
+        &mut self,
+        groups: Vec<(Group, Option<ApplyResponder<TypeConfig>>)>,
+    ) -> io::Result<()> {
         let records = || groups.iter().flat_map(|(group, _)| group.records());
         let before = self.catalog.revision();
         let bytes: Vec<Bytes> = records().map(|record| record.bytes.clone()).collect();
@@ -217,7 +220,8 @@ impl StateMachine {
         catalog
     }
 
-    fn entry(&mut self, entry: Entry) -> Option<Group> {
+    /// Marks the entry as applied and stores its membership, if any. Returns its envelopes for the caller to apply.
+    fn advance_to(&mut self, entry: Entry) -> Option<Group> {
         let id = entry.log_id;
         self.applied = Some(id);
         match entry.payload {
@@ -254,13 +258,13 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let mut groups = Vec::with_capacity(chunk.len());
             for item in chunk {
                 let (entry, responder) = item?;
-                match self.entry(entry) {
+                match self.advance_to(entry) {
                     Some(group) => groups.push((group, responder)),
                     None => answer(responder, self.catalog.revision()),
                 }
             }
             if !groups.is_empty() {
-                self.fold(groups)?;
+                self.apply_and_answer(groups)?;
             }
         }
         Ok(())

@@ -89,7 +89,7 @@ pub async fn restore(
         dir: dir.to_owned(),
     };
     let _lock = lock(&temporary).map_err(disk)?.ok_or_else(under_way)?;
-    let made = make(file, &temporary, node, cluster, member).await;
+    let made = populate_dir(file, &temporary, node, cluster, member).await;
     let placed = made.and_then(|summary| {
         fs::rename(&temporary, &absolute)?;
         sync_dir(parent)?;
@@ -153,7 +153,7 @@ fn is_empty(dir: &Path) -> io::Result<bool> {
     }
 }
 
-async fn make(
+async fn populate_dir(
     file: &Path,
     dir: &Path,
     node: NodeId,
@@ -168,7 +168,7 @@ async fn make(
             false => fs::remove_file(left.path())?,
         }
     }
-    let (summary, catalog, event_ids) = history(file, dir)?;
+    let (summary, catalog, event_ids) = write_journal(file, dir)?;
     // The log of a new cluster begins with its membership and the first leader's blank entry.
     let last = log_id(TERM, summary.revision.0 + 1);
     let members = BTreeMap::from([(node, member)]);
@@ -182,13 +182,13 @@ async fn make(
     };
     let snapshots = SnapshotDir::open(dir.join("snapshot"))?;
     snapshots.write(&meta, &catalog, event_ids.to_wire())?;
-    log(dir, node, last).await?;
+    create_purged_log(dir, node, last).await?;
     Identity::new(dir, node, cluster).write()?;
     Ok(summary)
 }
 
 /// Writes the journal, and builds the catalog from it.
-fn history(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Failure> {
+fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Failure> {
     let (open, _) = mpsc::channel(1);
     let journal = Journal::open(&dir.join("journal"), open)?;
     let (mut catalog, mut event_ids) = (Catalog::default(), EventIds::default());
@@ -212,7 +212,7 @@ fn history(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Fail
 }
 
 /// Creates a log that was purged up to `last`.
-async fn log(dir: &Path, node: NodeId, last: LogId) -> io::Result<()> {
+async fn create_purged_log(dir: &Path, node: NodeId, last: LogId) -> io::Result<()> {
     let (open, _) = mpsc::channel(1);
     let (mut log, writer) = Log::open(&dir.join("log"), open, None)?;
     let written = async {

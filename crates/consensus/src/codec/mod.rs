@@ -55,6 +55,7 @@ pub fn encode(envelope: &Envelope) -> Bytes {
 pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
     let length = bytes.len();
     let message = wire::Envelope::decode(bytes)?;
+    // prost drops unknown fields silently, so they show only as a difference in length.
     if message.encoded_len() != length {
         return Err(DecodeError::UnknownFields);
     }

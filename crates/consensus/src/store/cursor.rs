@@ -37,7 +37,7 @@ impl Cursor {
             return Ok(found);
         }
         // The newest records may still be buffered, and the cursor reads only files.
-        journal.write()?;
+        journal.flush()?;
         let last = journal.last().0;
         let mut bytes = 0;
         while found.len() < limit && bytes < max_bytes && self.next <= last {

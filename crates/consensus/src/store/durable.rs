@@ -48,7 +48,8 @@ impl Changes {
     }
 }
 
-/// Held while a database is open.
+/// Held while the log or the journal is open. Nothing is ever sent: the channel closes when the last guard is dropped,
+/// and a shutdown waits for that.
 pub(crate) type OpenGuard = mpsc::Sender<Infallible>;
 
 impl Durable {

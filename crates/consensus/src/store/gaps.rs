@@ -1,8 +1,7 @@
 //! Revisions that the journal lacks because a snapshot from another node covered them. They are fetched later.
 //!
 //! ```text
-//! <journal>/missing = "tandem missing 1
-//! ", then one line for each gap: first and last revision
+//! <journal>/missing = the line "tandem missing 1", then one line for each gap: first and last revision
 //! ```
 
 use std::fs::{self, File};

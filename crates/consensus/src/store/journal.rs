@@ -39,7 +39,7 @@ const PENDING_BYTES: usize = 1 << 20;
 /// Stores the bytes of every recorded envelope.
 ///
 /// Appends are buffered in memory, because writing may block: a file system that syncs the log's file delays writes to
-/// other files. The log's writer and readers call [`Journal::write`] soon afterwards. [`Journal::sync`] makes the
+/// other files. The log's writer and readers call [`Journal::flush`] soon afterwards. [`Journal::sync`] makes the
 /// envelopes durable, and must run before the Raft log is purged. Until then, a restart restores lost envelopes from
 /// the Raft log.
 pub(crate) struct Journal {
@@ -137,15 +137,15 @@ impl Journal {
         if waiting < PENDING_BYTES && !self.is_broken.load(Ordering::Acquire) {
             return Ok(());
         }
-        self.write()
+        self.flush()
     }
 
-    /// Writes the buffered records to the file.
-    pub(crate) fn write(&self) -> io::Result<()> {
-        self.write_to(&mut self.current())
+    /// Writes the buffered records to the file, without syncing it.
+    pub(crate) fn flush(&self) -> io::Result<()> {
+        self.flush_to(&mut self.current())
     }
 
-    fn write_to(&self, current: &mut CurrentFile) -> io::Result<()> {
+    fn flush_to(&self, current: &mut CurrentFile) -> io::Result<()> {
         if self.is_broken.load(Ordering::Acquire) {
             return Err(io::Error::other("the journal could not be written"));
         }
@@ -161,7 +161,7 @@ impl Journal {
     /// Continues after the revision of another node's snapshot, and records the revisions before it as missing.
     pub(crate) fn begin_after(&self, revision: Revision) -> io::Result<()> {
         let mut current = self.current();
-        self.write_to(&mut current)?;
+        self.flush_to(&mut current)?;
         let first = current.last + 1;
         if first > revision.0 {
             return Ok(());
@@ -228,7 +228,7 @@ impl Journal {
         // The file is synced without the lock, so that appends do not wait. They may be durable or not.
         let file = {
             let mut current = self.current();
-            self.write_to(&mut current)?;
+            self.flush_to(&mut current)?;
             current.file.try_clone()?
         };
         file.sync_data()
@@ -248,7 +248,7 @@ impl Journal {
 impl Drop for Journal {
     fn drop(&mut self) {
         // If this fails, the Raft log restores the envelopes.
-        let _ = self.write();
+        let _ = self.flush();
     }
 }
 
@@ -437,7 +437,7 @@ mod tests {
             let kept = (length / (HEAD_BYTES + 20)) as u64;
             assert_eq!(journal.last(), Revision(kept));
             journal.append(Revision(1), &written).expect("appended");
-            journal.write().expect("written");
+            journal.flush().expect("written");
             assert_eq!(fs::read(&path).expect("readable"), whole);
         }
     }
@@ -547,7 +547,7 @@ mod tests {
         journal
             .append(Revision(1), &envelopes(3, 20))
             .expect("appended");
-        journal.write().expect("written");
+        journal.flush().expect("written");
         assert!(journal.append(Revision(5), &envelopes(1, 20)).is_err());
 
         let path = path_of(dir.path(), 1);

@@ -107,7 +107,7 @@ impl Writer {
                 self.answer(op, &written);
             }
             written?;
-            self.write_journal();
+            self.flush_journal();
         }
         Ok(())
     }
@@ -119,7 +119,7 @@ impl Writer {
                 self.answer(op, &written);
             }
             written?;
-            self.write_journal();
+            self.flush_journal();
         }
         let mut changes = Changes::default();
         self.stage_committed(&mut changes);
@@ -159,13 +159,13 @@ impl Writer {
 
     fn write(&mut self, ops: &[Op]) -> io::Result<()> {
         let mut changes = Changes::default();
-        let mut is_whole = false;
+        let mut must_be_atomic = false;
         for op in ops {
-            is_whole |= matches!(op, Op::TruncateFrom { .. } | Op::Purge { .. });
+            must_be_atomic |= matches!(op, Op::TruncateFrom { .. } | Op::Purge { .. });
             changes = self.stage(op, changes)?;
         }
         self.stage_committed(&mut changes);
-        if is_whole {
+        if must_be_atomic {
             self.shared.durable.apply(changes)?;
         } else {
             // The batch is acknowledged only when all of it is durable, so that a partly written one does no harm.
@@ -176,9 +176,9 @@ impl Writer {
     }
 
     /// Writes the journal after the answers were sent, so that no request waits for it.
-    fn write_journal(&self) {
+    fn flush_journal(&self) {
         let journal = self.shared.journal.get();
-        if let Some(Err(error)) = journal.map(|journal| journal.write()) {
+        if let Some(Err(error)) = journal.map(|journal| journal.flush()) {
             // The next append fails with the same error and stops the node.
             tracing::error!(%error, "the journal cannot be written");
         }
