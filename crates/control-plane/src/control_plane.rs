@@ -247,7 +247,7 @@ impl ControlPlane {
     }
 
     /// Upgrades a weak handle; `None` once the control plane has ended.
-    pub(crate) fn of(inner: &Weak<Inner>) -> Option<Self> {
+    pub(crate) fn upgrade(inner: &Weak<Inner>) -> Option<Self> {
         inner.upgrade().map(|inner| Self { inner })
     }
 
@@ -317,6 +317,8 @@ impl ControlPlane {
             SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
             SubmitError::Unknown(reason) => ExecuteError::Unknown(reason),
         })?;
+        // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
+        // to another command with the same id.
         let is_repeat = !is_decided.load(Ordering::Relaxed);
         if is_repeat && !once::may_have_led_to(self.vault(), &command, &recorded.envelope) {
             return Err(ExecuteError::NameTaken(recorded.revision));

@@ -110,7 +110,7 @@ fn is_webhook(recorded: &Envelope, id: Option<&WebhookId>, spec: &WebhookSpec) -
     })
 }
 
-/// The origin of an object's terms.
+/// The origin of an object's terms: its settings that LiveKit's API does not have.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Terms {
     /// The command gives the terms.
@@ -137,36 +137,38 @@ fn is_equal(vault: &Vault, create: &Command, terms: Terms, event: &Event) -> boo
     let Some(made) = envelope.events.first() else {
         return true;
     };
-    if let (Some(made), Some(is)) = (made.inbound_trunk(), event.inbound_trunk()) {
-        let (mut made, mut is) = (made.spec.clone(), is.spec.clone());
+    if let (Some(made), Some(recorded)) = (made.inbound_trunk(), event.inbound_trunk()) {
+        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
         if terms == Terms::Kept {
-            made.terms.clone_from(&is.terms);
+            made.terms.clone_from(&recorded.terms);
         }
-        return same_password(vault, &mut made.auth, &mut is.auth) && made == is;
+        return take_and_compare_passwords(vault, &mut made.auth, &mut recorded.auth)
+            && made == recorded;
     }
-    if let (Some(made), Some(is)) = (made.outbound_trunk(), event.outbound_trunk()) {
-        let (mut made, mut is) = (made.spec.clone(), is.spec.clone());
+    if let (Some(made), Some(recorded)) = (made.outbound_trunk(), event.outbound_trunk()) {
+        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
         if terms == Terms::Kept {
-            made.terms.clone_from(&is.terms);
+            made.terms.clone_from(&recorded.terms);
         }
-        return same_password(vault, &mut made.auth, &mut is.auth) && made == is;
+        return take_and_compare_passwords(vault, &mut made.auth, &mut recorded.auth)
+            && made == recorded;
     }
-    if let (Some(made), Some(is)) = (made.dispatch_rule(), event.dispatch_rule()) {
-        let (mut made, mut is) = (made.spec.clone(), is.spec.clone());
+    if let (Some(made), Some(recorded)) = (made.dispatch_rule(), event.dispatch_rule()) {
+        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
         if terms == Terms::Kept {
-            made.terms.clone_from(&is.terms);
+            made.terms.clone_from(&recorded.terms);
         }
         let tag = |pin: Option<SealedPin>| pin.map(|pin| pin.tag);
-        return tag(made.pin.take()) == tag(is.pin.take()) && made == is;
+        return tag(made.pin.take()) == tag(recorded.pin.take()) && made == recorded;
     }
-    if let (Some(made), Some(is)) = (made.country_route(), event.country_route()) {
-        return made.destination == is.destination && made.spec == is.spec;
+    if let (Some(made), Some(recorded)) = (made.country_route(), event.country_route()) {
+        return made.destination == recorded.destination && made.spec == recorded.spec;
     }
     false
 }
 
 /// Compares passwords and removes them: the same password sealed twice gives different bytes.
-fn same_password(vault: &Vault, one: &mut Auth, other: &mut Auth) -> bool {
+fn take_and_compare_passwords(vault: &Vault, one: &mut Auth, other: &mut Auth) -> bool {
     match (one.password.take(), other.password.take()) {
         (Some(one), Some(other)) => vault.open(&one).ok() == vault.open(&other).ok(),
         (None, None) => true,

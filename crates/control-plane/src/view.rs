@@ -90,7 +90,7 @@ impl View {
         self.revision.subscribe()
     }
 
-    fn moved(&self, catalog: &Catalog) {
+    fn publish_revision(&self, catalog: &Catalog) {
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
         self.calls.set_events_enabled(catalog.webhooks().len() > 0);
         let revision = catalog.revision();
@@ -107,13 +107,13 @@ impl Observer for View {
             matcher.apply(*revision, &envelope.events);
         }
         self.matcher.store(Arc::new(matcher));
-        self.moved(catalog);
+        self.publish_revision(catalog);
     }
 
     fn installed(&self, catalog: &Arc<Catalog>) {
         let setting = self.matcher.load().calls_without_trunk();
         let matcher = Matcher::from_catalog(catalog).with_calls_without_trunk(setting);
         self.matcher.store(Arc::new(matcher));
-        self.moved(catalog);
+        self.publish_revision(catalog);
     }
 }

@@ -141,7 +141,7 @@ impl<'a> Ended<'a> {
     }
 
     /// Rebuilds the record.
-    pub(super) fn whole(&self) -> CallRecord {
+    pub(super) fn to_record(&self) -> CallRecord {
         let [id, sip_call_id, from, to, room, identity, peer_reason] =
             std::array::from_fn(|at| self.text(at));
         let compact = self.compact;
@@ -214,7 +214,7 @@ mod tests {
             .map(|record| CompactRecord::new(record, &mut kept));
         assert!(compact[0].range().is_some() && compact[2].range().is_none());
         for (compact, record) in compact.iter().zip(&records) {
-            assert_eq!(Ended::new(compact, &kept).whole(), *record);
+            assert_eq!(Ended::new(compact, &kept).to_record(), *record);
         }
     }
 }

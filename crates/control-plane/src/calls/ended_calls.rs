@@ -5,7 +5,7 @@ use super::ended::{CompactRecord, Ended};
 use super::texts::Texts;
 
 /// Octets reserved for the texts of a record, on average. Texts that do not fit are allocated on their own.
-const TEXT: usize = 256;
+const TEXT_OCTETS_PER_CALL: usize = 256;
 
 /// A ring of the last ended calls.
 ///
@@ -24,7 +24,7 @@ impl EndedCalls {
         Self {
             calls: std::iter::repeat_with(|| None).take(most).collect(),
             next: 0,
-            texts: Texts::new(most * TEXT),
+            texts: Texts::new(most * TEXT_OCTETS_PER_CALL),
         }
     }
 

@@ -377,7 +377,7 @@ impl CallLog {
         self.stores().find_map(|store| {
             let ended = lock(store);
             let found = ended.latest().find(|record| record.id() == id.as_str());
-            found.map(|record| record.whole())
+            found.map(|record| record.to_record())
         })
     }
 
@@ -403,7 +403,7 @@ impl CallLog {
             let ended = self.stores().filter_map(|store| {
                 let ended = lock(store);
                 let found = ended.latest().find(|record| record.matches(key));
-                found.map(|record| record.whole())
+                found.map(|record| record.to_record())
             });
             ended.max_by_key(|record| record.times.started)
         })
@@ -423,12 +423,12 @@ impl CallLog {
         if matches!(filter, CallFilter::Ended | CallFilter::All) {
             let ended = self.ended();
             let latest = ended.latest().take(limit);
-            records.extend(latest.map(|record| record.whole()));
+            records.extend(latest.map(|record| record.to_record()));
             drop(ended);
             let most = (limit / 2).max(limit.saturating_sub(records.len()));
             let refused = self.refused();
             let latest = refused.latest().take(most);
-            records.extend(latest.map(|record| record.whole()));
+            records.extend(latest.map(|record| record.to_record()));
         }
         records.sort_by_key(|record| std::cmp::Reverse(record.times.started));
         records.truncate(limit);

@@ -29,7 +29,7 @@ impl Nodes for NodesService {
         &self,
         _: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
-        let plane = ControlPlane::of(&self.plane);
+        let plane = ControlPlane::upgrade(&self.plane);
         let plane = plane.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
         Ok(Response::new(to_wire::pulse(&plane.pulse())))
     }

@@ -1,3 +1,7 @@
+//! Chooses a gateway for an outbound call, and tries the next one if that gateway is unreachable, full or draining.
+//!
+//! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -119,7 +123,7 @@ impl ControlPlane {
             };
             *metric = CallPlaced::Nowhere;
             tracing::warn!(node, call = %request.call, why = %not_taken, "a gateway did not accept a call");
-            if !is_of_gateway(not_taken.reason) {
+            if !may_try_another_gateway(not_taken.reason) {
                 return Err(PlaceError::Unplaced(Unplaced {
                     reason: not_taken.reason,
                     text: not_taken.text.into(),
@@ -215,7 +219,7 @@ impl ControlPlane {
 }
 
 /// Whether another gateway might take a call that was refused for this reason.
-fn is_of_gateway(reason: ReasonCode) -> bool {
+fn may_try_another_gateway(reason: ReasonCode) -> bool {
     matches!(
         reason,
         ReasonCode::GatewaysAway | ReasonCode::GatewaysDraining | ReasonCode::GatewaysFull

@@ -1,4 +1,8 @@
 //! The gateway's side of a call that another node hands over.
+//!
+//! One stream serves one call. The other node sends the request, this node answers `ready`, and the other node confirms
+//! with `go`. Only then is the INVITE sent, so that until `go` the other node can choose another gateway without
+//! calling twice. This node then reports `placed` and, if the request waits for the answer, `answered` or `failed`.
 
 use std::sync::{Arc, Weak};
 
@@ -35,7 +39,7 @@ impl ControlPlane {
 
 impl CallsService {
     fn plane(&self) -> Result<ControlPlane, Status> {
-        ControlPlane::of(&self.plane)
+        ControlPlane::upgrade(&self.plane)
             .ok_or_else(|| Status::unavailable("this node is shutting down"))
     }
 }
@@ -88,7 +92,7 @@ impl HandOver {
                 return Some(Err(Status::invalid_argument(text)));
             }
         };
-        let takes = ControlPlane::of(&self.plane)?.takes_call(&request.call);
+        let takes = ControlPlane::upgrade(&self.plane)?.takes_call(&request.call);
         Some(Ok(match takes {
             Ok(()) => {
                 self.state = HandOverState::Ready(Box::new(request));
@@ -106,7 +110,7 @@ impl HandOver {
             )));
         };
         let waits = request.wait_until_answered;
-        let plane = ControlPlane::of(&self.plane)?;
+        let plane = ControlPlane::upgrade(&self.plane)?;
         let begun = plane.pending_calls().begin(request);
         let begun = begun.instrument(self.span.clone()).await;
         Some(Ok(match begun {
