@@ -51,7 +51,7 @@ impl Candidate {
     /// LiveKit's order of rules: first the rules that name more numbers, then rules with a PIN, then direct before
     /// individual before callee, then by room name, then by id. A rule's own priority counts before its kind.
     pub(crate) fn order(&self, other: &Self) -> Ordering {
-        let key = |one: &Self| (one.numbers.shape().open_numbers(), one.pin.is_none());
+        let key = |one: &Self| (one.numbers.shape().wildcard_count(), one.pin.is_none());
         key(self)
             .cmp(&key(other))
             .then_with(|| rank(&self.rule).cmp(&rank(&other.rule)))

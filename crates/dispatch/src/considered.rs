@@ -49,7 +49,7 @@ impl fmt::Display for Outcome {
 /// Receives the candidates of a decision, so that one matcher serves the live path and *explain*.
 pub(crate) trait Recorder {
     /// Whether the matcher reports candidates that it did not choose.
-    const KEEPS: bool;
+    const IS_RECORDING: bool;
 
     fn trunk(&mut self, id: &TrunkId, outcome: Outcome);
     fn rule(&mut self, id: &DispatchRuleId, outcome: Outcome);
@@ -58,7 +58,7 @@ pub(crate) trait Recorder {
 
 /// Records nothing, for the live path.
 impl Recorder for () {
-    const KEEPS: bool = false;
+    const IS_RECORDING: bool = false;
 
     fn trunk(&mut self, _: &TrunkId, _: Outcome) {}
     fn rule(&mut self, _: &DispatchRuleId, _: Outcome) {}
@@ -66,7 +66,7 @@ impl Recorder for () {
 }
 
 impl Recorder for Considered {
-    const KEEPS: bool = true;
+    const IS_RECORDING: bool = true;
 
     fn trunk(&mut self, id: &TrunkId, outcome: Outcome) {
         if self.trunks.len() < MAX_CONSIDERED {

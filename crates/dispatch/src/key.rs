@@ -1,3 +1,8 @@
+//! Hashed keys of the matcher's index.
+//!
+//! Trunks and rules are stored under pairs of a caller and a called number, either of which may be a wildcard. The four
+//! combinations are the *shapes* of a key, so a call is found with at most four look-ups in a map.
+
 use std::borrow::Cow;
 
 use ahash::RandomState;
@@ -30,7 +35,7 @@ impl Key {
     }
 
     /// The key of a called number within the object that has this key.
-    pub(crate) fn under(self, numbers: Numbers) -> Self {
+    pub(crate) fn with_called(self, numbers: Numbers) -> Self {
         let called = numbers.called;
         Self(self.0 ^ called, self.1 ^ called.rotate_left(32))
     }
@@ -63,8 +68,8 @@ impl Hasher {
 
     /// Hashes each pair of a caller and a called number; an empty list stands for any number.
     pub(crate) fn pairs(&self, callers: &[PhoneNumber], called: &[PhoneNumber]) -> Vec<Numbers> {
-        let callers = each(callers);
-        let pairs = each(called).into_iter().flat_map(|called| {
+        let callers = distinct_or_wildcard(callers);
+        let pairs = distinct_or_wildcard(called).into_iter().flat_map(|called| {
             let hash_pair =
                 |caller: &Option<Cow<'_, str>>| self.numbers(caller.as_deref(), called.as_deref());
             callers.iter().map(hash_pair).collect::<Vec<_>>()
@@ -75,7 +80,7 @@ impl Hasher {
 
 /// The numbers of a list, normalised and without duplicates. An empty list gives one `None`, which stands for any
 /// number.
-pub(crate) fn each(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
+pub(crate) fn distinct_or_wildcard(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
     if numbers.is_empty() {
         return vec![None];
     }
@@ -150,7 +155,7 @@ impl Shape {
     pub(crate) const ALL: [Self; 4] = [Self::Both, Self::Called, Self::Caller, Self::Neither];
 
     /// The number of wildcards. Each adds 1,000 to a rule's priority value in LiveKit, where lower wins.
-    pub(crate) fn open_numbers(self) -> u8 {
+    pub(crate) fn wildcard_count(self) -> u8 {
         match self {
             Self::Both => 0,
             Self::Called | Self::Caller => 1,
@@ -167,7 +172,7 @@ impl Shapes {
             .filter(move |shape| self.0[*shape as usize] > 0)
     }
 
-    pub(crate) fn count(&mut self, shape: Shape, is_added: bool) {
+    pub(crate) fn update_count(&mut self, shape: Shape, is_added: bool) {
         let count = &mut self.0[shape as usize];
         *count = if is_added {
             *count + 1

@@ -1,3 +1,8 @@
+//! Matches an inbound call in two steps: first its trunk, then the best dispatch rule.
+//!
+//! Both are looked up by hashes of the caller and the called number, once for each *shape*: each combination of exact
+//! number and wildcard.
+
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -6,7 +11,7 @@ use tandem_provisioning::{Catalog, Event};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
-use crate::key::{Hasher, Numbers, Shape, Shapes, each};
+use crate::key::{Hasher, Numbers, Shape, Shapes, distinct_or_wildcard};
 use crate::map::Map;
 use crate::prefixes::{NormalizedNumbers, Prefixes, prefix};
 use crate::rule_set::{RuleSet, best_admitting};
@@ -155,7 +160,7 @@ impl Matcher {
                 (Verdict::Challenge, Some(trunk))
             }
             Ok(None) if !self.calls_without_trunk.admits(attempt.source) => {
-                if let Some(rules) = self.rules.open().filter(|_| R::KEEPS) {
+                if let Some(rules) = self.rules.without_trunks().filter(|_| R::IS_RECORDING) {
                     rules.record(
                         call,
                         None,
@@ -193,6 +198,7 @@ impl Matcher {
             let is_of_prefix = match self.find_trunk(call, caller, &mut ()) {
                 Ok(Some(trunk)) => prefix(trunk.trunk()) == wanted,
                 Ok(None) => false,
+                // A trunk matches this spelling but refuses the call. Keep the spelling, so that the refusal stands.
                 Err(_) => true,
             };
             if is_of_prefix {
@@ -232,13 +238,13 @@ impl Matcher {
                 (None, None) => Outcome::Chosen,
                 (None, Some(_)) => Outcome::Outranked,
             };
-            if R::KEEPS {
+            if R::IS_RECORDING {
                 recorder.trunk(&trunk.trunk().id, outcome);
             }
             is_source_refused |= outcome == Outcome::SourceNotAllowed;
             is_caller_refused |= outcome == Outcome::CallerNotAllowed;
             chosen = chosen.or((outcome == Outcome::Chosen).then_some(trunk));
-            if chosen.is_some() && !R::KEEPS {
+            if chosen.is_some() && !R::IS_RECORDING {
                 return Ok(chosen);
             }
         }
@@ -273,7 +279,7 @@ impl Matcher {
                 }
                 first => first,
             };
-            if R::KEEPS {
+            if R::IS_RECORDING {
                 let rule = best.map(|found| &**found.rule());
                 if let Some(rule) = rule {
                     recorder.rule(&rule.id, Outcome::Chosen);
@@ -291,7 +297,7 @@ impl Matcher {
                 return Ok(best);
             }
         }
-        let rules = self.rules.open();
+        let rules = self.rules.without_trunks();
         let best = rules.and_then(|rules| rules.best(call, pin));
         match (admitted(best, &|| [rules, None]), refusal) {
             (None, Some(refusal)) => Err(refusal),
@@ -362,11 +368,11 @@ impl Matcher {
             } else if self.has_entry(trunk_filter, numbers) {
                 self.trunk_index.remove(numbers.own_key());
             }
-            self.trunk_shapes.count(numbers.shape(), is_added);
+            self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
-        self.prefixes.count(trunk, is_added);
+        self.prefixes.update_count(trunk, is_added);
         let spec = &trunk.spec;
-        for called in each(&spec.numbers) {
+        for called in distinct_or_wildcard(&spec.numbers) {
             if called.is_some() && !spec.allowed_numbers.is_empty() {
                 let numbers = self.hasher.numbers(None, called.as_deref());
                 self.restricted.alter(numbers.key(Shape::Called), |count| {

@@ -154,19 +154,19 @@ pub struct Placed {
 #[must_use]
 pub fn place(
     catalog: &Catalog,
-    wanted: &PlacementRequest<'_>,
+    request: &PlacementRequest<'_>,
     gateways: &[GatewayView],
     here: &DecidingNode,
 ) -> Placed {
     let mut steps = Vec::new();
-    for (within, reason) in plan(catalog, wanted.country, wanted.region, here) {
+    for (within, reason) in plan(catalog, request.country, request.region, here) {
         let there: Vec<&GatewayView> = gateways.iter().filter(|one| within.has(one)).collect();
-        let chosen = best(&there, wanted, here);
+        let chosen = best(&there, request, here);
         let outcome = |one: &&GatewayView| {
             if chosen.is_some_and(|best| best.node == one.node) {
                 return (one.node, Outcome::Chosen);
             }
-            (one.node, judge(one, wanted.country))
+            (one.node, judge(one, request.country))
         };
         let mut outcomes: Vec<_> = there.iter().map(outcome).collect();
         outcomes.sort_unstable();
@@ -188,7 +188,7 @@ pub fn place(
         }
     }
     Placed {
-        outcome: Err(unplaced(wanted.country, &steps)),
+        outcome: Err(unplaced(request.country, &steps)),
         steps,
     }
 }
@@ -244,9 +244,9 @@ impl RegionFilter {
     fn has(&self, gateway: &GatewayView) -> bool {
         match self {
             Self::Region(region) => gateway.region.as_ref() == Some(region),
-            Self::Elsewhere(but) => {
+            Self::Elsewhere(excluded) => {
                 let region = gateway.region.as_ref();
-                region.is_none_or(|region| !but.contains(region))
+                region.is_none_or(|region| !excluded.contains(region))
             }
         }
     }
@@ -276,21 +276,26 @@ fn plan(
             let near = near.map(|region| (region, PlacementReason::Unrestricted));
             let named = preferred.map(|region| (region, PlacementReason::Preferred));
             let named: Vec<(&Region, PlacementReason)> = named.into_iter().chain(near).collect();
-            let but = named.iter().map(|(region, _)| (*region).clone()).collect();
+            let excluded = named.iter().map(|(region, _)| (*region).clone()).collect();
             let named = named
                 .into_iter()
                 .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason));
             return named
-                .chain([(RegionFilter::Elsewhere(but), PlacementReason::Unrestricted)])
+                .chain([(
+                    RegionFilter::Elsewhere(excluded),
+                    PlacementReason::Unrestricted,
+                )])
                 .collect();
         }
     };
-    let behind = default
+    let fallback = default
         .filter(|_| reason == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
-    let behind = behind.into_iter().flat_map(|default| &default.spec.regions);
-    let behind = behind.filter(|region| !first.spec.regions.contains(region));
+    let fallback = fallback
+        .into_iter()
+        .flat_map(|default| &default.spec.regions);
+    let fallback = fallback.filter(|region| !first.spec.regions.contains(region));
     let first = first.spec.regions.iter().map(|region| (region, reason));
-    let all = first.chain(behind.map(|region| (region, PlacementReason::FellBack)));
+    let all = first.chain(fallback.map(|region| (region, PlacementReason::FellBack)));
     let mut all: Vec<(&Region, PlacementReason)> = all.collect();
     if let Some(at) = all
         .iter()
@@ -321,17 +326,17 @@ fn judge(gateway: &GatewayView, country: Option<CountryCode>) -> Outcome {
 
 fn best<'a>(
     gateways: &[&'a GatewayView],
-    wanted: &PlacementRequest<'_>,
+    request: &PlacementRequest<'_>,
     here: &DecidingNode,
 ) -> Option<&'a GatewayView> {
     let takes = gateways
         .iter()
-        .filter(|one| judge(one, wanted.country) == Outcome::NotNeeded);
+        .filter(|one| judge(one, request.country) == Outcome::NotNeeded);
     let rank = |one: &&&GatewayView| {
         (
             one.state.load_step(),
             one.node != here.node,
-            Reverse(weight(wanted.call, one.node)),
+            Reverse(weight(request.call, one.node)),
             one.node,
         )
     };

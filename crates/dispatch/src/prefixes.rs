@@ -9,7 +9,7 @@ pub(crate) struct Prefixes(BTreeMap<Box<str>, u32>);
 
 impl Prefixes {
     /// Counts the prefix of a trunk that is added or removed.
-    pub(crate) fn count(&mut self, trunk: &InboundTrunk, is_added: bool) {
+    pub(crate) fn update_count(&mut self, trunk: &InboundTrunk, is_added: bool) {
         let prefix = prefix(trunk);
         if prefix.is_empty() {
             return;
@@ -47,6 +47,7 @@ impl<'a> NormalizedNumbers<'a> {
 
     /// The numbers with `+` in place of this international prefix.
     pub(crate) fn international(&self, prefix: &str) -> Self {
+        // Normalising puts `+` before plain digits, so `0049…` arrives here as `+0049…`.
         let spelled = |number: &Cow<'a, str>| match number.strip_prefix('+') {
             Some(digits) if digits.starts_with(prefix) => {
                 let number = international(digits, prefix).into_owned();

@@ -179,7 +179,7 @@ impl Many {
     fn insert(&mut self, candidate: Candidate) {
         let numbers = candidate.numbers;
         let shape = numbers.shape();
-        self.shapes.count(shape, true);
+        self.shapes.update_count(shape, true);
         self.by_numbers.alter(numbers.key(shape), |bucket| {
             Some(Bucket::with(bucket, candidate))
         });
@@ -188,7 +188,7 @@ impl Many {
     fn remove(&mut self, candidate: &Candidate) {
         let numbers = candidate.numbers;
         let shape = numbers.shape();
-        self.shapes.count(shape, false);
+        self.shapes.update_count(shape, false);
         self.by_numbers.alter(numbers.key(shape), |bucket| {
             Bucket::without(bucket, candidate)
         });
@@ -202,8 +202,8 @@ impl Many {
     fn best(&self, call: Numbers, pin: PinInput) -> Option<&Candidate> {
         let mut best: Option<(u8, &Candidate)> = None;
         for shape in self.shapes.present() {
-            let open = shape.open_numbers();
-            if best.is_some_and(|(others, _)| others < open) {
+            let wildcards = shape.wildcard_count();
+            if best.is_some_and(|(others, _)| others < wildcards) {
                 break;
             }
             let bucket = self.by_numbers.get(call.key(shape));
@@ -211,7 +211,7 @@ impl Many {
                 continue;
             };
             if best.is_none_or(|(_, other)| found.order(other).is_lt()) {
-                best = Some((open, found));
+                best = Some((wildcards, found));
             }
         }
         best.map(|(_, candidate)| candidate)

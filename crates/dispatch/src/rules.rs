@@ -16,7 +16,7 @@ pub(crate) struct Rules {
     /// Rules that name no called number, by trunk.
     of_trunk: Map<RuleSet>,
     /// Rules without trunks.
-    open: Option<RuleSet>,
+    without_trunks: Option<RuleSet>,
 }
 
 /// The sets with the rules of a trunk for one call.
@@ -29,7 +29,7 @@ impl Rules {
 
     /// The rules of a trunk that name the called number.
     pub(crate) fn of_number(&self, trunk: Key, numbers: Numbers) -> Option<&RuleSet> {
-        self.of_number.get(trunk.under(numbers))
+        self.of_number.get(trunk.with_called(numbers))
     }
 
     /// The rules of a trunk that name no called number.
@@ -43,8 +43,8 @@ impl Rules {
     }
 
     /// The rules without trunks.
-    pub(crate) fn open(&self) -> Option<&RuleSet> {
-        self.open.as_ref()
+    pub(crate) fn without_trunks(&self) -> Option<&RuleSet> {
+        self.without_trunks.as_ref()
     }
 
     /// Replaces the rule with this id under all its keys, and returns the old one. `None` deletes it.
@@ -79,13 +79,13 @@ impl Rules {
             for id in &scope.trunk_ids {
                 let trunk = hasher.id(id.as_str());
                 if numbers.names_called() {
-                    self.of_number.alter(trunk.under(numbers), change);
+                    self.of_number.alter(trunk.with_called(numbers), change);
                 } else {
                     self.of_trunk.alter(trunk, change);
                 }
             }
             if scope.trunk_ids.is_empty() {
-                self.open = change(self.open.take());
+                self.without_trunks = change(self.without_trunks.take());
             }
         }
     }

@@ -1,3 +1,8 @@
+//! Entries of the trunk index: one for each pair of a caller and a called number that a trunk serves.
+//!
+//! An entry also caches the trunk's rules, if they are few. A *probe* holds the hashes of one rule's numbers and PIN,
+//! so that a call is compared without reading the rule.
+
 use std::sync::Arc;
 
 use tandem_model::{InboundTrunk, TrunkId};
@@ -98,8 +103,8 @@ impl EntryBase {
         of_trunk: Option<Few>,
     ) -> Self {
         let count = |few: &Option<Few>| few.as_ref().map_or(0, |few| few.len());
-        let find_room = count(&of_number) + count(&of_trunk) <= FEW;
-        let of_trunk = of_trunk.filter(|_| find_room);
+        let both_fit = count(&of_number) + count(&of_trunk) <= FEW;
+        let of_trunk = of_trunk.filter(|_| both_fit);
         let (has_number_rules, has_trunk_rules) = (of_number.is_some(), of_trunk.is_some());
         let rules = merged(of_number.unwrap_or_default(), of_trunk.unwrap_or_default());
         let bit = |(at, rule): (usize, &Candidate)| u16::from(rule.is_restricted) << at;

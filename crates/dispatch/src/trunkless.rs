@@ -35,7 +35,7 @@ impl CallsWithoutTrunk {
 pub(crate) struct WithoutTrunk<'a, R>(pub(crate) &'a mut R);
 
 impl<R: Recorder> Recorder for WithoutTrunk<'_, R> {
-    const KEEPS: bool = R::KEEPS;
+    const IS_RECORDING: bool = R::IS_RECORDING;
 
     fn trunk(&mut self, id: &TrunkId, outcome: Outcome) {
         self.0.trunk(id, outcome);
