@@ -1,3 +1,7 @@
+//! Commands and their partial updates.
+//!
+//! The *terms* of a trunk or rule are its settings that LiveKit's API does not have.
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -106,14 +106,14 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             route::set(catalog, *destination, spec, recorded_at)
         }
         Command::DeleteCountryRoute(destination) => route::delete(catalog, *destination),
-        Command::CreateRoutingRule(direction, wanted) => routing::create(
+        Command::CreateRoutingRule(direction, change) => routing::create(
             catalog,
             *direction,
-            wanted,
+            change,
             &facts.actor,
             (random, recorded_at),
         ),
-        Command::UpdateRoutingRule(id, wanted) => routing::update(catalog, id, wanted, recorded_at),
+        Command::UpdateRoutingRule(id, change) => routing::update(catalog, id, change, recorded_at),
         Command::DetachNumber(number) => Ok(routing::detach(catalog, number, recorded_at)),
         Command::ReleaseNumber(number) => Ok(routing::release(catalog, number, recorded_at)),
         Command::CreateWebhook(spec, key) => {

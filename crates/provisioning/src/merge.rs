@@ -1,4 +1,7 @@
 //! Merges a partial change into a stored object (reference §1.8).
+//!
+//! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
+//! call, whereas an empty list of numbers otherwise matches every number.
 
 use tandem_model::{
     AllowedAddress, Attributes, Auth, MediaConfig, MediaEncryption, PhoneNumber, Sealed, TrunkId,

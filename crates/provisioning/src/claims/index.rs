@@ -1,3 +1,8 @@
+//! Finds conflicts between trunks, or between rules.
+//!
+//! A *claim* is one combination of PIN, trunk, caller and called number that an object matches. An object's *scope* is
+//! the set of its claims. Two objects conflict if they share a claim.
+
 use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
@@ -32,6 +37,7 @@ struct Entry<T> {
 impl<T: Claimant> ClaimIndex<T> {
     /// Adds the claims of a new object.
     pub(crate) fn insert(&mut self, object: &Arc<T>) {
+        // The closure never returns a value, so `find` visits every claim.
         object.scope().find(|claim| -> Option<()> {
             self.entries.insert(Entry::new(claim.hash, object));
             None

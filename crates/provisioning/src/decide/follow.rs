@@ -15,7 +15,7 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
     if let Some(trunk) = event.inbound_trunk() {
         let InboundTrunk { id, spec, .. } = trunk.as_ref();
         let before = catalog.inbound_trunk(id).map(|trunk| &*trunk.spec.numbers);
-        return added(
+        return add_trunk_to_rules(
             catalog,
             id,
             (before, &spec.numbers),
@@ -26,7 +26,7 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
     if let Some(trunk) = event.outbound_trunk() {
         let OutboundTrunk { id, spec, .. } = trunk.as_ref();
         let before = catalog.outbound_trunk(id).map(|trunk| &*trunk.spec.numbers);
-        return added(
+        return add_trunk_to_rules(
             catalog,
             id,
             (before, &spec.numbers),
@@ -37,7 +37,7 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
     Vec::new()
 }
 
-fn added(
+fn add_trunk_to_rules(
     catalog: &Catalog,
     trunk: &TrunkId,
     (before, numbers): (Option<&[PhoneNumber]>, &[PhoneNumber]),

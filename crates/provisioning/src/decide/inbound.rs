@@ -40,7 +40,7 @@ pub(super) fn replace(
     change_terms(&mut spec.terms, &spec.numbers, &TrunkTermsUpdate::default());
     let spec = with_replaced_prefix(spec);
     check_inbound(&spec)?;
-    changed(catalog, stored, spec, now)
+    decide_update(catalog, stored, spec, now)
 }
 
 pub(super) fn update(
@@ -54,7 +54,7 @@ pub(super) fn update(
     let spec = updated(&stored.spec, update);
     let spec = with_replaced_prefix(spec);
     check_inbound(&spec)?;
-    changed(catalog, stored, spec, now)
+    decide_update(catalog, stored, spec, now)
 }
 
 /// Writes the trunk's numbers with `+` in place of its international prefix, as calls are compared.
@@ -72,7 +72,7 @@ fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a InboundTrunk, Re
     })
 }
 
-fn changed(
+fn decide_update(
     catalog: &Catalog,
     stored: &InboundTrunk,
     spec: InboundTrunkSpec,

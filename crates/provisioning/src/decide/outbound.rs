@@ -39,7 +39,7 @@ pub(super) fn replace(
     change_terms(&mut spec.terms, &spec.numbers, &TrunkTermsUpdate::default());
     let spec = with_replaced_prefix(spec);
     check_outbound(&spec)?;
-    changed(stored, spec, now)
+    decide_update(stored, spec, now)
 }
 
 pub(super) fn update(
@@ -54,7 +54,7 @@ pub(super) fn update(
     let spec = updated(&stored.spec, update);
     let spec = with_replaced_prefix(spec);
     check_outbound(&spec)?;
-    changed(stored, spec, now)
+    decide_update(stored, spec, now)
 }
 
 /// Writes the trunk's numbers with `+` in place of its international prefix, as calls are compared.
@@ -73,7 +73,7 @@ fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a OutboundTrunk, R
     })
 }
 
-fn changed(
+fn decide_update(
     stored: &OutboundTrunk,
     spec: OutboundTrunkSpec,
     now: Timestamp,

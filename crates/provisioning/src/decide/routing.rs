@@ -2,6 +2,9 @@
 //!
 //! A routing rule has no type of its own. Its scope contains its numbers and the trunks that have these numbers, so
 //! that the rule never matches a call that no trunk accepts.
+//!
+//! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
+//! call, whereas an empty list of numbers otherwise matches every number.
 
 use std::sync::Arc;
 
@@ -23,13 +26,13 @@ const MAX_NUMBERS: usize = 1_000;
 pub(super) fn create(
     catalog: &Catalog,
     direction: RuleDirection,
-    wanted: &RoutingRuleUpdate,
+    change: &RoutingRuleUpdate,
     actor: &Actor,
     (random, now): (u128, Timestamp),
 ) -> Result<Vec<Event>, Refusal> {
-    let mut spec = updated(&default_rule(direction), wanted)?;
+    let mut spec = updated(&default_rule(direction), change)?;
     let terms = spec.terms.get_or_insert_default();
-    terms.api_key = wanted.api_key.clone().unwrap_or_else(|| actor.0.clone());
+    terms.api_key = change.api_key.clone().unwrap_or_else(|| actor.0.clone());
     set_trunks(catalog, None, &mut spec)?;
     rule::create(catalog, &spec, random, now)
 }
@@ -37,15 +40,15 @@ pub(super) fn create(
 pub(super) fn update(
     catalog: &Catalog,
     id: &DispatchRuleId,
-    wanted: &RoutingRuleUpdate,
+    change: &RoutingRuleUpdate,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     let stored = stored(catalog, id)?;
-    let mut spec = updated(&stored.spec, wanted)?;
-    if wanted.numbers.is_some() {
+    let mut spec = updated(&stored.spec, change)?;
+    if change.numbers.is_some() {
         set_trunks(catalog, Some(stored), &mut spec)?;
     }
-    rule::changed(catalog, stored, spec, now)
+    rule::decide_update(catalog, stored, spec, now)
 }
 
 /// Removes a number from all routing rules and trunks.
@@ -134,63 +137,63 @@ fn take_terms(spec: &mut DispatchRuleSpec) -> RuleTerms {
 
 fn updated(
     stored: &DispatchRuleSpec,
-    wanted: &RoutingRuleUpdate,
+    change: &RoutingRuleUpdate,
 ) -> Result<DispatchRuleSpec, Refusal> {
     let mut spec = stored.clone();
     let mut terms = take_terms(&mut spec);
-    set(&mut spec.name, wanted.name.as_ref());
-    if let Some((kind, pin)) = &wanted.room {
+    set(&mut spec.name, change.name.as_ref());
+    if let Some((kind, pin)) = &change.room {
         spec.kind.clone_from(kind);
         spec.pin.clone_from(pin);
     }
     set(
         &mut spec.hide_phone_number,
-        wanted.switches.hide_phone_number.as_ref(),
+        change.switches.hide_phone_number.as_ref(),
     );
     set(
         &mut spec.krisp_enabled,
-        wanted.switches.noise_suppression.as_ref(),
+        change.switches.noise_suppression.as_ref(),
     );
-    set(&mut terms.recording, wanted.switches.recording.as_ref());
-    set(&mut terms.dtmf, wanted.switches.dtmf.as_ref());
+    set(&mut terms.recording, change.switches.recording.as_ref());
+    set(&mut terms.dtmf, change.switches.dtmf.as_ref());
     set(
         &mut terms.allowed_addresses,
-        wanted.allowed_addresses.as_ref(),
+        change.allowed_addresses.as_ref(),
     );
-    set(&mut terms.tags, wanted.tags.as_ref());
-    set(&mut terms.priority, wanted.priority.as_ref());
-    set(&mut terms.headers.include, wanted.include_headers.as_ref());
-    set(&mut terms.headers.literal, wanted.headers.as_ref());
+    set(&mut terms.tags, change.tags.as_ref());
+    set(&mut terms.priority, change.priority.as_ref());
+    set(&mut terms.headers.include, change.include_headers.as_ref());
+    set(&mut terms.headers.literal, change.headers.as_ref());
     set(
         &mut terms.headers.to_attributes,
-        wanted.headers_to_attributes.as_ref(),
+        change.headers_to_attributes.as_ref(),
     );
-    check_header_direction(terms.direction, wanted)?;
+    check_header_direction(terms.direction, change)?;
     check_rule_headers(&terms.headers)?;
-    if let Some(callers) = &wanted.allowed_callers {
+    if let Some(callers) = &change.allowed_callers {
         set_callers(&mut spec.scope, &mut terms, callers);
     }
-    if let Some(numbers) = &wanted.numbers {
+    if let Some(numbers) = &change.numbers {
         set_numbers(&mut spec.scope, &mut terms, numbers.clone());
     }
     spec.terms = terms.boxed();
-    set_agent(&mut spec.room, wanted);
+    set_agent(&mut spec.room, change);
     Ok(spec)
 }
 
 /// Outbound rules send fixed headers, inbound rules map received ones. Refuses the other setting unless it is empty.
 fn check_header_direction(
     direction: RuleDirection,
-    wanted: &RoutingRuleUpdate,
+    change: &RoutingRuleUpdate,
 ) -> Result<(), Refusal> {
     let is_set =
         |map: &Option<tandem_model::Headers>| map.as_ref().is_some_and(|map| !map.is_empty());
     match direction {
-        RuleDirection::Inbound if is_set(&wanted.headers) => Err(Refusal::invalid(
+        RuleDirection::Inbound if is_set(&change.headers) => Err(Refusal::invalid(
             "headers",
             "headers is for outbound rules only: use headersToAttributes, or leave headers out",
         )),
-        RuleDirection::Outbound if is_set(&wanted.headers_to_attributes) => Err(Refusal::invalid(
+        RuleDirection::Outbound if is_set(&change.headers_to_attributes) => Err(Refusal::invalid(
             "headersToAttributes",
             "headersToAttributes is for inbound rules only: use headers, or leave headersToAttributes out",
         )),
@@ -217,8 +220,8 @@ fn set_numbers(scope: &mut RuleScope, terms: &mut RuleTerms, numbers: Vec<PhoneN
     scope.numbers = numbers;
 }
 
-fn set_agent(room: &mut RoomOptions, wanted: &RoutingRuleUpdate) {
-    match &wanted.agent {
+fn set_agent(room: &mut RoomOptions, change: &RoutingRuleUpdate) {
+    match &change.agent {
         Some(None) => {
             if let Some(config) = &mut room.config {
                 config.agents.clear();
@@ -242,7 +245,7 @@ fn set_agent(room: &mut RoomOptions, wanted: &RoutingRuleUpdate) {
         .as_mut()
         .and_then(|config| config.agents.first_mut());
     // Without an agent, the metadata has no recipient.
-    if let (Some(agent), Some(metadata)) = (agent, &wanted.agent_metadata) {
+    if let (Some(agent), Some(metadata)) = (agent, &change.agent_metadata) {
         agent.metadata.clone_from(metadata);
     }
 }

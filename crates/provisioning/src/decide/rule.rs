@@ -1,3 +1,8 @@
+//! Decides commands for dispatch rules.
+//!
+//! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
+//! call, whereas an empty list of numbers otherwise matches every number.
+
 use std::sync::Arc;
 
 use tandem_model::{
@@ -42,10 +47,10 @@ pub(super) fn replace(
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     check_rule(spec)?;
-    let stored = inbound(catalog, id)?;
+    let stored = stored_inbound(catalog, id)?;
     let mut spec = spec.clone();
     spec.terms.clone_from(&stored.spec.terms);
-    changed(catalog, stored, spec, now)
+    decide_update(catalog, stored, spec, now)
 }
 
 pub(super) fn update(
@@ -56,9 +61,9 @@ pub(super) fn update(
 ) -> Result<Vec<Event>, Refusal> {
     check_list("update.trunk_ids", update.trunk_ids.as_ref())?;
     check_media("update.media", update.media.as_ref())?;
-    let stored = inbound(catalog, id)?;
+    let stored = stored_inbound(catalog, id)?;
     let spec = updated(&stored.spec, update);
-    changed(catalog, stored, spec, now)
+    decide_update(catalog, stored, spec, now)
 }
 
 pub(super) fn delete(catalog: &Catalog, id: &DispatchRuleId) -> Result<Vec<Event>, Refusal> {
@@ -67,7 +72,10 @@ pub(super) fn delete(catalog: &Catalog, id: &DispatchRuleId) -> Result<Vec<Event
 }
 
 /// Finds a rule for LiveKit's API, which has no rules for outgoing calls.
-fn inbound<'a>(catalog: &'a Catalog, id: &DispatchRuleId) -> Result<&'a DispatchRule, Refusal> {
+fn stored_inbound<'a>(
+    catalog: &'a Catalog,
+    id: &DispatchRuleId,
+) -> Result<&'a DispatchRule, Refusal> {
     let stored = stored(catalog, id)?;
     match stored.direction() {
         RuleDirection::Inbound => Ok(stored),
@@ -85,7 +93,7 @@ fn stored<'a>(catalog: &'a Catalog, id: &DispatchRuleId) -> Result<&'a DispatchR
 }
 
 /// The update of a stored rule; empty if the specification is unchanged.
-pub(super) fn changed(
+pub(super) fn decide_update(
     catalog: &Catalog,
     stored: &DispatchRule,
     mut spec: DispatchRuleSpec,

@@ -49,6 +49,7 @@ pub(super) fn replace(
     let stored = catalog.webhook(id).ok_or(not_found())?;
     check_webhook(spec)?;
     let mut spec = spec.clone();
+    // The client sent back the URL of an API answer, with its tokens hidden: keep the stored tokens.
     if spec.repeats(&stored.spec.url) {
         spec.url = stored.spec.url.clone();
         spec.sealed_url = stored.spec.sealed_url.clone();
