@@ -2,7 +2,8 @@
 
 use serde::Deserialize;
 
-/// An enum value, given by name or by number.
+/// The JSON value of a protobuf enum field: a name or a number. `tests/generated.rs` patches the generated
+/// deserializers to use this type, so that unknown values do not fail the request.
 #[derive(Deserialize)]
 #[serde(untagged)]
 pub(crate) enum Word {
@@ -13,6 +14,7 @@ pub(crate) enum Word {
 }
 
 impl Word {
+    /// The value's number; `None` for a name that `by_name` does not know.
     pub(crate) fn number(self, by_name: impl FnOnce(&str) -> Option<i32>) -> Option<i32> {
         match self {
             Self::Name(name) => by_name(&name),
