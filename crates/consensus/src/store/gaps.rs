@@ -60,10 +60,10 @@ impl Gaps {
         self.0.first().copied()
     }
 
-    /// Adds a gap after all others.
+    /// Adds a gap after all others. After a crash, the last one may be added again.
     pub(super) fn add(&mut self, gap: Gap) {
         match self.0.last_mut() {
-            Some(last) if last.last + 1 == gap.first => last.last = gap.last,
+            Some(last) if last.last + 1 >= gap.first => last.last = last.last.max(gap.last),
             Some(_) | None => self.0.push(gap),
         }
     }
@@ -96,4 +96,18 @@ fn parse(line: &str) -> Option<Gap> {
 fn broken(what: &str) -> io::Error {
     let text = format!("the list of missing revisions: {what}");
     io::Error::new(io::ErrorKind::InvalidData, text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn repeated_gap_is_kept_once() {
+        let mut gaps = Gaps::default();
+        for last in [7, 7, 9] {
+            gaps.add(Gap { first: 3, last });
+        }
+        assert_eq!(gaps.0, [Gap { first: 3, last: 9 }]);
+    }
 }

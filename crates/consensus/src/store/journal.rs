@@ -187,8 +187,12 @@ impl Journal {
 
     /// Stores fetched envelopes, from the first missing revision on. They are durable when this returns.
     pub(crate) fn fill(&self, first: u64, envelopes: &[Bytes]) -> io::Result<()> {
-        let mut gaps = self.gaps.borrow().clone();
-        gaps.fill(first, envelopes.len() as u64)?;
+        let remaining = || {
+            let mut gaps = self.gaps.borrow().clone();
+            gaps.fill(first, envelopes.len() as u64).map(|()| gaps)
+        };
+        // No file is written for revisions that are not missing.
+        remaining()?;
         let mut buffer = Vec::new();
         for (revision, envelope) in (first..).zip(envelopes) {
             write_record(&mut buffer, revision, envelope);
@@ -199,6 +203,9 @@ impl Journal {
         file.sync_all()?;
         fs::rename(&next, path_of(&self.dir, first))?;
         sync_dir(&self.dir)?;
+        // A snapshot may have added a gap meanwhile, under this lock.
+        let _current = self.current();
+        let gaps = remaining()?;
         gaps.write(&self.dir)?;
         self.gaps.send_replace(gaps);
         Ok(())
