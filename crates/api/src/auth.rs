@@ -1,4 +1,4 @@
-//! Authentication by token, and the grants of a caller (reference §1.4).
+//! Authentication by token, and the grants of a caller.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

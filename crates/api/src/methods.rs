@@ -1,4 +1,4 @@
-//! The methods of this node by name, for requests in JSON and protobuf (reference §1.2).
+//! The methods of this node by name, for requests in JSON and protobuf.
 
 use std::future::Future;
 

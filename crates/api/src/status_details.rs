@@ -69,7 +69,7 @@ fn sip_status(error: &ApiError) -> Option<Any> {
     })
 }
 
-/// The details of a Twirp error: a `google.rpc.Status` with only the SIP status, in base64 (reference §1.3).
+/// The details of a Twirp error: a `google.rpc.Status` with only the SIP status, in base64.
 pub(crate) fn error_details(code: tonic::Code, error: &ApiError) -> String {
     let status = Status {
         code: code.into(),

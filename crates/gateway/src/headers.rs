@@ -1,4 +1,4 @@
-//! Converts header fields to attributes, and attributes to header fields (reference §6.4, §11).
+//! Converts header fields to attributes, and attributes to header fields.
 
 use tandem_dispatch::header_attributes;
 use tandem_model::{Attributes, CallId, HeaderRules};

@@ -1,4 +1,4 @@
-//! Builds the INVITE of an outbound call and the participant of its callee (reference §8.2, §8.3).
+//! Builds the INVITE of an outbound call and the participant of its callee.
 
 use std::net::IpAddr;
 use std::time::Duration;

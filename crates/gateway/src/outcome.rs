@@ -52,7 +52,7 @@ fn reason_of(status: u16) -> ReasonCode {
 }
 
 /// The peer's explanation of its refusal. Some providers put more than the reason phrase into the body, or into a
-/// header field of their own (reference §8.6).
+/// header field of their own.
 fn text(message: &Message) -> Box<str> {
     let tells_more = matches!(message.status(), 400 | 404 | 480 | 486 | 488);
     let is_text = |kind: &&[u8]| {

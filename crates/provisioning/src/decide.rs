@@ -125,7 +125,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
     }
 }
 
-/// Deleting a missing trunk succeeds (reference §1.7).
+/// Deleting a missing trunk succeeds.
 fn trunk_deleted(catalog: &Catalog, id: &TrunkId) -> Vec<Event> {
     let inbound = catalog.inbound_trunk(id);
     let outbound = catalog.outbound_trunk(id);

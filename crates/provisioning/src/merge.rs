@@ -1,4 +1,4 @@
-//! Merges a partial change into a stored object (reference §1.8).
+//! Merges a partial change into a stored object.
 //!
 //! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
 //! call, whereas an empty list of numbers otherwise matches every number.

@@ -1,4 +1,4 @@
-//! Conflicts between trunks and between rules (reference §3.2 and §3.3).
+//! Conflicts between trunks and between rules.
 
 mod support;
 

@@ -1,4 +1,4 @@
-//! Update, replace and delete (reference §1.7 and §1.8).
+//! Update, replace and delete.
 
 mod support;
 

@@ -1,4 +1,4 @@
-//! `AgentDispatchService` (reference §3.3), and the operator's view of workers and jobs.
+//! `AgentDispatchService`, and the operator's view of workers and jobs.
 
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
 use tandem_rooms::{Dispatch, NoSuchRoom};

@@ -1,4 +1,4 @@
-//! Twirp over HTTP (reference §1.1).
+//! Twirp over HTTP.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Request-URI, To and From given in a CreateSIPParticipant request (reference §8.3).
+//! Request-URI, To and From given in a CreateSIPParticipant request.
 
 use tandem_control_plane::outbound::OwnAddresses;
 use tandem_model::SipTransport;
@@ -180,7 +180,7 @@ fn of_values(values: &wire::SipUri, trunk: SipTransport) -> Result<String, Strin
     Ok(text)
 }
 
-/// Checks the user that replaces the one in To: `token` characters only (reference §3.6).
+/// Checks the user that replaces the one in To: `token` characters only.
 ///
 /// # Errors
 /// `invalid_argument` with the field.

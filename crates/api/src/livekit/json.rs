@@ -1,4 +1,4 @@
-//! JSON bodies, read as by LiveKit's server (reference §1.2), but slightly more tolerant.
+//! JSON bodies, read as by LiveKit's server, but slightly more tolerant.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! Lists as in LiveKit's API (reference §1.6): ordered by ascending ID, beginning after `after_id`. The page's `limit`
+//! Lists as in LiveKit's API: ordered by ascending ID, beginning after `after_id`. The page's `limit`
 //! is ignored, as in LiveKit's server.
 
 use tandem_model::normalize;

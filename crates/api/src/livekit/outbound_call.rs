@@ -1,4 +1,4 @@
-//! CreateSIPParticipant: converts a request to an outbound call (reference §3.6, §8.2).
+//! CreateSIPParticipant: converts a request to an outbound call.
 
 use std::time::Duration;
 

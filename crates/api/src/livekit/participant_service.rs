@@ -1,4 +1,4 @@
-//! Requests about participants, their tracks and messages (reference §3).
+//! Requests about participants, their tracks and messages.
 
 use std::time::Duration;
 

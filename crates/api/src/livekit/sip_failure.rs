@@ -1,4 +1,4 @@
-//! Converts SIP failures to API errors (reference §8.6, §16.1).
+//! Converts SIP failures to API errors.
 
 use tandem_control_plane::outbound::{CallFailed, PlaceError};
 use tandem_dispatch::placement::Unplaced;
@@ -140,7 +140,7 @@ fn text(reason: ReasonCode) -> String {
     format!("{} {}", reason.cause(), reason.remedy())
 }
 
-/// The code for the final status of an INVITE or REFER (reference §16.1).
+/// The code for the final status of an INVITE or REFER.
 pub(crate) fn code_of_status(status: u16) -> Code {
     match status {
         301 | 302 | 404 | 410 | 481 | 604 => Code::NotFound,

@@ -1,4 +1,4 @@
-//! TransferSIPParticipant (reference §3.7, §9).
+//! TransferSIPParticipant.
 
 use std::borrow::Cow;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Authentication and grants (reference §1.1, §1.4).
+//! Authentication and grants.
 
 use http::Method;
 use serde_json::{Value, json};

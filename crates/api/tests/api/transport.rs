@@ -1,4 +1,4 @@
-//! Routes, encodings, bodies and limits (reference §1.1 to §1.3).
+//! Routes, encodings, bodies and limits.
 
 use http::{Method, StatusCode};
 use prost::Message as _;

@@ -1,4 +1,4 @@
-//! Trunks: creating, reading, listing, and invalid requests (reference §1.5 to §1.8, §3).
+//! Trunks: creating, reading, listing, and invalid requests.
 
 use serde_json::{Value, json};
 

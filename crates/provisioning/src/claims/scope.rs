@@ -29,7 +29,7 @@ impl<'a> Scope<'a> {
     /// The maximum number of claims of one object: each takes an entry in the index of every node.
     pub(crate) const MAX_CLAIMS: usize = 100_000;
 
-    /// The claims of a trunk: its called numbers from its callers (reference §3.2).
+    /// The claims of a trunk: its called numbers from its callers.
     pub(crate) fn of_trunk(spec: &'a InboundTrunkSpec) -> Self {
         Self {
             pin: None,
@@ -42,7 +42,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The claims of a rule: its PIN on its trunks, callers and called numbers (reference §3.3).
+    /// The claims of a rule: its PIN on its trunks, callers and called numbers.
     pub(crate) fn of_rule(spec: &'a DispatchRuleSpec) -> Self {
         Self {
             pin: spec.pin.as_ref().map(|pin| pin.tag),

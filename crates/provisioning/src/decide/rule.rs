@@ -29,7 +29,7 @@ pub(super) fn create(
     check_rule(&spec)?;
     check_wait(catalog, &spec.attributes)?;
     check_rule_claims(catalog, None, &spec)?;
-    // A created rule always has media options (reference §3.3).
+    // A created rule always has media options.
     spec.media.get_or_insert_default();
     lift_encryption(&mut spec.media, spec.media_encryption);
     let is_free = |id: &DispatchRuleId| catalog.dispatch_rule(id).is_none();

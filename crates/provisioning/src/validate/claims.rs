@@ -3,7 +3,7 @@ use tandem_model::{DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, PhoneNumb
 use crate::claims::{Claim, Scope};
 use crate::{Catalog, Refusal};
 
-/// Refuses a trunk that accepts the same called and calling numbers as another (reference §3.2). `own_id` is the
+/// Refuses a trunk that accepts the same called and calling numbers as another. `own_id` is the
 /// trunk's own id, if it is stored.
 pub(crate) fn check_trunk(
     catalog: &Catalog,
@@ -30,7 +30,7 @@ pub(crate) fn check_trunk(
     conflict.map_or(Ok(()), Err)
 }
 
-/// Refuses a rule that matches the same calls as another (reference §3.3).
+/// Refuses a rule that matches the same calls as another.
 pub(crate) fn check_rule(
     catalog: &Catalog,
     own_id: Option<&DispatchRuleId>,

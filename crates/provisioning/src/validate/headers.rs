@@ -7,7 +7,7 @@ const MAX_NAME_BYTES: usize = 255;
 /// The longest header value, in bytes.
 const MAX_VALUE_BYTES: usize = 1024;
 
-/// Headers that the SIP stack writes itself, in lower case, with their compact forms (reference §3.4).
+/// Headers that the SIP stack writes itself, in lower case, with their compact forms.
 const RESERVED: [&str; 26] = [
     "accept",
     "accept-encoding",

@@ -7,7 +7,7 @@ use crate::{Refusal, texts};
 /// The longest media timeout of a trunk or rule.
 const MAX_MEDIA_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
-/// Checks media options (reference §3.5). Unknown codecs are allowed.
+/// Checks media options. Unknown codecs are allowed.
 pub(crate) fn check(field: &'static str, media: Option<&MediaConfig>) -> Result<(), Refusal> {
     let Some(media) = media else {
         return Ok(());

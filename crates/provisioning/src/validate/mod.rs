@@ -1,4 +1,4 @@
-//! Validates fields (reference §3). Errors have LiveKit's texts; where it has none, they name field, value and remedy.
+//! Validates fields. Errors have LiveKit's texts; where it has none, they name field, value and remedy.
 
 mod auth;
 mod claims;

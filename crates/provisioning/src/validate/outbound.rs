@@ -14,7 +14,7 @@ const EXPIRES: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(86_
 /// Characters besides letters and digits that the user of a registration may have: URIs contain the user unescaped.
 const USER_MARKS: &str = "-_.!~*'()&=+$,";
 
-/// Checks the fields that only outbound trunks have (reference §3.1, outbound a to e).
+/// Checks the fields that only outbound trunks have.
 pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     let is_idle = spec.terms.as_ref().is_some_and(|terms| terms.is_idle);
     if spec.numbers.is_empty() && !is_idle {
@@ -79,7 +79,7 @@ fn check_span(
     Err(Refusal::invalid(field, text))
 }
 
-/// Checks a trunk that is part of a request for one call (reference §3.6).
+/// Checks a trunk that is part of a request for one call.
 pub(super) fn check_inline(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     if spec.address.is_empty() {
         let text = "no outbound hostname specified";
