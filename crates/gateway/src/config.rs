@@ -47,6 +47,8 @@ pub struct GatewayConfig {
     pub advertised_host: HostName,
     /// The operator's announcements and music, by the names that rules use.
     pub sounds: BTreeMap<String, Sound>,
+    /// Played to a caller when its room begins to record it; none by default.
+    pub recording_announcement: Option<Sound>,
     /// The external recorder; none by default.
     pub siprec: Option<SiprecConfig>,
 }
@@ -121,6 +123,7 @@ impl Default for GatewayConfig {
             advertised_media: Advertised::default(),
             advertised_host: HostName::default(),
             sounds: BTreeMap::new(),
+            recording_announcement: None,
             siprec: None,
         }
     }

@@ -21,6 +21,7 @@ impl Gateway {
         let input = match event {
             RoomEvent::Heard => Input::Heard,
             RoomEvent::Unattended => Input::Unattended,
+            RoomEvent::Recorded => return self.announce_recording(slot),
             RoomEvent::Fault(reason) => return self.notice(slot, reason),
             RoomEvent::Entered { heard } => Input::Entered { heard },
             RoomEvent::NotEntered(NotEntered::Full) => Input::NotEntered(ReasonCode::RoomFull),
@@ -36,6 +37,13 @@ impl Gateway {
             RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
         };
         self.feed(slot, input, endpoint, now);
+    }
+
+    /// The gateway plays this, because its music for a waiting caller would replace a sound from the room's node.
+    fn announce_recording(&mut self, slot: Slot) {
+        if let Some(sound) = self.config.recording_announcement.clone() {
+            self.with_leg(slot, |media, leg| media.announce(leg, sound));
+        }
     }
 }
 

@@ -358,6 +358,7 @@ fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         advertised_media: advertised(config, config.rtp.advertised_ip.or(sip.advertised_ip)),
         advertised_host: HostName::new(sip.advertised_host.as_deref().unwrap_or_default()),
         sounds: load_sounds(config)?,
+        recording_announcement: load_recording_announcement(config)?,
         siprec: config.siprec.as_ref().map(Into::into),
         ..GatewayConfig::default()
     })
@@ -432,7 +433,7 @@ fn api_config(
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
-        recordings: config.recordings_config(load_recording_announcement(config)?),
+        recordings: config.recordings_config(),
         capture: capture.clone(),
         webhooks: config.webhook_delivery().context("webhooks.ca")?,
         livekit_webhooks: config.livekit_webhooks(),

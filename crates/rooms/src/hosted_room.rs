@@ -67,10 +67,6 @@ impl HostedRoom {
         &self.state
     }
 
-    pub(crate) fn router(&self) -> &MediaRouter {
-        &self.router
-    }
-
     /// Whether the room must be discarded.
     pub(crate) fn has_ended(&self) -> bool {
         self.has_ended
@@ -212,8 +208,17 @@ impl HostedRoom {
         sid
     }
 
+    /// Also notifies callers that are recorded from now on.
     pub(crate) fn take_new_subjects(&mut self) -> Vec<Subject> {
-        self.state.take_new_subjects()
+        let subjects = self.state.take_new_subjects();
+        for subject in &subjects {
+            if let Subject::RecordedCaller(caller) = subject
+                && let Some(sink) = self.sink_by_participant.get(caller)
+            {
+                sink.room_event(RoomEvent::Recorded);
+            }
+        }
+        subjects
     }
 
     fn follow_with_recorders(&mut self) {

@@ -2,7 +2,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 
 use ahash::RandomState;
-use tandem_audio::Sound;
+
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerId, Rtc};
@@ -24,8 +24,7 @@ pub trait Bridge: Send + Sync + 'static {
     fn deafen(&self, _leg: LegId, _is_deaf: bool) {}
     /// Makes the audio of a leg available as a track; `None` ends that.
     fn set_track(&self, _leg: LegId, _track: Option<&TrackId>) {}
-    /// Plays a sound once to a leg, in place of its mix.
-    fn announce(&self, _leg: LegId, _sound: Sound) {}
+
     /// Also sends the decoded audio of a leg to `sink`, until that is dropped.
     fn record(&self, _leg: LegId, _sink: Weak<dyn VoiceSink>) {}
     /// Adds a client's track to a mix and returns its leg there; `None` removes it.
@@ -67,10 +66,6 @@ impl Bridge for Media {
     fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         Media::record(self, leg, sink);
     }
-
-    fn announce(&self, leg: LegId, sound: Sound) {
-        Media::announce(self, leg, sound);
-    }
 }
 
 /// The engines for calls and for WebRTC clients.
@@ -108,10 +103,6 @@ impl Bridge for Engines {
 
     fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         self.media.record(leg, sink);
-    }
-
-    fn announce(&self, leg: LegId, sound: Sound) {
-        self.media.announce(leg, sound);
     }
 
     fn set_mix(&self, track: &TrackId, mix: Option<MixId>) -> Option<LegId> {
@@ -260,12 +251,6 @@ impl MediaRouter {
 
     pub(crate) fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         self.bridge.record(leg, sink);
-    }
-
-    pub(crate) fn announce(&self, caller: &ParticipantSid, sound: Sound) {
-        if let Some(leg) = self.leg_by_participant.get(caller) {
-            self.bridge.announce(leg.id, sound);
-        }
     }
 
     /// The participant that publishes a track.

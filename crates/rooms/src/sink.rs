@@ -88,6 +88,8 @@ pub enum RoomEvent {
     Heard,
     /// The agent of a caller with a wait policy has left.
     Unattended,
+    /// The call is answered, and a recorder is in its room.
+    Recorded,
     /// A fault for the call's record, such as a missing agent worker. May be repeated.
     Fault(ReasonCode),
     /// The participant was removed. No call to leave the room is needed.

@@ -38,12 +38,6 @@ impl Automatic {
     fn start(&self, new: &NewSubjects) {
         let egress = self.egress(new).unwrap_or_default();
         for subject in &new.subjects {
-            if let (Subject::RecordedCaller(caller), Some(sound)) =
-                (subject, &self.config.announcement)
-            {
-                self.rooms
-                    .announce(&new.room.info.name, caller, sound.clone());
-            }
             let Some(plan) = self.plan(&new.room, &egress, subject) else {
                 continue;
             };

@@ -2,7 +2,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use serde::Serialize;
-use tandem_audio::Sound;
+
 use tandem_control_plane::ControlPlane;
 use tandem_recorder::{Format, Recorder, RecorderConfig, SampleRate};
 use tandem_rooms::Cluster;
@@ -23,8 +23,7 @@ pub struct RecordingsConfig {
     pub layout: CallLayout,
     pub format: Format,
     pub sample_rate: SampleRate,
-    /// Played once to each caller that is recorded.
-    pub announcement: Option<Sound>,
+
     /// The beginning of links to recordings; `None` for the address of the HTTP server.
     pub public_url: Option<String>,
 }

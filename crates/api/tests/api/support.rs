@@ -127,7 +127,7 @@ impl Servers {
                 layout: CallLayout::Stereo,
                 format: Format::Wav,
                 sample_rate: SampleRate::WIDEBAND,
-                announcement: None,
+
                 public_url: None,
             },
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),

@@ -3,7 +3,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use tandem_api::{CallLayout, RecordingsConfig};
-use tandem_audio::Sound;
+
 use tandem_recorder::{Bucket, Format, PauseKeys, RecorderConfig, SampleRate};
 use toml::de::DeValue;
 
@@ -95,7 +95,7 @@ impl S3 {
 impl Config {
     /// Returns `[recordings]` in the form that the API takes.
     #[must_use]
-    pub fn recordings_config(&self, announcement: Option<Sound>) -> RecordingsConfig {
+    pub fn recordings_config(&self) -> RecordingsConfig {
         let recordings = self.recordings.clone();
         RecordingsConfig {
             recorder: RecorderConfig {
@@ -114,7 +114,6 @@ impl Config {
             layout: recordings.layout,
             format: recordings.format,
             sample_rate: recordings.sample_rate,
-            announcement,
             public_url: recordings.public_url,
         }
     }

@@ -453,6 +453,7 @@ impl JoinTask {
                 Notice::Heard(_)
                 | Notice::Unattended(_)
                 | Notice::Fault(_)
+                | Notice::Recorded(_)
                 | Notice::Removed(_)
                 | Notice::Key(_),
             )

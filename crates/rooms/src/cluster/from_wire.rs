@@ -81,6 +81,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
     match message.notice? {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Unattended(_) => Some(RoomEvent::Unattended),
+        Notice::Recorded(_) => Some(RoomEvent::Recorded),
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
         Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) | Notice::Key(_) => None,

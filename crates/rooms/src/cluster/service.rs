@@ -47,6 +47,7 @@ enum ParticipantEvent {
     Key(char),
     Heard,
     Unattended,
+    Recorded,
     Fault(ReasonCode),
     Removed(RemovalReason),
     /// No packets arrive from the caller's node any more.
@@ -69,6 +70,7 @@ impl ParticipantSink for EventForwarder {
         match event {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
             RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
+            RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
             RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
@@ -129,6 +131,7 @@ impl RelayedParticipant {
                     Some(ParticipantEvent::Key(key)) => Notice::Key(key.into()),
                     Some(ParticipantEvent::Heard) => Notice::Heard(wire::Heard {}),
                     Some(ParticipantEvent::Unattended) => Notice::Unattended(wire::Done {}),
+                    Some(ParticipantEvent::Recorded) => Notice::Recorded(wire::Done {}),
                     Some(ParticipantEvent::Fault(reason)) => Notice::Fault(reason.code().into()),
                     Some(ParticipantEvent::Removed(why)) => Notice::Removed(to_wire::removed(why)),
                     Some(ParticipantEvent::RelayLost) | None => return,

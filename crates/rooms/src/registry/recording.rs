@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_audio::Sound;
-use tandem_model::{ParticipantSid, RoomName, Sealed, Timestamp};
+use tandem_model::{RoomName, Sealed, Timestamp};
 use tandem_room::{RoomSnapshot, Subject};
 
 use super::{NoSuchRoom, ParticipantHandle, Rooms};
@@ -35,11 +34,6 @@ impl Rooms {
             room: name.clone(),
             participant: participant.ok_or(NoSuchRoom)?,
         })
-    }
-
-    /// Plays a sound once to a caller, in place of the room.
-    pub fn announce(&self, name: &RoomName, caller: &ParticipantSid, sound: Sound) {
-        self.change(name, |room| room.router().announce(caller, sound));
     }
 
     /// The rooms that may have new subjects for recordings.

@@ -1216,7 +1216,7 @@ pub struct AgentSettings {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
+    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
@@ -1244,6 +1244,9 @@ pub mod room_notice {
         /// A reason code for the call's record.
         #[prost(string, tag = "8")]
         Fault(::prost::alloc::string::String),
+        /// The call is answered, and a recorder is in its room.
+        #[prost(message, tag = "9")]
+        Recorded(super::Done),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
