@@ -63,16 +63,24 @@ pub(crate) struct Participant {
 pub(crate) struct State {
     pub(crate) timeline: Timeline,
     pub(crate) is_paused: bool,
+    /// Whether the pause came from keys, which concern the whole room.
+    is_paused_by_keys: bool,
     pub(crate) ended_at: Option<Instant>,
     /// The last keys, if they are the beginning of the sequence that pauses or resumes.
     pressed: String,
 }
 
 impl Participant {
-    pub(crate) fn new(layout: Layout, keys: PauseKeys, start: Instant) -> Self {
+    pub(crate) fn new(
+        layout: Layout,
+        keys: PauseKeys,
+        start: Instant,
+        is_paused_by_keys: bool,
+    ) -> Self {
         let state = State {
             timeline: Timeline::new(start),
-            is_paused: false,
+            is_paused: is_paused_by_keys,
+            is_paused_by_keys,
             ended_at: None,
             pressed: String::new(),
         };
@@ -89,8 +97,15 @@ impl Participant {
     }
 
     pub(crate) fn set_paused(&self, is_paused: bool) {
-        self.state().is_paused = is_paused;
+        let mut state = self.state();
+        state.is_paused = is_paused;
+        state.is_paused_by_keys &= is_paused;
         self.changed.notify_one();
+    }
+
+    pub(crate) fn is_paused_by_keys(&self) -> bool {
+        let state = self.state();
+        state.is_paused_by_keys && state.ended_at.is_none()
     }
 
     fn press(&self, key: char) {
@@ -107,6 +122,7 @@ impl Participant {
         if !sequence.is_empty() && state.pressed == *sequence {
             state.pressed.clear();
             state.is_paused = !state.is_paused;
+            state.is_paused_by_keys = state.is_paused;
             self.changed.notify_one();
         }
     }
@@ -161,7 +177,7 @@ mod tests {
                 pause: pause.into(),
                 resume: resume.into(),
             };
-            let participant = Participant::new(Layout::Mix, keys, Instant::now());
+            let participant = Participant::new(Layout::Mix, keys, Instant::now(), false);
             pressed.chars().for_each(|key| participant.press(key));
             assert_eq!(participant.state().is_paused, is_paused, "{pressed}");
         }

@@ -3,7 +3,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use tandem_model::Timestamp;
+use tandem_model::{RoomName, Timestamp};
 use tandem_rooms::{RecorderSink as _, Rooms};
 use tandem_telemetry::instruments;
 use tokio::sync::{Semaphore, mpsc, watch};
@@ -40,6 +40,7 @@ pub struct Recorder {
 /// A recording in progress.
 #[derive(Clone)]
 struct Live {
+    room: RoomName,
     participant: Arc<Participant>,
     saved: watch::Receiver<Recording>,
 }
@@ -83,10 +84,15 @@ impl Recorder {
             .ok()
             .filter(|_| live.len() < MAX_RECORDINGS);
         let (permit, claim) = permit.zip(archive.claim(id)).ok_or(RecordingError::Busy)?;
+        // A recording that begins during a pause must not catch the card number that the pause is for.
+        let is_paused = live
+            .values()
+            .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
         let participant = Arc::new(Participant::new(
             request.layout,
             archive.config.pause_keys.clone(),
             started_at,
+            is_paused,
         ));
         let joined = self.rooms.add_recorder(
             &request.room,
@@ -114,6 +120,7 @@ impl Recorder {
         live.insert(
             id,
             Live {
+                room: request.room,
                 participant: Arc::clone(&participant),
                 saved: saved.subscribe(),
             },

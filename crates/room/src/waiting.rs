@@ -1,6 +1,6 @@
 //! Callers that wait until an agent or a person attends to them.
 
-use tandem_model::WaitPolicy;
+use tandem_model::{ParticipantSid, WaitPolicy};
 
 use crate::participant::Participant;
 use crate::{Notification, ParticipantKind, Profile, Room, TrackKind};
@@ -30,6 +30,15 @@ impl Participant {
 }
 
 impl Room {
+    /// Whether the participant is a caller that waits, and so believes that no other caller hears it.
+    #[must_use]
+    pub fn is_waiting(&self, participant: &ParticipantSid) -> bool {
+        let found = self
+            .position(participant)
+            .map(|index| &self.participants[index]);
+        found.is_some_and(|one| one.needs_attendant && !one.is_heard)
+    }
+
     pub(crate) fn has_attendant(&self) -> bool {
         self.participants.iter().any(Participant::is_attendant)
     }

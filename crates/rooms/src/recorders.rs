@@ -1,5 +1,6 @@
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use arc_swap::ArcSwap;
@@ -37,7 +38,7 @@ pub(crate) struct Recorders {
     list: Arc<ArcSwap<Vec<Recorder>>>,
     /// Legs hold weak references, so a connection ends when it is removed here. A command for that could overtake the
     /// one of the room that the leg moves to.
-    connections: HashMap<(TrackId, LegId), Arc<dyn VoiceSink>>,
+    connections: HashMap<(TrackId, LegId), Arc<Connection>>,
     next_number: usize,
 }
 
@@ -51,6 +52,8 @@ struct Recorder {
 /// Passes the audio of one leg to all recorders.
 struct Connection {
     source: VoiceSource,
+    /// A waiting caller is left out of the recordings of other calls.
+    is_waiting: AtomicBool,
     list: Arc<ArcSwap<Vec<Recorder>>>,
 }
 
@@ -85,11 +88,15 @@ impl Recorders {
             let key = (track.clone(), leg);
             let connection = old.remove(&key).or_else(|| {
                 let connection = self.new_connection(room, publisher, track)?;
-                router.record(leg, Arc::downgrade(&connection));
+                router.record(leg, Arc::<Connection>::downgrade(&connection));
                 Some(connection)
             });
-            self.connections
-                .extend(connection.map(|connection| (key, connection)));
+            if let Some(connection) = connection {
+                connection
+                    .is_waiting
+                    .store(room.is_waiting(publisher), Ordering::Relaxed);
+                self.connections.insert(key, connection);
+            }
         }
     }
 
@@ -98,7 +105,7 @@ impl Recorders {
         room: &Room,
         publisher: &ParticipantSid,
         track: &TrackId,
-    ) -> Option<Arc<dyn VoiceSink>> {
+    ) -> Option<Arc<Connection>> {
         let source = VoiceSource {
             publisher: publisher.clone(),
             kind: room.participant_by_sid(publisher)?.kind,
@@ -107,14 +114,22 @@ impl Recorders {
         };
         self.next_number += 1;
         let list = Arc::clone(&self.list);
-        Some(Arc::new(Connection { source, list }))
+        Some(Arc::new(Connection {
+            source,
+            is_waiting: room.is_waiting(publisher).into(),
+            list,
+        }))
     }
 }
 
 impl VoiceSink for Connection {
     fn voice(&self, at: Instant, samples: &[i16; ROOM_FRAME]) {
         for recorder in self.list.load().iter() {
-            recorder.sink.voice(&self.source, at, samples);
+            let is_private = self.is_waiting.load(Ordering::Relaxed)
+                && matches!(&recorder.subject, Subject::Call(caller) if *caller != self.source.publisher);
+            if !is_private {
+                recorder.sink.voice(&self.source, at, samples);
+            }
         }
     }
 }

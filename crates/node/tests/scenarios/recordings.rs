@@ -208,10 +208,14 @@ fn tones_keep_their_second_and_channel_over_pauses() {
     let mut bert = call(node.sip, "bert", "100", Codec::G722);
     let both = sing(&mut [&mut anna, &mut bert], &[1000.0, 1600.0]);
     bert.dial("*7");
-    until("both are paused", || {
-        list(node.http)
+    recording_with(node.http, "paused", true);
+    let cora = call(node.sip, "cora", "100", Codec::Pcmu);
+    until("all three are paused", || {
+        (list(node.http)
             .iter()
-            .all(|one| one["paused"] == true)
+            .filter(|one| one["paused"] == true)
+            .count()
+            == 3)
             .then_some(())
     });
     let paused = sing(&mut [&mut anna, &mut bert], &[2200.0, 2200.0]);
@@ -229,6 +233,7 @@ fn tones_keep_their_second_and_channel_over_pauses() {
         node.get_as("", &format!("/v1/recordings/{}", text(&id))).0,
         401
     );
+    cora.bye();
     bert.bye();
     node.wait_until_rooms_close();
 }
@@ -262,6 +267,25 @@ fn files_for_speakers_with_announcement_and_webhooks() {
     expect("egress_ended", "sip_anna");
     bert.bye();
     expect("egress_ended", "sip_bert");
+}
+
+#[test]
+fn waiting_callers_are_not_in_each_others_files() {
+    if !tool(PYTHON) {
+        return;
+    }
+    let dir = tempdir().expect("a folder");
+    let node = restarted(dir.path(), "29260-29279", "");
+    let mut rule = direct("queue", "");
+    rule["dispatch_rule"]["attributes"] =
+        json!({"sip.recording": "true", "tandem.wait.music": "default"});
+    node.sip_api("CreateSIPDispatchRule", &rule);
+    let [mut anna, mut bert] =
+        ["anna", "bert"].map(|name| call(node.sip, name, "100", Codec::Pcmu));
+    let sung = sing(&mut [&mut anna, &mut bert], &[1000.0, 1600.0]);
+    anna.bye();
+    let info = recording_with(node.http, "status", "EGRESS_COMPLETE");
+    Playback::of(node.http, &info, text(&info["download_url"])).expect(&sung, [&[1000], &[]]);
 }
 
 #[test]
