@@ -226,9 +226,13 @@ impl Archive {
     async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
         let bucket = self.bucket(recording)?;
         let store = self.connect(&bucket).await?;
-        // Credentials that may only write cannot find an earlier object, which is then replaced.
-        if store.head(&key(recording)?).await.is_ok() {
-            recording.make_name_unique();
+        match store.head(&key(recording)?).await {
+            Ok(_) => recording.make_name_unique(),
+            // Credentials that may only write cannot find an earlier object, which is then replaced.
+            Err(
+                object_store::Error::NotFound { .. } | object_store::Error::PermissionDenied { .. },
+            ) => {}
+            Err(error) => return Err(error.into()),
         }
         let content_type = match recording.is_encrypted {
             true => "application/octet-stream".to_owned(),
@@ -255,8 +259,8 @@ impl Archive {
 
     async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
         if !recording.is_in_bucket() {
-            let path = PathBuf::from(&recording.location);
-            return blocking(move || remove_file(&path)).await;
+            let recording = recording.clone();
+            return blocking(move || delete_local(&recording)).await;
         }
         let store = self.connect(&self.bucket(recording)?).await?;
         match store.delete(&key(recording)?).await {
@@ -330,6 +334,17 @@ impl Archive {
 
 fn key(recording: &Recording) -> io::Result<Key> {
     Key::parse(recording.file_name()).map_err(io::Error::other)
+}
+
+/// If the operator has moved the file away, a later recording may have taken its name. That one stays.
+fn delete_local(recording: &Recording) -> io::Result<()> {
+    let is_other = fs::metadata(&recording.location).is_ok_and(|file| {
+        file.len() != recording.size && file.created().ok().map(unix_nanos) > recording.ended_at
+    });
+    if is_other {
+        return Ok(());
+    }
+    remove_file(Path::new(&recording.location))
 }
 
 /// Creates a file and its folders. Also returns its absolute path.

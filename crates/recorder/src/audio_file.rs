@@ -25,6 +25,7 @@ pub(crate) struct AudioFile {
     header_position: u64,
     written: u64,
     pending: Vec<u8>,
+    has_ended: bool,
 }
 
 impl AudioFile {
@@ -47,6 +48,7 @@ impl AudioFile {
             cipher,
             header_position: pending.len() as u64,
             written: 0,
+            has_ended: false,
             pending,
         };
         file.append(file.encoder.header());
@@ -65,8 +67,10 @@ impl AudioFile {
 
     /// Writes the added audio, then the header that states its length. After an error, the next call writes both.
     pub(crate) fn flush(&mut self, is_last: bool) -> io::Result<()> {
-        let octets = self.encoder.take(is_last);
-        self.append(octets);
+        if !std::mem::replace(&mut self.has_ended, is_last) {
+            let octets = self.encoder.take(is_last);
+            self.append(octets);
+        }
         check_space(&self.file)?;
         self.file.write_all_at(&self.pending, self.written)?;
         self.written += std::mem::take(&mut self.pending).len() as u64;

@@ -18,6 +18,9 @@ const WRITE_INTERVAL: Duration = Duration::from_millis(400);
 /// Audio is written when it is this old, because a media thread catches up on 200 ms after a stall.
 const MEDIA_DELAY: Duration = Duration::from_millis(220);
 
+/// How long the rest of an ended recording waits for a full disk. Shorter than the timeout of a request to stop.
+const END_TIMEOUT: Duration = Duration::from_secs(20);
+
 /// Writes one recording, from its start to its end.
 pub(crate) struct Session {
     pub(crate) archive: Arc<Archive>,
@@ -98,11 +101,12 @@ impl Session {
                 (audio.flush(ended_at.is_some()), audio)
             })
             .await;
+            let is_written = flushed.is_ok();
             written.send_modify(|last| *last = flushed.map_err(Arc::new));
-            if let Some(ended_at) = ended_at {
+            if let Some(ended_at) = ended_at.filter(|at| is_written || at.elapsed() > END_TIMEOUT) {
                 return ended_at;
             }
-            if audio.is_congested() {
+            if audio.is_congested() && ended_at.is_none() {
                 self.participant.end();
             }
             tokio::time::timeout_at(next_at, self.participant.changed.notified())
