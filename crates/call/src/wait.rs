@@ -29,9 +29,9 @@ impl Wait {
         }
     }
 
-    /// The caller has entered a room without an attendant. Returns whether the wait begins, as it does in the first room.
+    /// The caller has entered a room without an attendant. Returns whether the wait begins: it may be running already.
     pub(crate) fn begin(&mut self, now: Instant) -> bool {
-        self.wait_after(State::Entering, now)
+        self.wait_after(State::Entering, now) || self.resume(now)
     }
 
     /// The agent has left. Returns whether the wait begins again.

@@ -53,7 +53,10 @@ impl Gateway {
             dtmf: "".into(),
         };
         let room = self.services.plane.calls().get(&call.id)?.room?;
-        let request = request_into_room(dial, room, call.hides_number(), catalog.revision());
+        let mut request = request_into_room(dial, room, call.hides_number(), catalog.revision());
+        // Several callers may wait in one room, and equal identities would replace each other.
+        request.participant.identity =
+            format!("{}_{}", request.participant.identity, request.call).into();
         let (resolver, hop) = (self.resolver.clone()?, next_hop(&request).ok()?);
         let requester = Requester::none(call.spans.call().clone());
         let command_sender = self.command_sender.clone();
@@ -134,6 +137,19 @@ impl Gateway {
         } else if reason != ReasonCode::Transferred {
             // After a transfer, a third party has taken the place in the room.
             self.feed(other, Input::HangupRequested(reason), endpoint, now);
+        }
+    }
+
+    /// Lets two calls that talk end separately, once one of them has moved to another room.
+    pub(crate) fn separate_fallback_calls(&mut self, moved: Slot) {
+        let (caller, callee) = match self.fallback_calls.get(moved) {
+            Some(FallbackRole::Caller { callee }) => (moved, *callee),
+            Some(FallbackRole::Callee { caller }) => (*caller, moved),
+            Some(FallbackRole::LookingUp) | None => return,
+        };
+        if self.has_answered(callee) {
+            self.fallback_calls.remove(caller);
+            self.fallback_calls.remove(callee);
         }
     }
 

@@ -55,7 +55,9 @@ impl Gateway {
                 .rooms
                 .attributes(handle)
                 .ok_or(MoveError::CallGone)?,
-            RoomParticipant::Remote(handle) => handle.attributes(),
+            RoomParticipant::Remote(handle) => {
+                request.attributes.unwrap_or_else(|| handle.attributes())
+            }
             RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
         };
         let join = Join {
@@ -73,10 +75,12 @@ impl Gateway {
         };
         let participant = match self.cluster.enter(join, call.relayed_audio()) {
             Entering::Now(Ok(joined)) => {
-                if joined.heard {
-                    // This ends the wait of a caller.
-                    sink.room_event(RoomEvent::Heard);
-                }
+                // This ends the wait of a caller, or begins it again.
+                sink.room_event(if joined.heard {
+                    RoomEvent::Heard
+                } else {
+                    RoomEvent::Unattended
+                });
                 RoomParticipant::Local(joined.handle)
             }
             Entering::Now(Err(_)) => return Err(MoveError::Full),
@@ -91,6 +95,7 @@ impl Gateway {
         }
         let calls = self.services.plane.calls();
         calls.update(&call.id, |record| record.room = Some(request.room));
+        self.separate_fallback_calls(slot);
         Ok(())
     }
 }

@@ -110,6 +110,7 @@ impl Gateway {
             identity: entry.identity,
             name: entry.name,
             metadata: entry.metadata,
+            attributes: None,
         };
         self.change_room(slot, request).ok()
     }

@@ -50,6 +50,7 @@ impl Api {
             identity: participant.identity,
             name: participant.name,
             metadata: participant.metadata,
+            attributes: Some(participant.attributes),
         });
         match moved.await {
             Ok(()) => Ok(Response {}.into()),

@@ -1,4 +1,4 @@
-use tandem_model::{CallId, RoomName};
+use tandem_model::{Attributes, CallId, RoomName};
 
 use crate::ControlPlane;
 
@@ -15,6 +15,8 @@ pub struct MoveRequest {
     pub name: Box<str>,
     /// The participant's metadata, for applications.
     pub metadata: Box<str>,
+    /// The attributes in the old room, if known. A gateway's own copy lacks changes by API clients at another node.
+    pub attributes: Option<Attributes>,
 }
 
 /// Why a participant was not moved.

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
 
+use jsonwebtoken::{EncodingKey, Header};
 use serde_json::{Value, json};
 use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
@@ -203,5 +204,37 @@ fn busy_fallback_number_leaves_the_caller_ringing() {
         listed(node.http, "jobs", 1);
         caller.cancel(1);
         caller.expect_status(487);
+    });
+}
+
+#[test]
+fn moved_caller_outlives_its_fallback_and_waits_again() {
+    with_fallback_number("answer", "50960-50969", |node, mut caller| {
+        caller.answered(1);
+        let request = json!({"room": "web", "identity": "sip_anna", "destination_room": "desk"});
+        let grants = json!({"roomAdmin": true, "room": "web", "destinationRoom": "desk"});
+        let claims = json!({"iss": "devkey", "exp": u32::MAX, "video": grants});
+        let token = jsonwebtoken::encode(
+            &Header::default(),
+            &claims,
+            &EncodingKey::from_secret(b"secret"),
+        );
+        let token = format!("Bearer {}", token.expect("a token"));
+        assert_eq!(
+            node.post_as(
+                &token,
+                "/twirp/livekit.RoomService/MoveParticipant",
+                &request
+            )
+            .0,
+            200
+        );
+        node.post(
+            "/twirp/livekit.RoomService/DeleteRoom",
+            &json!({"room": "web"}),
+        );
+        expect_music(&mut caller);
+        assert_eq!(node.rooms()[0]["name"], "desk");
+        caller.bye();
     });
 }
