@@ -19,7 +19,7 @@ pub enum DropReason {
     NotReceiving,
     /// Too late for the jitter buffer, or a duplicate.
     Late,
-    /// RelayedFrame after the call had ended.
+    /// Arrived after the call had ended.
     AfterEnd,
 }
 

@@ -1,3 +1,6 @@
+//! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
+//! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
+
 #[cfg(test)]
 mod tests;
 
@@ -55,6 +58,7 @@ pub(crate) struct Engine {
     epoll: Epoll,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
+    /// Indexes of the empty entries of `legs`.
     free: Vec<usize>,
     index_by_leg: HashMap<LegId, usize, RandomState>,
     slots: [Slot; SLOTS],
@@ -70,6 +74,7 @@ pub(crate) struct Engine {
 /// The legs and mixes that are processed in one slot of each frame.
 #[derive(Default)]
 struct Slot {
+    /// Legs outside any mix, as indexes into `Engine::legs`.
     solos: Vec<usize>,
     mixes: HashMap<MixId, Vec<usize>, RandomState>,
 }
@@ -216,7 +221,7 @@ impl Engine {
                 if let Some(leg) = leg {
                     self.put(leg);
                 }
-                for command in self.handover.kept(id) {
+                for command in self.handover.take_kept(id) {
                     self.handle(command, now);
                 }
             }
@@ -252,7 +257,7 @@ impl Engine {
             return;
         };
         leg.send_bye();
-        self.counters.add(leg.stats_delta());
+        self.counters.add(leg.take_stats_delta());
         let report = leg.summary();
         self.counters.legs.fetch_sub(1, Ordering::Relaxed);
         self.counters.lost.fetch_add(report.lost, Ordering::Relaxed);
@@ -274,8 +279,8 @@ impl Engine {
     /// The receiver of a leg's events.
     fn events_of(&self, leg: &Leg) -> Arc<dyn MediaEvents> {
         let relay = leg.relay.as_ref();
-        let own = relay.and_then(|relay| relay.events.as_ref());
-        Arc::clone(own.unwrap_or(&self.events))
+        let relay_events = relay.and_then(|relay| relay.events.as_ref());
+        Arc::clone(relay_events.unwrap_or(&self.events))
     }
 
     /// Adds a leg, outside any mix.
@@ -401,7 +406,7 @@ impl Engine {
             let received = socket.map(|socket| socket.recv_from(buffer));
             if let Some(Ok((count, source))) = received {
                 leg.receive_rtcp(&mut buffer[..count], source, now);
-                if leg.has_returned() {
+                if leg.take_return() {
                     let back = MediaEvent::Returned;
                     self.events.media_event(leg.cookie, back);
                 }
@@ -416,7 +421,7 @@ impl Engine {
             return;
         };
         let received = leg.receive(&mut buffer[..count], source, now, is_punctual);
-        if leg.has_returned() {
+        if leg.take_return() {
             let back = MediaEvent::Returned;
             self.events.media_event(leg.cookie, back);
         }
@@ -439,7 +444,7 @@ impl Engine {
                 .events
                 .media_event(leg.cookie, MediaEvent::Digit(digit)),
         }
-        if let Some(source) = leg.new_source() {
+        if let Some(source) = leg.take_new_source() {
             let latched = MediaEvent::Latched(source);
             self.events.media_event(leg.cookie, latched);
         }
@@ -518,18 +523,19 @@ impl Engine {
             let event = MediaEvent::Silent(silence);
             self.events.media_event(leg.cookie, event);
         }
-        if leg.has_lost_relay(now) {
-            let own = leg.relay.as_ref().and_then(|relay| relay.events.as_ref());
-            own.unwrap_or(&self.events)
+        if leg.tick_relay(now) {
+            let relay_events = leg.relay.as_ref().and_then(|relay| relay.events.as_ref());
+            relay_events
+                .unwrap_or(&self.events)
                 .media_event(leg.cookie, MediaEvent::RelayLost);
         }
         leg.report(ntp, now);
         leg.forks.tick(now);
-        self.unreported += leg.stats_delta();
+        self.unreported += leg.take_stats_delta();
         if leg.dial() {
             self.events.media_event(leg.cookie, MediaEvent::Dialled);
         }
-        if let Some(digit) = leg.detected_key() {
+        if let Some(digit) = leg.take_detected_key() {
             self.events
                 .media_event(leg.cookie, MediaEvent::DtmfDetected(digit));
         }
@@ -549,6 +555,7 @@ fn slot_of(mix: MixId) -> usize {
     usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
 }
 
+/// The epoll token of a socket: the leg's index, followed by one bit that is set for RTCP.
 fn token(index: usize, is_rtcp: bool) -> u64 {
     (index as u64) << 1 | u64::from(is_rtcp)
 }

@@ -1,3 +1,6 @@
+//! Forwarding without mixing. A frame that is due but has not arrived is *late* on the receiving leg and *awaited* on
+//! the sending leg. Waiting is only possible while both legs count the same number of such frames.
+
 #[cfg(test)]
 mod tests;
 
@@ -13,7 +16,7 @@ use crate::leg::Leg;
 pub(crate) fn forward(from: &mut Leg, to: &mut Leg, now: Instant) {
     let may_wait = from
         .late_frames()
-        .is_some_and(|owed| to.awaited_frames() == Some(owed));
+        .is_some_and(|late| to.awaited_frames() == Some(late));
     if !may_wait {
         let input = from.next_frame(now);
         let payload = from.transcoder.forward(&input);
@@ -34,7 +37,7 @@ pub(crate) fn echo(leg: &mut Leg, now: Instant) {
     let may_wait = !leg.transcoder.is_altered()
         && leg
             .late_frames()
-            .is_some_and(|owed| leg.awaited_frames() == Some(owed));
+            .is_some_and(|late| leg.awaited_frames() == Some(late));
     if !may_wait {
         let input = leg.next_frame(now);
         let payload = leg.transcoder.echo(&input);

@@ -1,3 +1,7 @@
+//! Moves legs between shards (media threads). The router sends `Await` to the new shard and `Move` to the old one,
+//! which passes the leg on with `Adopt`. From `Await` until `Adopt`, the new shard keeps the leg's commands, and then
+//! applies them. A *stay* lasts from `Await` until the leg moves on or is closed.
+
 use std::collections::{HashMap, VecDeque};
 
 use ahash::RandomState;
@@ -55,7 +59,7 @@ impl Handover {
     }
 
     /// Returns the commands for a leg that has arrived.
-    pub(crate) fn kept(&mut self, leg: LegId) -> Vec<Command> {
+    pub(crate) fn take_kept(&mut self, leg: LegId) -> Vec<Command> {
         self.awaited.remove(&leg).unwrap_or_default().commands
     }
 

@@ -66,6 +66,7 @@ const NOT_AGREED: AudioStream = {
 /// The audio of one call.
 pub(crate) struct Leg {
     pub(crate) id: LegId,
+    /// Chosen by the opener of the leg, and returned with every event.
     pub(crate) cookie: u64,
     pub(crate) place: Place,
     pub(crate) transcoder: Transcoder,
@@ -79,6 +80,7 @@ pub(crate) struct Leg {
     stream: AudioStream,
     /// SRTP state, if the call is encrypted.
     secure: Option<Box<SrtpContext>>,
+    /// Decides which source address is the peer's, and where packets may be sent (symmetric RTP).
     latch: SourceLatch,
     /// Created with the peer's first packet, because a call without media then takes a tenth of the memory.
     reception: Option<Box<Reception>>,
@@ -276,7 +278,7 @@ impl Leg {
     }
 
     /// Takes the DTMF key detected in the peer's audio, if there is a new one.
-    pub(crate) fn detected_key(&mut self) -> Option<char> {
+    pub(crate) fn take_detected_key(&mut self) -> Option<char> {
         let found = self
             .inband_dtmf
             .as_mut()
@@ -527,19 +529,19 @@ impl Leg {
     }
 
     /// Whether the peer has sent something after a reported silence. Returns `true` once.
-    pub(crate) fn has_returned(&mut self) -> bool {
+    pub(crate) fn take_return(&mut self) -> bool {
         self.clock.take_return()
     }
 
     /// The source of the peer's packets, if it has changed since the last call.
-    pub(crate) fn new_source(&mut self) -> Option<SocketAddr> {
+    pub(crate) fn take_new_source(&mut self) -> Option<SocketAddr> {
         let source = self.latch.locked()?;
         let reported = &mut self.reception.as_mut()?.reported_source;
         (reported.replace(source) != Some(source)).then_some(source)
     }
 
     /// Counts since the last call.
-    pub(crate) fn stats_delta(&mut self) -> StatsDelta {
+    pub(crate) fn take_stats_delta(&mut self) -> StatsDelta {
         let now = StatsDelta {
             packets_out: self.sender.packets,
             concealed: self.stats.concealed,

@@ -263,7 +263,7 @@ pub(crate) enum Command {
     Close(LegId),
     /// The leg is on its way from another shard: keep its commands.
     Await(LegId),
-    /// Hand the leg over to this shard.
+    /// Hand the leg over to the shard with this index.
     Move(LegId, usize),
     /// An awaited leg has arrived. `None` if it no longer exists.
     Adopt(LegId, Option<Box<Leg>>),
@@ -445,7 +445,7 @@ impl Media {
         self.send(leg, Command::Dial(leg, Box::new(digits)));
     }
 
-    /// Plays a signal to the peer or the room until the next call; `None` stops it.
+    /// Plays a signal to the peer or the room until another replaces it; `None` stops it.
     pub fn signal(&self, leg: LegId, toward: Toward, signal: Option<Signal>) {
         self.send(leg, Command::Signal(leg, toward, signal));
     }

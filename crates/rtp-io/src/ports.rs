@@ -32,6 +32,7 @@ pub(crate) struct Ports {
 }
 
 struct Pool {
+    /// Each port with the start of its quarantine; `None` if it was never used.
     free: VecDeque<(u16, Option<Instant>)>,
     /// Ports that other processes use, with the time when that was noticed, oldest first.
     taken: VecDeque<(u16, Instant)>,
@@ -114,7 +115,7 @@ impl Ports {
         let mut pool = self.locked();
         pool.exhausted_at = pool
             .exhausted_at
-            .filter(|at| pauses(*at, now))
+            .filter(|at| is_search_paused(*at, now))
             .or(Some(now));
         Err(NoPort)
     }
@@ -135,7 +136,10 @@ impl Ports {
     /// Takes a port that was last used by another process.
     fn lease_taken(&self, now: Instant) -> Option<Lease> {
         let mut pool = self.locked();
-        if pool.exhausted_at.is_some_and(|at| pauses(at, now)) {
+        if pool
+            .exhausted_at
+            .is_some_and(|at| is_search_paused(at, now))
+        {
             return None;
         }
         let (port, _) = pool.taken.pop_front()?;
@@ -189,7 +193,7 @@ impl Drop for Lease {
 }
 
 /// Whether a search failed so recently that the next one is skipped.
-fn pauses(exhausted_at: Instant, now: Instant) -> bool {
+fn is_search_paused(exhausted_at: Instant, now: Instant) -> bool {
     now.saturating_duration_since(exhausted_at) < SEARCH_PAUSE
 }
 

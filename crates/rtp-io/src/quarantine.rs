@@ -66,12 +66,12 @@ impl PortQuarantine {
             move |port: &mut ClosedPort| now.saturating_duration_since(port.closed_at) >= time
         };
         while let Some(port) = self.fresh.pop_front_if(is_past(IN_FLIGHT)) {
-            port.read();
+            port.drain();
             self.quiet.push_back(port);
         }
         let mut all = 0;
         while let Some(port) = self.quiet.pop_front_if(is_past(self.watched)) {
-            let (packets, source) = port.read();
+            let (packets, source) = port.drain();
             all += packets;
             if let Some(source) = source {
                 let event = MediaEvent::AfterEnd { source, packets };
@@ -84,7 +84,7 @@ impl PortQuarantine {
 
 impl ClosedPort {
     /// Reads all buffered packets. Returns the number of RTP packets and the source of the last one.
-    fn read(&self) -> (u64, Option<SocketAddr>) {
+    fn drain(&self) -> (u64, Option<SocketAddr>) {
         let mut buffer = [0; LONGEST_PACKET];
         let (mut packets, mut last) = (0, None);
         for _ in 0..MAX_PACKETS {

@@ -154,7 +154,7 @@ impl Reception {
         }
     }
 
-    fn counting(&self, first: RtpHeader, now: Instant) -> ReceiveStats {
+    fn new_stats(&self, first: RtpHeader, now: Instant) -> ReceiveStats {
         ReceiveStats::new(first.ssrc, self.codec.clock(), first.sequence, now)
     }
 
@@ -164,7 +164,7 @@ impl Reception {
         let mut lost_before = 0;
         if self.stats.ssrc() != header.ssrc {
             lost_before = u64::from(self.stats.lost());
-            self.stats = self.counting(header, now);
+            self.stats = self.new_stats(header, now);
             self.jitter.reset();
             (self.silence, self.last) = (None, None);
         }

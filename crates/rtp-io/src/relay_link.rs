@@ -68,8 +68,8 @@ impl RelayLink {
         }
     }
 
-    /// Whether the other node has timed out. Returns `true` once. Also sends a keep-alive if one is due.
-    pub(crate) fn is_lost(&mut self, format: MediaFormat, now: Instant) -> bool {
+    /// Sends a keep-alive if one is due. Returns `true` once, when the other node has timed out.
+    pub(crate) fn tick(&mut self, format: MediaFormat, now: Instant) -> bool {
         // The connection of a WebRTC participant has its own timeouts.
         if !self.plays_mix() {
             return false;

@@ -196,23 +196,24 @@ impl RtpSender {
         (sequence, timestamp): (u16, u32),
         payload: &[u8],
     ) {
-        let followed = self.ticks(payload).map(|ticks| (payload, ticks));
-        let is_silent = followed.is_none();
+        let audio = self.ticks(payload).map(|ticks| (payload, ticks));
+        let is_silent = audio.is_none();
         let silence = (silence(self.codec, 20), self.codec.frame_ticks().into());
-        let (payload, ticks) = followed.unwrap_or(silence);
+        let (payload, ticks) = audio.unwrap_or(silence);
         self.drop_pending();
-        let own = (self.header.sequence, self.header.timestamp);
-        let (steps, shift) = *self
-            .offsets
-            .get_or_insert((own.0.wrapping_sub(sequence), own.1.wrapping_sub(timestamp)));
-        self.header.sequence = sequence.wrapping_add(steps);
-        self.header.timestamp = timestamp.wrapping_add(shift);
+        let next = (self.header.sequence, self.header.timestamp);
+        let (sequence_offset, timestamp_offset) = *self.offsets.get_or_insert((
+            next.0.wrapping_sub(sequence),
+            next.1.wrapping_sub(timestamp),
+        ));
+        self.header.sequence = sequence.wrapping_add(sequence_offset);
+        self.header.timestamp = timestamp.wrapping_add(timestamp_offset);
         self.header.marker = self.is_silent && !is_silent;
         self.is_silent = is_silent;
         self.write(&mut to, payload, ticks);
-        if self.header.sequence.wrapping_sub(own.0) > u16::MAX / 2 {
+        if self.header.sequence.wrapping_sub(next.0) > u16::MAX / 2 {
             // The packet arrived out of order, so the next one follows the newest instead.
-            (self.header.sequence, self.header.timestamp) = own;
+            (self.header.sequence, self.header.timestamp) = next;
         }
     }
 

@@ -20,11 +20,11 @@ impl SrtpContext {
     /// replays.
     pub(crate) fn change(&mut self, keys: SrtpKeys) {
         let before = std::mem::replace(&mut self.keys, keys);
-        let is_suite = before.suite == keys.suite;
-        if !is_suite || before.local != keys.local {
+        let is_same_suite = before.suite == keys.suite;
+        if !is_same_suite || before.local != keys.local {
             self.protector = Protector::new(&keys);
         }
-        if !is_suite || before.remote != keys.remote || before.remote_mki != keys.remote_mki {
+        if !is_same_suite || before.remote != keys.remote || before.remote_mki != keys.remote_mki {
             self.unprotector = Unprotector::new(&keys);
         }
     }

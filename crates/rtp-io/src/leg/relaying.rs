@@ -45,9 +45,11 @@ impl Leg {
         let Some(relay) = &mut self.relay else { return };
         relay.mark_received(now);
         let frame = &arrived.frame;
+        // Only the leg on the caller's gateway has sockets.
         if self.sockets.is_some() {
-            let is_ours = frame.format.codec == self.stream.codec && self.stream.direction.sends();
-            let is_audio = is_ours && frame.kind == relay::Kind::Audio;
+            let is_playable =
+                frame.format.codec == self.stream.codec && self.stream.direction.sends();
+            let is_audio = is_playable && frame.kind == relay::Kind::Audio;
             if self.place == Place::Relayed && is_audio && self.is_open {
                 self.forward_to_caller(frame);
             }
@@ -86,11 +88,11 @@ impl Leg {
         self.send(|sender, to| sender.forward(to, number, &frame.payload));
     }
 
-    /// Whether the other node has timed out. Returns `true` once. Also sends keep-alives, which contain the caller's
-    /// current codec.
-    pub(crate) fn has_lost_relay(&mut self, now: Instant) -> bool {
+    /// Sends a keep-alive with the caller's current codec if one is due. Returns `true` once, when the other node has
+    /// timed out.
+    pub(crate) fn tick_relay(&mut self, now: Instant) -> bool {
         let format = self.format();
         let relay = self.relay.as_mut();
-        relay.is_some_and(|relay| relay.is_lost(format, now))
+        relay.is_some_and(|relay| relay.tick(format, now))
     }
 }

@@ -25,6 +25,7 @@ impl Leg {
         self.clock.mark_received(now);
         let (sender, _) = parse_reports(&octets[..length], self.sender.ssrc());
         if let (Some(sender), Some(reception)) = (sender, &mut self.reception) {
+            // Reports echo the middle 32 bits of the NTP timestamp (LSR, RFC 3550 §6.4.1).
             let [_, _, high, low, more, less, _, _] = sender.ntp.to_be_bytes();
             let stats = &mut reception.stats;
             stats.record_sender_report(u32::from_be_bytes([high, low, more, less]), now);

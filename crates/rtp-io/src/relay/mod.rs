@@ -233,20 +233,20 @@ impl Shared {
         self: &Arc<Self>,
         leg: LegId,
         session: &RelaySession,
-        seals: &[u8; 16],
-        opens: &[u8; 16],
+        send_key: &[u8; 16],
+        receive_key: &[u8; 16],
     ) -> Result<RelayEnd, NoSession> {
         let mut sessions = self.locked();
         if sessions.len() >= SESSION_BOUND || sessions.contains_key(&session.id) {
             return Err(NoSession);
         }
-        let opener = Opener::new(opens);
+        let opener = Opener::new(receive_key);
         sessions.insert(session.id, Session { leg, opener });
         Ok(RelayEnd {
             shared: Arc::clone(self),
             id: session.id,
             peer: session.peer,
-            sealer: Sealer::new(seals, session.id),
+            sealer: Sealer::new(send_key, session.id),
         })
     }
 

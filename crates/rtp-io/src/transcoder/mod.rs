@@ -23,10 +23,10 @@ const MAX_REPEATS: usize = 2;
 
 /// Converts between the codec of a leg and the audio of its room.
 ///
-/// Each part is created on first use: a call on hold needs none, and forwarding needs only the first.
+/// Each part is created on first use: a call on hold needs none, and forwarding mostly needs only the histories.
 pub(crate) struct Transcoder {
     codec: Codec,
-    wish: OpusPreferences,
+    preferences: OpusPreferences,
     /// Recent frames from the peer that were forwarded without decoding.
     received: Option<Box<FrameHistory>>,
     /// Recent frames forwarded to the peer. Only kept for G.722, whose encoder must continue from them.
@@ -63,10 +63,10 @@ struct FrameHistory {
 }
 
 impl Transcoder {
-    pub(crate) fn new(codec: Codec, wish: OpusPreferences) -> Self {
+    pub(crate) fn new(codec: Codec, preferences: OpusPreferences) -> Self {
         Self {
             codec,
-            wish,
+            preferences,
             received: None,
             sent: None,
             decoder: None,
@@ -89,7 +89,7 @@ impl Transcoder {
     }
 
     /// Continues with another codec or other Opus parameters. Queued prompts are kept.
-    pub(crate) fn change(&mut self, codec: Codec, wish: OpusPreferences) {
+    pub(crate) fn change(&mut self, codec: Codec, preferences: OpusPreferences) {
         let to_peer = self.to_peer.take().map(|tone| tone.signal());
         *self = Self {
             player: self.player.take(),
@@ -97,19 +97,19 @@ impl Transcoder {
             noise: self.noise.take(),
             recorder: self.recorder.take(),
             level: self.level,
-            ..Self::new(codec, wish)
+            ..Self::new(codec, preferences)
         };
         self.signal(Toward::Peer, to_peer);
     }
 
     /// Whether codec and Opus parameters are unchanged.
-    pub(crate) fn is_for(&self, codec: Codec, wish: OpusPreferences) -> bool {
-        (self.codec, self.wish) == (codec, wish)
+    pub(crate) fn is_for(&self, codec: Codec, preferences: OpusPreferences) -> bool {
+        (self.codec, self.preferences) == (codec, preferences)
     }
 
     /// The sample rate of the audio that is encoded for the peer.
     fn rate(&self) -> u32 {
-        encoder_rate(self.codec, self.wish)
+        encoder_rate(self.codec, self.preferences)
     }
 
     /// The payload to forward. A lost frame is concealed and encoded. A lost G.722 frame is replaced by the one before
@@ -117,7 +117,7 @@ impl Transcoder {
     pub(crate) fn forward(&mut self, input: &InputFrame) -> Option<Payload> {
         match input {
             InputFrame::Payload(payload) => {
-                FrameHistory::of(&mut self.received, self.codec).push(payload);
+                FrameHistory::get_or_create(&mut self.received, self.codec).push(payload);
                 self.measure();
                 Some(Payload::from(*payload))
             }
@@ -158,7 +158,7 @@ impl Transcoder {
     /// Remembers a payload that another leg forwards to this peer.
     pub(crate) fn record_sent(&mut self, payload: Option<&Payload>) {
         if let (Codec::G722, Some(payload)) = (self.codec, payload) {
-            FrameHistory::of(&mut self.sent, self.codec).push(payload.frame());
+            FrameHistory::get_or_create(&mut self.sent, self.codec).push(payload.frame());
         }
     }
 
@@ -248,6 +248,7 @@ impl Transcoder {
         self.player.take_if(|player| player.is_idle());
     }
 
+    /// Whether the peer hears a clip, music or a signal instead of the room.
     pub(crate) fn is_prompting(&self) -> bool {
         self.player.is_some() || self.to_peer.is_some()
     }
@@ -271,12 +272,12 @@ impl Transcoder {
         let rate = self.rate();
         let before = self.key.take().filter(|_| !is_first);
         let mut tone = before.unwrap_or_else(|| Box::new(SignalTone::new(Signal::Key(key), rate)));
-        let payload = self.sounded(&mut tone);
+        let payload = self.encode_tone(&mut tone);
         self.key = Some(tone);
         payload
     }
 
-    fn sounded(&mut self, tone: &mut SignalTone) -> Payload {
+    fn encode_tone(&mut self, tone: &mut SignalTone) -> Payload {
         let mut samples = [0; EDGE_FRAME];
         let count = usize::try_from(self.rate() / 50).unwrap_or(EDGE_FRAME);
         tone.fill(&mut samples[..count]);
@@ -287,7 +288,7 @@ impl Transcoder {
     pub(crate) fn prompt(&mut self) -> Option<(Payload, Option<Prompt>)> {
         let Some(player) = &mut self.player else {
             let mut tone = self.to_peer.take()?;
-            let payload = self.sounded(&mut tone);
+            let payload = self.encode_tone(&mut tone);
             self.to_peer = Some(tone);
             return Some((payload, None));
         };
@@ -317,12 +318,12 @@ impl Transcoder {
 
     /// The encoder, brought up to date with the frames that the peer received.
     fn encoder(&mut self) -> &mut Encoder {
-        let (codec, wish, sent) = (self.codec, self.wish, self.sent.take());
+        let (codec, preferences, sent) = (self.codec, self.preferences, self.sent.take());
         if sent.as_ref().is_some_and(|sent| sent.is_complete()) {
             self.encoder = None;
         }
         let encoder = self.encoder.get_or_insert_with(|| match codec {
-            Codec::Opus => Box::new(Encoder::opus(wish)),
+            Codec::Opus => Box::new(Encoder::opus(preferences)),
             Codec::G722 | Codec::Pcmu | Codec::Pcma => Box::new(Encoder::new(codec)),
         });
         let mut decoder = sent.as_ref().map(|_| Decoder::without_concealment(codec));
@@ -365,7 +366,7 @@ fn decoded<'a>(
 
 impl FrameHistory {
     /// Returns the history in `kept` and creates it if necessary.
-    fn of(kept: &mut Option<Box<Self>>, codec: Codec) -> &mut Self {
+    fn get_or_create(kept: &mut Option<Box<Self>>, codec: Codec) -> &mut Self {
         kept.get_or_insert_with(|| {
             let frames = match codec {
                 Codec::Opus | Codec::Pcmu | Codec::Pcma => G711_HISTORY,
