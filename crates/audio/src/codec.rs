@@ -99,7 +99,8 @@ impl Decoder {
         self.conceal_from(None, samples)
     }
 
-    /// Generates 20 ms in place of a lost frame. With Opus, `follower` may contain a copy of it (RFC 6716 §2.1.7).
+    /// Generates 20 ms in place of a lost frame. With Opus, the next packet, `follower`, may contain a copy of it
+    /// (RFC 6716 §2.1.7).
     pub fn recover<'a>(
         &mut self,
         follower: &[u8],
@@ -151,10 +152,10 @@ impl Encoder {
 
     /// An Opus encoder with the parameters that the peer requested in SDP.
     #[must_use]
-    pub fn opus(wish: OpusPreferences) -> Self {
+    pub fn opus(preferences: OpusPreferences) -> Self {
         Self {
             codec: Codec::Opus,
-            state: EncoderState::Opus(Box::new(opus::PacketEncoder::new(wish))),
+            state: EncoderState::Opus(Box::new(opus::PacketEncoder::new(preferences))),
         }
     }
 

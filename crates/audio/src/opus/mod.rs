@@ -46,7 +46,7 @@ impl PacketDecoder {
     /// Decodes a packet into a frame of 20 ms: a longer packet is cut, a shorter one is followed by silence.
     pub(crate) fn decode(&mut self, packet: &[u8], frame: &mut [i16]) {
         self.packet = None;
-        self.open(packet);
+        self.decode_to_buffer(packet);
         copy(&self.samples, frame);
     }
 
@@ -54,7 +54,7 @@ impl PacketDecoder {
     pub(crate) fn assemble(&mut self, parts: &[Part; 2], frame: &mut [i16]) {
         for (part, frame) in parts.iter().zip(frame.chunks_exact_mut(PART)) {
             if self.packet != Some(part.at) {
-                self.open(&part.octets);
+                self.decode_to_buffer(&part.octets);
                 self.packet = Some(part.at);
             }
             copy(self.samples.get(PART * part.index..).unwrap_or(&[]), frame);
@@ -64,11 +64,11 @@ impl PacketDecoder {
     /// Generates a lost frame of 20 ms: from the redundant copy in the next packet, if given, otherwise by concealment.
     pub(crate) fn conceal(&mut self, follower: Option<&[u8]>, frame: &mut [i16]) {
         let mut heard = [0.0; ROOM_FRAME];
-        let made_up = match follower {
+        let result = match follower {
             Some(packet) => self.decoder.decode_fec(packet, ROOM_FRAME, &mut heard),
             None => self.decoder.decode(&[], ROOM_FRAME, &mut heard),
         };
-        if made_up.is_err() {
+        if result.is_err() {
             heard.fill(0.0);
         }
         for (sample, heard) in frame.iter_mut().zip(heard) {
@@ -76,7 +76,7 @@ impl PacketDecoder {
         }
     }
 
-    fn open(&mut self, packet: &[u8]) {
+    fn decode_to_buffer(&mut self, packet: &[u8]) {
         let count = SAMPLES_PER_MS * usize::from(opus_ms(packet).unwrap_or(20));
         let mut heard = [0.0; MAX_PACKET];
         let heard = &mut heard[..count.min(MAX_PACKET)];
@@ -93,8 +93,8 @@ impl PacketDecoder {
 /// The sample rate to encode at. An Opus peer that plays a lower rate gets no more, which takes less than half of the
 /// CPU time.
 #[must_use]
-pub fn encoder_rate(codec: Codec, wish: OpusPreferences) -> u32 {
-    match (codec, wish.max_playback_rate) {
+pub fn encoder_rate(codec: Codec, preferences: OpusPreferences) -> u32 {
+    match (codec, preferences.max_playback_rate) {
         (Codec::Opus, 24_000..) => ROOM_RATE,
         (Codec::Opus, 16_000..) => 16_000,
         (Codec::Opus, _) => 8_000,
@@ -109,11 +109,11 @@ pub(crate) struct PacketEncoder {
 }
 
 impl PacketEncoder {
-    pub(crate) fn new(wish: OpusPreferences) -> Self {
+    pub(crate) fn new(preferences: OpusPreferences) -> Self {
         Self {
-            encoder: FrameEncoder::new(EncoderSettings::new(wish))
+            encoder: FrameEncoder::new(EncoderSettings::new(preferences))
                 .expect("the settings are in the ranges of Opus"),
-            halves: wish.has_short_frames.then(OpusFrames::default),
+            halves: preferences.has_short_frames.then(OpusFrames::default),
         }
     }
 
@@ -147,23 +147,23 @@ struct EncoderSettings {
 }
 
 impl EncoderSettings {
-    fn new(wish: OpusPreferences) -> Self {
-        let sample_rate = encoder_rate(Codec::Opus, wish);
+    fn new(preferences: OpusPreferences) -> Self {
+        let sample_rate = encoder_rate(Codec::Opus, preferences);
         // At the lower bitrates, encoders omit the requested FEC or narrow the audio bandwidth for it.
-        let usual = match (sample_rate, wish.has_inband_fec) {
+        let usual = match (sample_rate, preferences.has_inband_fec) {
             (8_000, false) => 16_000,
             (8_000, true) => 20_000,
             (16_000, false) => 24_000,
             (16_000, true) => 28_000,
             _ => 32_000,
         };
-        let most = wish
+        let most = preferences
             .max_average_bitrate_100
             .map_or(usual, |hundreds| 100 * i32::from(hundreds));
         Self {
             sample_rate,
             bits_per_second: most.clamp(MIN_BITRATE, usual),
-            fec_loss_percent: wish.has_inband_fec.then_some(EXPECTED_LOSS),
+            fec_loss_percent: preferences.has_inband_fec.then_some(EXPECTED_LOSS),
         }
     }
 }
@@ -191,8 +191,8 @@ mod tests {
 
     type Packet = Vec<u8>;
 
-    fn packets(wish: OpusPreferences, frames: &[[i16; ROOM_FRAME]]) -> Vec<Packet> {
-        let mut encoder = Encoder::opus(wish);
+    fn packets(preferences: OpusPreferences, frames: &[[i16; ROOM_FRAME]]) -> Vec<Packet> {
+        let mut encoder = Encoder::opus(preferences);
         let encode = |frame: &[i16; ROOM_FRAME]| {
             let mut payload = [0; Codec::FRAME_OCTETS];
             let length = encoder.encode(frame, &mut payload);
@@ -222,11 +222,11 @@ mod tests {
 
     #[test]
     fn inband_fec_recovers_lost_packets() {
-        let wish = OpusPreferences {
+        let preferences = OpusPreferences {
             has_inband_fec: true,
             ..OpusPreferences::default()
         };
-        let packets = packets(wish, &spoken());
+        let packets = packets(preferences, &spoken());
         let (mut whole, mut recovered, mut made_up) = (Vec::new(), 0.0, 0.0);
         let mut decoder = Decoder::new(Codec::Opus);
         for packet in &packets {
@@ -261,13 +261,13 @@ mod tests {
             *sample = i16::from_be_bytes([state.to_be_bytes()[0], 0]);
         }
         for rate in [8_000, 16_000, 48_000] {
-            let wish = OpusPreferences {
+            let preferences = OpusPreferences {
                 max_playback_rate: rate,
                 has_inband_fec: true,
                 ..OpusPreferences::default()
             };
             let samples = usize::from(rate) / 50;
-            let mut encoder = Encoder::opus(wish);
+            let mut encoder = Encoder::opus(preferences);
             for frame in &loud {
                 let mut payload = [0; Codec::FRAME_OCTETS];
                 let length = encoder.encode(&frame[..samples], &mut payload);
@@ -279,14 +279,15 @@ mod tests {
     #[test]
     fn packets_of_two_short_frames() {
         for rate in [8_000, 16_000, 48_000] {
-            let wish = OpusPreferences {
+            let preferences = OpusPreferences {
                 max_playback_rate: rate,
                 has_short_frames: true,
                 ..OpusPreferences::default()
             };
             let count = usize::from(rate) / 50;
             let mut sine = Sine::new(440.0, rate.into(), 8000);
-            let (mut encoder, mut decoder) = (Encoder::opus(wish), Decoder::new(Codec::Opus));
+            let (mut encoder, mut decoder) =
+                (Encoder::opus(preferences), Decoder::new(Codec::Opus));
             let mut heard = Vec::new();
             for frame in 0..50 {
                 let mut samples = [0; EDGE_FRAME];
