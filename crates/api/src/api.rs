@@ -1,3 +1,6 @@
+//! The *catalog* is the replicated configuration, such as trunks and rules, and its *revision* grows with each recorded
+//! write. The Raft leader *decides* a write: it records or refuses it.
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

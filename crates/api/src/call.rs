@@ -21,7 +21,7 @@ pub(crate) enum Encoding {
 
 impl Encoding {
     /// Reads a content type; parameters are ignored.
-    pub(crate) fn of(content_type: &str) -> Option<Self> {
+    pub(crate) fn from_content_type(content_type: &str) -> Option<Self> {
         let kind = content_type.split(';').next().unwrap_or_default().trim();
         if kind.eq_ignore_ascii_case("application/json") {
             Some(Self::Json)
@@ -41,7 +41,7 @@ impl Encoding {
     }
 }
 
-/// A request for one method.
+/// A request for one method: a remote procedure call, not a phone call.
 #[derive(Clone)]
 pub(crate) struct Call {
     /// An unknown content type is only an error if the method exists.
@@ -52,7 +52,7 @@ pub(crate) struct Call {
 
 impl Call {
     /// A request in protobuf for another node.
-    pub(crate) fn of(context: &Context, request: &impl Message) -> Self {
+    pub(crate) fn protobuf(context: &Context, request: &impl Message) -> Self {
         Self {
             encoding: Ok(Encoding::Protobuf),
             body: Bytes::from(request.encode_to_vec()),

@@ -117,7 +117,7 @@ impl ApiError {
     }
 }
 
-/// Whether an undecided write may have been applied.
+/// Whether an undecided write, which is not known to be recorded or refused by the leader, may have been applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Applied {
     /// The write was not applied.

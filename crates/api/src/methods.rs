@@ -61,6 +61,7 @@ impl Encoding {
 }
 
 impl Call {
+    /// Decodes the request, runs it and encodes the response. `amend` rewrites a JSON body before it is decoded.
     async fn serve<Req, Res, Fut>(
         self,
         api: &Api,

@@ -121,7 +121,7 @@ impl Api {
         if let Some(record) = self.plane.calls().get(&id) {
             return Ok(call(&record).into());
         }
-        let asked = Call::of(context, &request);
+        let asked = Call::protobuf(context, &request);
         let mut replies = self
             .forwarder
             .ask_other_nodes((SERVICE, "GetCall"), &asked)

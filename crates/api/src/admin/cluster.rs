@@ -48,7 +48,7 @@ impl Api {
         if context.is_forwarded {
             return None;
         }
-        let call = Call::of(context, &wire::ClusterStatusRequest {});
+        let call = Call::protobuf(context, &wire::ClusterStatusRequest {});
         let asked = self
             .forwarder
             .to_leader(&address, (SERVICE, "ClusterStatus"), &call);
@@ -61,7 +61,7 @@ impl Api {
         context: &Context,
         _: wire::ClusterInitRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         self.plane.initialize().await?;
         Ok(self.status().into())
     }
@@ -71,7 +71,7 @@ impl Api {
         context: &Context,
         request: wire::ClusterAddLearnerRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         let node = valid_node_id(request.node_id)?;
         if request.address.is_empty() {
             let text = "address: write the node's address for other nodes, as host:port";
@@ -92,7 +92,7 @@ impl Api {
         context: &Context,
         request: wire::ClusterPromoteRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         self.plane.promote(valid_node_id(request.node_id)?).await?;
         Ok(self.status().into())
     }
@@ -102,7 +102,7 @@ impl Api {
         context: &Context,
         request: wire::ClusterDemoteRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         self.plane.demote(valid_node_id(request.node_id)?).await?;
         Ok(self.status().into())
     }
@@ -112,7 +112,7 @@ impl Api {
         context: &Context,
         request: wire::ClusterRemoveRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         self.plane.remove(valid_node_id(request.node_id)?).await?;
         Ok(self.status().into())
     }
@@ -122,14 +122,14 @@ impl Api {
         context: &Context,
         request: wire::ClusterTransferLeaderRequest,
     ) -> Outcome {
-        self.may_change(context)?;
+        self.check_may_change(context)?;
         self.plane
             .transfer_leader(valid_node_id(request.node_id)?)
             .await?;
         Ok(self.status().into())
     }
 
-    fn may_change(&self, context: &Context) -> Result<(), ApiError> {
+    fn check_may_change(&self, context: &Context) -> Result<(), ApiError> {
         context.caller.check(Grant::SipAdmin)?;
         if self.plane.cluster().is_some() {
             return Ok(());

@@ -35,7 +35,7 @@ impl Api {
             here => here,
         };
         // A participant with this identity may have a later call on another node.
-        let call = Call::of(context, &request);
+        let call = Call::protobuf(context, &request);
         let replies = self
             .forwarder
             .ask_other_nodes((SERVICE, "TraceCall"), &call)

@@ -25,7 +25,7 @@ impl Api {
         let mut items: Vec<_> = own
             .map(|(id, state)| self.trunk_health(&id, &state))
             .collect();
-        let asked = Call::of(context, &request);
+        let asked = Call::protobuf(context, &request);
         let replies = self
             .forwarder
             .ask_other_nodes((SERVICE, "ListTrunkHealth"), &asked);

@@ -55,7 +55,7 @@ pub(crate) struct Watchers {
 #[derive(Default)]
 struct Slot {
     /// When the reader last received something; `None` while it waits for more.
-    given: Mutex<Option<Instant>>,
+    sent_at: Mutex<Option<Instant>>,
     is_revoked: AtomicBool,
 }
 
@@ -121,7 +121,7 @@ impl Watchers {
 impl Slot {
     /// Revokes the slot if the reader has not asked for changes for too long, and returns whether it did.
     fn revoke_if_slow(&self, reader_timeout: Duration) -> bool {
-        let is_late = lock(&self.given).is_some_and(|given| given.elapsed() > reader_timeout);
+        let is_late = lock(&self.sent_at).is_some_and(|sent_at| sent_at.elapsed() > reader_timeout);
         if is_late {
             self.is_revoked.store(true, Ordering::Relaxed);
         }
@@ -133,8 +133,8 @@ impl Watch {
     /// Waits for the next item.
     pub(crate) async fn next(&mut self) -> Step {
         let bounds = self.watchers.bounds;
-        let given = lock(&self.slot.given).take();
-        let is_late = given.is_some_and(|given| given.elapsed() > bounds.reader_timeout);
+        let sent_at = lock(&self.slot.sent_at).take();
+        let is_late = sent_at.is_some_and(|sent_at| sent_at.elapsed() > bounds.reader_timeout);
         let is_revoked = self.slot.is_revoked.load(Ordering::Relaxed);
         if is_revoked || (is_late && self.changes.is_behind()) {
             let text = "this client reads too slowly";
@@ -159,7 +159,7 @@ impl Watch {
             },
             () = tokio::time::sleep(bounds.heartbeat) => Step::Heartbeat,
         };
-        *lock(&self.slot.given) = Some(Instant::now());
+        *lock(&self.slot.sent_at) = Some(Instant::now());
         step
     }
 

@@ -123,6 +123,7 @@ impl Agents {
                 state.dispatcher.add_worker(id.clone(), worker, now);
             })
         })?;
+        // A worker without a name serves every room, not only rooms that request an agent.
         if request.agent_name.is_empty() {
             self.rooms.changed().include_all();
         }
@@ -133,7 +134,7 @@ impl Agents {
         })
     }
 
-    /// Changes the dispatcher and carries out its outputs. Rooms may be locked meanwhile, but never before.
+    /// Changes the dispatcher and carries out its outputs. Lock order: this state first, then rooms.
     fn change<T>(&self, change: impl FnOnce(&mut State, Instant) -> T) -> T {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let result = change(&mut state, Instant::now());

@@ -41,7 +41,7 @@ impl Api {
             .map_err(room_unreachable)?;
         if !self.rooms.here().has(&name) {
             return self
-                .at_room(context, (SERVICE, "CreateDispatch"), &request)
+                .forward_to_room_node(context, (SERVICE, "CreateDispatch"), &request)
                 .await;
         }
         let dispatch = Dispatch {
@@ -71,7 +71,7 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "DeleteDispatch"), &request)
+                .forward_to_room_node(context, (SERVICE, "DeleteDispatch"), &request)
                 .await;
         };
         let found = self
@@ -91,7 +91,7 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "ListDispatch"), &request)
+                .forward_to_room_node(context, (SERVICE, "ListDispatch"), &request)
                 .await;
         };
         let mut agent_dispatches = self.dispatches(&name);
@@ -123,7 +123,7 @@ impl Api {
         });
         let (method, call) = (
             (crate::admin::calls::SERVICE, "ListAgents"),
-            Call::of(context, &request),
+            Call::protobuf(context, &request),
         );
         for reply in self.forwarder.ask_other_nodes(method, &call).await {
             all.jobs

@@ -94,7 +94,7 @@ impl WorkerSocket {
         let mut pings = tokio::time::interval(PING_INTERVAL);
         while self.heard_at.elapsed() < SILENCE_TIMEOUT {
             tokio::select! {
-                frame = self.socket.recv() => if let Some(message) = self.read(frame?.ok()?).await {
+                frame = self.socket.recv() => if let Some(message) = self.handle_frame(frame?.ok()?).await {
                     worker.handle(message);
                 },
                 octets = outgoing.recv() => self.send(Frame::Binary(octets?)).await?,
@@ -111,7 +111,7 @@ impl WorkerSocket {
     async fn register(&mut self, key: String) -> Option<Registration> {
         let first = loop {
             let frame = self.socket.recv().await?.ok()?;
-            if let Some(message) = self.read(frame).await {
+            if let Some(message) = self.handle_frame(frame).await {
                 break message;
             }
         };
@@ -136,7 +136,7 @@ impl WorkerSocket {
     }
 
     /// Answers a ping. Other messages go to all nodes, and are returned for this one.
-    async fn read(&mut self, frame: Frame) -> Option<WorkerMessage> {
+    async fn handle_frame(&mut self, frame: Frame) -> Option<WorkerMessage> {
         self.heard_at = Instant::now();
         let Frame::Binary(octets) = frame else {
             return None;

@@ -1,3 +1,5 @@
+//! Recordings without an API request. A *subject* is a room, call, participant or track that may be recorded.
+
 use prost::Message as _;
 use tandem_control_plane::Vault;
 use tandem_recorder::{Layout, Recorder, RecordingError};

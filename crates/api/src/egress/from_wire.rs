@@ -64,7 +64,7 @@ impl Plan {
         };
         let mut plan = Self::new(room, Subject::Room, layout, "{room_name}-{time}");
         if request.video_only {
-            plan.refuse("video_only", "only audio is recorded: set audio_only");
+            plan.mark_unsupported("video_only", "only audio is recorded: set audio_only");
         } else if !request.audio_only {
             plan.notice("only audio is recorded");
         }
@@ -182,7 +182,7 @@ impl Plan {
 
     fn read_files(&mut self, files: &[wire::EncodedFileOutput]) {
         if files.len() > 1 {
-            self.refuse(
+            self.mark_unsupported(
                 "file_outputs",
                 "a recording has one file: start one for each",
             );
@@ -198,7 +198,7 @@ impl Plan {
             wire::EncodedFileType::DefaultFiletype => {}
             wire::EncodedFileType::Ogg => self.request.format = Format::Ogg,
             other @ (wire::EncodedFileType::Mp4 | wire::EncodedFileType::Mp3) => {
-                self.refuse(
+                self.mark_unsupported(
                     "file_type",
                     &format!(
                         "{} is not written: use OGG, or no type and a filepath that ends in .wav",
@@ -217,7 +217,7 @@ impl Plan {
     /// A path that is empty or ends in a slash gets the default name, as in LiveKit.
     fn read_path(&mut self, path: &str) {
         if path.split('/').any(|segment| segment == "..") {
-            self.refuse(
+            self.mark_unsupported(
                 "filepath",
                 &format!("{path:?} leaves the directory of recordings: remove `..`"),
             );
@@ -227,7 +227,7 @@ impl Plan {
             self.request.format = format;
             stem
         } else if OTHER_EXTENSIONS.contains(&extension) {
-            self.refuse(
+            self.mark_unsupported(
                 "filepath",
                 &format!(".{extension} is not written: use .ogg or .wav"),
             );
@@ -255,16 +255,17 @@ impl Plan {
             self.notice("metadata, tagging and content_disposition have no effect");
         }
         match bucket.check() {
-            Err(text) => self.refuse("s3", &text),
+            Err(text) => self.mark_unsupported("s3", &text),
             // The credentials of the node's own role must not go to a store that a client names.
-            Ok(()) if bucket.access_key.is_empty() => self.refuse(
+            Ok(()) if bucket.access_key.is_empty() => self.mark_unsupported(
                 "s3",
                 "access_key is missing: set it, or leave out s3 for the node's store",
             ),
-            Ok(()) if s3.proxy.is_some() || !s3.assume_role_arn.is_empty() => self.refuse(
-                "s3",
-                "proxy and assume_role_arn are not supported: leave them out",
-            ),
+            Ok(()) if s3.proxy.is_some() || !s3.assume_role_arn.is_empty() => self
+                .mark_unsupported(
+                    "s3",
+                    "proxy and assume_role_arn are not supported: leave them out",
+                ),
             Ok(()) => self.request.bucket = Some(bucket),
         }
     }
@@ -276,7 +277,7 @@ impl Plan {
     }
 
     fn refuse_store(&mut self) {
-        self.refuse(
+        self.mark_unsupported(
             "output",
             "gcp, azure and aliOSS are not supported: use s3 with the endpoint of the store",
         );
@@ -284,11 +285,11 @@ impl Plan {
 
     fn refuse_outputs<T>(&mut self, field: &'static str, outputs: &[T]) {
         if !outputs.is_empty() {
-            self.refuse(field, "only files are written: request a file");
+            self.mark_unsupported(field, "only files are written: request a file");
         }
     }
 
-    fn refuse(&mut self, field: &'static str, text: &str) {
+    fn mark_unsupported(&mut self, field: &'static str, text: &str) {
         self.unsupported.push((field, format!("{field}: {text}")));
     }
 

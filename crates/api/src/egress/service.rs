@@ -190,7 +190,7 @@ impl Api {
         let mut items: Vec<_> = own.iter().map(|one| self.shown(one)).collect();
         for reply in self
             .forwarder
-            .ask_other_nodes((SERVICE, "ListEgress"), &Call::of(context, &request))
+            .ask_other_nodes((SERVICE, "ListEgress"), &Call::protobuf(context, &request))
             .await
         {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
@@ -228,7 +228,9 @@ impl Api {
     ) -> Outcome {
         context.caller.check(Grant::RoomRecord)?;
         let Some(room) = self.rooms.here().snapshot(&room_name("room_name", room)?) else {
-            return self.at_room(context, (SERVICE, method), request).await;
+            return self
+                .forward_to_room_node(context, (SERVICE, method), request)
+                .await;
         };
         let recorder = &self.recordings.recorder;
         let recording = recorder
@@ -254,7 +256,7 @@ impl Api {
         let Err(unknown @ RecordingError::Unknown) = own else {
             return Ok(own?.into());
         };
-        let call = Call::of(context, request);
+        let call = Call::protobuf(context, request);
         let reply = self
             .forwarder
             .to_call_node((SERVICE, method), &call, unknown.into());

@@ -1,4 +1,7 @@
 //! Forwards requests that this node cannot decide.
+//!
+//! To *decide* a write is to record or refuse it, which is the Raft leader's task. An *undecided* error means that no
+//! decision is known, so the request is retried with the same event ID.
 
 use std::future::Future;
 use std::time::Duration;

@@ -59,7 +59,7 @@ fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String>
         .collect()
 }
 
-/// Reads a forwarded request, without its body.
+/// Reads a forwarded request. Its body stays encoded.
 ///
 /// # Errors
 /// `unauthenticated` for a request from another cluster, whose claims are not valid here; [`unreadable`] otherwise.
@@ -86,7 +86,7 @@ pub(super) fn read_request(
         is_forwarded: true,
         ..Context::default()
     };
-    let encoding = Encoding::of(&request.content_type);
+    let encoding = Encoding::from_content_type(&request.content_type);
     Ok(Call {
         encoding: encoding.ok_or_else(|| unreadable("content type")),
         body: request.body,

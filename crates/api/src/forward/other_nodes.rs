@@ -1,4 +1,7 @@
 //! Requests to the other nodes, for a call that this node does not have or for their part of a list.
+//!
+//! Rooms and recordings are found in the same way as calls: a node that lacks one answers with `unknown_call`, and the
+//! next node is asked.
 
 use std::time::Duration;
 

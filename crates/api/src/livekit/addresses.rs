@@ -16,7 +16,7 @@ const MAX_DISPLAY_NAME: usize = 128;
 
 /// The request field that holds a URI, and its name in error messages.
 #[derive(Clone, Copy)]
-struct Place {
+struct UriField {
     field: &'static str,
     error: &'static str,
 }
@@ -28,7 +28,7 @@ enum Given<'a> {
     Nothing,
 }
 
-impl Place {
+impl UriField {
     fn refused(self, why: impl std::fmt::Display) -> ApiError {
         ApiError::invalid(format!("{PREFIX}{}: {why}", self.error)).with("field", self.field)
     }
@@ -44,7 +44,7 @@ pub(crate) fn own_addresses(
 ) -> Result<OwnAddresses, ApiError> {
     use wire::sip_request_dest::Uri as Dest;
     let to_user = Some(request.to_user_override.as_str()).filter(|user| !user.is_empty());
-    let place = Place {
+    let uri_field = UriField {
         field: "sip_request_uri",
         error: "invalid request URI",
     };
@@ -54,22 +54,22 @@ pub(crate) fn own_addresses(
             Some(Dest::Values(values)) => Given::Values(values),
             None => Given::Nothing,
         };
-        uri(place, &given, trunk, None)
+        uri(uri_field, &given, trunk, None)
     });
     let request_uri = request_uri.transpose()?;
-    let place = Place {
+    let uri_field = UriField {
         field: "sip_to_header",
         error: "invalid To header",
     };
     let to = request.sip_to_header.as_ref();
-    let to = to.map(|dest| name_addr(place, dest, trunk, to_user));
+    let to = to.map(|dest| name_addr(uri_field, dest, trunk, to_user));
     let to = to.transpose()?;
-    let place = Place {
+    let uri_field = UriField {
         field: "sip_from_header",
         error: "invalid From header",
     };
     let from = request.sip_from_header.as_ref();
-    let from = from.map(|dest| name_addr(place, dest, trunk, None));
+    let from = from.map(|dest| name_addr(uri_field, dest, trunk, None));
     Ok(OwnAddresses {
         request_uri: request_uri.map(Into::into),
         to_user: to_user.filter(|_| to.is_none()).map(Into::into),
@@ -80,7 +80,7 @@ pub(crate) fn own_addresses(
 
 /// A URI in angle brackets after its display name.
 fn name_addr(
-    place: Place,
+    uri_field: UriField,
     dest: &wire::SipNamedDest,
     trunk: SipTransport,
     user: Option<&str>,
@@ -91,8 +91,8 @@ fn name_addr(
         Some(Dest::Values(values)) => Given::Values(values),
         None => Given::Nothing,
     };
-    let uri = uri(place, &given, trunk, user)?;
-    check_display_name(&dest.display_name).map_err(|text| place.refused(text))?;
+    let uri = uri(uri_field, &given, trunk, user)?;
+    check_display_name(&dest.display_name).map_err(|text| uri_field.refused(text))?;
     Ok(match dest.display_name.as_str() {
         "" => format!("<{uri}>"),
         name => format!("\"{}\" <{uri}>", name.replace('\\', "\\\\")),
@@ -100,17 +100,19 @@ fn name_addr(
 }
 
 fn uri(
-    place: Place,
+    uri_field: UriField,
     given: &Given<'_>,
     trunk: SipTransport,
     user: Option<&str>,
 ) -> Result<String, ApiError> {
     let text = match given {
         Given::Raw(raw) => (*raw).to_owned(),
-        Given::Values(values) => of_values(values, trunk).map_err(|text| place.refused(text))?,
-        Given::Nothing => return Err(place.refused("invalid URI type")),
+        Given::Values(values) => {
+            of_values(values, trunk).map_err(|text| uri_field.refused(text))?
+        }
+        Given::Nothing => return Err(uri_field.refused("invalid URI type")),
     };
-    check_uri(&text).map_err(|text| place.refused(text))?;
+    check_uri(&text).map_err(|text| uri_field.refused(text))?;
     let host_at = text.find('@').or_else(|| text.find(':'));
     let (head, tail) = text.split_at(host_at.map_or(0, |at| at + 1));
     let scheme = head.split(':').next().unwrap_or_default();
@@ -134,9 +136,9 @@ fn check_uri(text: &str) -> Result<(), &'static str> {
     if text.len() > MAX_URI || text.contains(|letter: char| letter.is_control()) {
         return Err("it must not have line breaks, control characters or more than 1024 bytes");
     }
-    let is_written = |uri: &Uri<'_>| uri.is_sip() && uri.headers().is_empty();
+    let is_plain_sip = |uri: &Uri<'_>| uri.is_sip() && uri.headers().is_empty();
     match Uri::parse(text.as_bytes()) {
-        Ok(uri) if is_written(&uri) && text.is_ascii() => Ok(()),
+        Ok(uri) if is_plain_sip(&uri) && text.is_ascii() => Ok(()),
         Ok(_) | Err(_) => Err("invalid URI: give sip:user@host, without spaces and headers"),
     }
 }
@@ -220,7 +222,7 @@ mod tests {
 
     use super::*;
 
-    const PLACE: Place = Place {
+    const PLACE: UriField = UriField {
         field: "sip_request_uri",
         error: "invalid request URI",
     };

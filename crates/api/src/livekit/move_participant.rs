@@ -39,7 +39,9 @@ impl Api {
         if participant.kind != ParticipantKind::Sip {
             self.check_own_rooms()?;
             if !self.rooms.here().has(&room) {
-                return self.at_room(context, (SERVICE, METHOD), &request).await;
+                return self
+                    .forward_to_room_node(context, (SERVICE, METHOD), &request)
+                    .await;
             }
             self.move_client(room, participant, &destination).await?;
             return Ok(Response {}.into());
@@ -56,7 +58,7 @@ impl Api {
             Ok(()) => Ok(Response {}.into()),
             Err(MoveError::UnknownCall) => {
                 let unknown = failed(MoveError::UnknownCall);
-                let call = Call::of(context, &request);
+                let call = Call::protobuf(context, &request);
                 let reply = self
                     .forwarder
                     .to_call_node((SERVICE, METHOD), &call, unknown);
@@ -79,6 +81,7 @@ impl Api {
             .create_room(destination, &RoomConfig::default(), now)
             .await;
         let info = created.map_err(room_unreachable)?;
+        // The room is full if it has reached its limit; 0 means no limit.
         if (1..=info.participants).contains(&info.max_participants) {
             return Err(failed(MoveError::Full));
         }

@@ -37,7 +37,7 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "MutePublishedTrack"), &request)
+                .forward_to_room_node(context, (SERVICE, "MutePublishedTrack"), &request)
                 .await;
         };
         let (info, handle) = self.participant_here(&name, &request.identity)?;
@@ -69,7 +69,7 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "UpdateParticipant"), &request)
+                .forward_to_room_node(context, (SERVICE, "UpdateParticipant"), &request)
                 .await;
         };
         let (old, handle) = self.participant_here(&name, &request.identity)?;
@@ -103,7 +103,7 @@ impl Api {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "UpdateSubscriptions"), &request)
+                .forward_to_room_node(context, (SERVICE, "UpdateSubscriptions"), &request)
                 .await;
         };
         let (_, handle) = self.participant_here(&name, &request.identity)?;
@@ -135,7 +135,9 @@ impl Api {
             return Err(ApiError::invalid(text).with("argument", "nonce"));
         }
         let Some(name) = self.room_here(&request.room)? else {
-            return self.at_room(context, (SERVICE, "SendData"), &request).await;
+            return self
+                .forward_to_room_node(context, (SERVICE, "SendData"), &request)
+                .await;
         };
         let to = request.destination_identities;
         let user = rtc_wire::UserPacket {
@@ -181,7 +183,7 @@ impl Api {
         check_metadata(&request.metadata)?;
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "UpdateRoomMetadata"), &request)
+                .forward_to_room_node(context, (SERVICE, "UpdateRoomMetadata"), &request)
                 .await;
         };
         let changed = self
@@ -204,7 +206,7 @@ impl Api {
         }
         let Some(name) = self.room_here(&request.room)? else {
             return self
-                .at_room(context, (SERVICE, "PerformRpc"), &request)
+                .forward_to_room_node(context, (SERVICE, "PerformRpc"), &request)
                 .await;
         };
         let timeout = match request.response_timeout_ms {
@@ -257,13 +259,13 @@ impl Api {
     }
 
     /// The answer of the node that has the room.
-    pub(crate) async fn at_room<T: Message + Default>(
+    pub(crate) async fn forward_to_room_node<T: Message + Default>(
         &self,
         context: &Context,
         method: MethodName<'_>,
         request: &impl Message,
     ) -> Outcome<T> {
-        let call = Call::of(context, request);
+        let call = Call::protobuf(context, request);
         let unknown = unknown_call(NO_ROOM);
         let reply = self.forwarder.to_call_node(method, &call, unknown);
         Ok(reply.await?.read::<T>()?.into())

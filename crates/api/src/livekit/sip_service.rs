@@ -4,7 +4,7 @@ use tandem_provisioning::{Command, Event, InboundTrunkUpdate, OutboundTrunkUpdat
 use tandem_wire::livekit as wire;
 
 use super::from_wire::Reader;
-use super::list::{is_behind, names, numbers_meet};
+use super::list::{is_after_cursor, matches_ids, numbers_overlap};
 use super::terms::{OutboundFields as _, OwnFields as _, replacing};
 use super::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use crate::api::recorded_or_stored;
@@ -214,9 +214,9 @@ impl Api {
         context.caller.check(Grant::SipAdmin)?;
         let catalog = self.plane.catalog();
         let listed = catalog.inbound_trunks().filter(|trunk| {
-            is_behind(request.page.as_ref(), trunk.id.as_str())
-                && names(&request.trunk_ids, trunk.id.as_str())
-                && numbers_meet(
+            is_after_cursor(request.page.as_ref(), trunk.id.as_str())
+                && matches_ids(&request.trunk_ids, trunk.id.as_str())
+                && numbers_overlap(
                     &request.numbers,
                     trunk.spec.numbers.iter().map(PhoneNumber::as_str),
                 )
@@ -236,8 +236,8 @@ impl Api {
         context.caller.check(Grant::SipAdmin)?;
         let catalog = self.plane.catalog();
         let listed = catalog.outbound_trunks().filter(|trunk| {
-            is_behind(request.page.as_ref(), trunk.id.as_str())
-                && names(&request.trunk_ids, trunk.id.as_str())
+            is_after_cursor(request.page.as_ref(), trunk.id.as_str())
+                && matches_ids(&request.trunk_ids, trunk.id.as_str())
                 && (trunk.spec.numbers.is_empty()
                     || request.numbers.is_empty()
                     || trunk.spec.numbers.iter().any(|number| {
@@ -269,7 +269,7 @@ impl Api {
             .map(|trunk| legacy_outbound(self.writer().outbound_trunk(trunk)));
         let mut items: Vec<_> = inbound
             .chain(outbound)
-            .filter(|trunk| is_behind(request.page.as_ref(), &trunk.sip_trunk_id))
+            .filter(|trunk| is_after_cursor(request.page.as_ref(), &trunk.sip_trunk_id))
             .collect();
         items.sort_by(|one, other| one.sip_trunk_id.cmp(&other.sip_trunk_id));
         let message = wire::ListSipTrunkResponse { items };
@@ -354,13 +354,13 @@ impl Api {
             let trunks = &rule.spec.scope.trunk_ids;
             // LiveKit's API has no rules for outbound calls.
             rule.direction() == RuleDirection::Inbound
-                && is_behind(request.page.as_ref(), rule.id.as_str())
-                && names(&request.dispatch_rule_ids, rule.id.as_str())
+                && is_after_cursor(request.page.as_ref(), rule.id.as_str())
+                && matches_ids(&request.dispatch_rule_ids, rule.id.as_str())
                 && (trunks.is_empty()
                     || request.trunk_ids.is_empty()
                     || trunks
                         .iter()
-                        .any(|id| names(&request.trunk_ids, id.as_str())))
+                        .any(|id| matches_ids(&request.trunk_ids, id.as_str())))
         });
         let items = listed
             .map(|rule| self.writer().dispatch_rule(rule))

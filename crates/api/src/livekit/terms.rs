@@ -1,4 +1,6 @@
 //! Trunk fields that only Tandem has, in requests and responses.
+//!
+//! The model stores them as the trunk's *terms* (`TrunkTerms`).
 
 use std::time::Duration;
 

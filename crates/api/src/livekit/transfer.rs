@@ -70,7 +70,7 @@ impl Api {
             Ok(done) => Ok(response(done).into()),
             Err(TransferError::UnknownCall) => {
                 let unknown = failed(&TransferError::UnknownCall);
-                let call = Call::of(context, &request);
+                let call = Call::protobuf(context, &request);
                 let reply = self
                     .forwarder
                     .to_call_node((SERVICE, METHOD), &call, unknown);

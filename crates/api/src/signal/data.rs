@@ -6,7 +6,8 @@ use tandem_rooms::{Data, Sender};
 use tandem_wire::livekit_rtc as wire;
 use wire::data_packet::Value;
 
-/// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription of no agent.
+/// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription whose sender is
+/// not an agent.
 pub(super) fn from_client(
     octets: &[u8],
     is_reliable: bool,
@@ -71,7 +72,7 @@ pub(super) fn from_client(
     })
 }
 
-/// The packet for a client. Callers send keys without one.
+/// The packet for a client. A SIP caller's DTMF key comes without a packet, so one is built.
 pub(super) fn packet(data: &Data) -> Bytes {
     let Some(key) = data.key.filter(|_| data.packet.is_empty()) else {
         return data.packet.clone();

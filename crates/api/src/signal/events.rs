@@ -25,10 +25,10 @@ pub(super) enum Event {
 /// Forwards the events of the room and of the media to a session.
 pub(super) struct EventSink {
     events: mpsc::Sender<Event>,
-    /// The connection that data packets take. They bypass the queue, which other participants must not fill.
+    /// The WebRTC connection for data packets. They bypass the queue, which other participants must not fill.
     pub(super) receiving: OnceLock<(Rtc, PeerId)>,
     /// An event was lost, so that the client no longer knows the state of the room.
-    has_lost: AtomicBool,
+    has_lost_event: AtomicBool,
 }
 
 impl EventSink {
@@ -36,18 +36,18 @@ impl EventSink {
         Self {
             events,
             receiving: OnceLock::new(),
-            has_lost: AtomicBool::new(false),
+            has_lost_event: AtomicBool::new(false),
         }
     }
 
-    pub(super) fn has_lost(&self) -> bool {
-        self.has_lost.load(Ordering::Relaxed)
+    pub(super) fn has_lost_event(&self) -> bool {
+        self.has_lost_event.load(Ordering::Relaxed)
     }
 
     fn post(&self, event: Event) {
         // A closed queue belongs to a session that has ended.
         if let Err(mpsc::error::TrySendError::Full(_)) = self.events.try_send(event) {
-            self.has_lost.store(true, Ordering::Relaxed);
+            self.has_lost_event.store(true, Ordering::Relaxed);
         }
     }
 }

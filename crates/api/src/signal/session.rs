@@ -152,7 +152,7 @@ impl Session {
         let (mut pings, mut renewals) = (interval(PING_INTERVAL), interval(TOKEN_INTERVAL));
         let connects_by = Instant::now() + CONNECT_TIMEOUT;
         let mut resumes_by = Instant::now();
-        while !self.sink.has_lost() {
+        while !self.sink.has_lost_event() {
             let was_open = connection.is_open();
             tokio::select! {
                 request = connection.receive() => match request {

@@ -55,7 +55,7 @@ pub(super) fn new_call(
         ..wire::CreateSipParticipantRequest::default()
     };
     if let Some(participant) = fields.object("participant")? {
-        let participant = Fields::of(participant, "participant.");
+        let participant = Fields::nested(participant, "participant.");
         request.participant_identity = participant.text("id")?.unwrap_or_default().to_owned();
         request.participant_name = participant.text("name")?.unwrap_or_default().to_owned();
     }

@@ -89,7 +89,7 @@ impl VideoSdk {
         }
         let start = |call: &Value| call["start"].as_str().unwrap_or_default().to_owned();
         all.sort_by_key(|call| std::cmp::Reverse(start(call)));
-        Ok((page.of(all.into_iter(), |call| call), None))
+        Ok((page.select(all.into_iter(), |call| call), None))
     }
 
     pub(super) fn get_sip_call(&self, request: &RestRequest<'_>) -> Outcome {

@@ -37,7 +37,7 @@ impl<'a> Fields<'a> {
     }
 
     /// An object in a field; `path` is the field's name and a dot.
-    pub(crate) fn of(object: &'a Map<String, Value>, path: &'static str) -> Self {
+    pub(crate) fn nested(object: &'a Map<String, Value>, path: &'static str) -> Self {
         Self(object, path)
     }
 
@@ -165,7 +165,7 @@ impl<'a> Fields<'a> {
 }
 
 /// Parses each string of a list. Errors name the field and the string.
-pub(crate) fn each<T, E: std::fmt::Display>(
+pub(crate) fn parse_each<T, E: std::fmt::Display>(
     name: &str,
     texts: Option<Vec<&str>>,
     read: impl Fn(&str) -> Result<T, E>,

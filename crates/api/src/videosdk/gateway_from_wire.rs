@@ -1,4 +1,6 @@
 //! Converts a gateway's JSON to a trunk, or to a change of one.
+//!
+//! A *gateway* is VideoSDK's name for a trunk. A trunk's *terms* are its settings that LiveKit's API lacks.
 
 use serde_json::{Map, Value};
 use tandem_control_plane::Vault;
@@ -8,7 +10,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, TrunkTermsUpdate};
 
-use super::fields::{Fields, each, wrong};
+use super::fields::{Fields, parse_each, wrong};
 use super::rule_from_wire::number;
 use crate::ApiError;
 
@@ -51,7 +53,7 @@ impl<'a> Gateway<'a> {
         if name == Some("") {
             return Err(wrong("name", "must not be empty"));
         }
-        let numbers = each("numbers", fields.texts("numbers")?, number)?;
+        let numbers = parse_each("numbers", fields.texts("numbers")?, number)?;
         if numbers.as_ref().is_some_and(Vec::is_empty) {
             return Err(wrong("numbers", "must have at least one number"));
         }
@@ -62,7 +64,7 @@ impl<'a> Gateway<'a> {
             numbers,
             auth: credentials(fields, vault)?,
             encryption: fields.word("mediaEncryption", &ENCRYPTIONS)?,
-            callers: each(
+            callers: parse_each(
                 "allowedNumbers",
                 fields.texts("allowedNumbers")?,
                 CallerPattern::try_new,
@@ -76,7 +78,7 @@ impl<'a> Gateway<'a> {
         })
     }
 
-    fn auth(&mut self) -> Auth {
+    fn take_auth(&mut self) -> Auth {
         let auth = self.auth.take();
         auth.map_or_else(Auth::default, |auth| Auth {
             username: auth.username.into(),
@@ -85,7 +87,7 @@ impl<'a> Gateway<'a> {
         })
     }
 
-    fn terms(&mut self) -> TrunkTerms {
+    fn take_terms(&mut self) -> TrunkTerms {
         TrunkTerms {
             geo_region: self.geo_region.unwrap_or_default().into(),
             tags: self.tags.take().unwrap_or_default(),
@@ -95,8 +97,8 @@ impl<'a> Gateway<'a> {
         }
     }
 
-    /// A change resets the switches and the region if it leaves them out, as in the reference.
-    fn terms_update(&mut self) -> TrunkTermsUpdate {
+    /// A change resets the switches and the region if it leaves them out, as in VideoSDK's reference.
+    fn take_terms_update(&mut self) -> TrunkTermsUpdate {
         TrunkTermsUpdate {
             allowed_callers: None,
             geo_region: Some(self.geo_region.unwrap_or_default().into()),
@@ -118,7 +120,7 @@ pub(super) fn inbound(
     let name = fields.required_text("name")?;
     let mut gateway = Gateway::read(&fields, vault)?;
     let (exact, patterns) = split_callers(gateway.callers.take().unwrap_or_default());
-    let mut terms = gateway.terms();
+    let mut terms = gateway.take_terms();
     terms.allowed_callers = patterns;
     Ok(InboundTrunkSpec {
         name: name.into(),
@@ -126,7 +128,7 @@ pub(super) fn inbound(
         metadata: gateway.metadata.take().unwrap_or_default(),
         allowed_addresses: addresses(&fields)?.unwrap_or_default(),
         allowed_numbers: exact,
-        auth: gateway.auth(),
+        auth: gateway.take_auth(),
         krisp_enabled: gateway.noise_suppression.unwrap_or_default(),
         media: gateway.encryption.map(encrypted),
         media_encryption: gateway.encryption.unwrap_or_default(),
@@ -147,7 +149,7 @@ pub(super) fn inbound_change(
     let (exact, patterns) = callers.map_or((None, None), |(exact, patterns)| {
         (Some(exact), Some(patterns))
     });
-    let mut terms = gateway.terms_update();
+    let mut terms = gateway.take_terms_update();
     terms.allowed_callers = patterns;
     let auth = gateway.auth.take();
     Ok(InboundTrunkUpdate {
@@ -179,7 +181,7 @@ pub(super) fn outbound(
         fields.required_text("address")?,
     );
     let mut gateway = Gateway::read(&fields, vault)?;
-    let mut terms = gateway.terms();
+    let mut terms = gateway.take_terms();
     terms.noise_suppression = gateway.noise_suppression.unwrap_or_default();
     terms.allowed_callers = gateway.callers.take().unwrap_or_default();
     Ok(OutboundTrunkSpec {
@@ -190,7 +192,7 @@ pub(super) fn outbound(
             .unwrap_or(SipTransport::Tls),
         numbers: required_numbers(&mut gateway)?,
         metadata: gateway.metadata.take().unwrap_or_default(),
-        auth: gateway.auth(),
+        auth: gateway.take_auth(),
         media: gateway.encryption.map(encrypted),
         media_encryption: gateway.encryption.unwrap_or_default(),
         terms: terms.boxed(),
@@ -210,7 +212,7 @@ pub(super) fn outbound_change(
     if address == Some("") {
         return Err(wrong("address", "must not be empty"));
     }
-    let mut terms = gateway.terms_update();
+    let mut terms = gateway.take_terms_update();
     terms.noise_suppression = Some(gateway.noise_suppression.unwrap_or_default());
     terms.allowed_callers = gateway.callers.take();
     let auth = gateway.auth.take();
@@ -253,7 +255,7 @@ fn credentials<'a>(
     let Some(auth) = fields.object("auth")? else {
         return Ok(None);
     };
-    let auth = Fields::of(auth, "auth.");
+    let auth = Fields::nested(auth, "auth.");
     let (username, password) = (auth.text("username")?, auth.text("password")?);
     let (Some(username), Some(password)) = (username, password) else {
         return Err(wrong("auth", "must have username and password"));
@@ -275,7 +277,7 @@ fn password(auth: Option<&Credentials<'_>>, stored: &Auth) -> Option<Option<Seal
 
 fn addresses(fields: &Fields<'_>) -> Result<Option<Vec<AllowedAddress>>, ApiError> {
     let texts = fields.texts("allowedAddresses")?;
-    each("allowedAddresses", texts, AllowedAddress::try_new)
+    parse_each("allowedAddresses", texts, AllowedAddress::try_new)
 }
 
 /// Plain numbers are stored where LiveKit's clients see them. If one entry is a pattern, all are stored as patterns.

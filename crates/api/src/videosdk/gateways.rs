@@ -43,7 +43,7 @@ impl VideoSdk {
         let catalog = self.api.plane.catalog();
         let trunks = catalog.inbound_trunks();
         let trunks = trunks.filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.of(trunks, |trunk| writer.inbound(trunk));
+        let page = page.select(trunks, |trunk| writer.inbound(trunk));
         Ok((page, Some(catalog.revision())))
     }
 
@@ -54,7 +54,7 @@ impl VideoSdk {
         let catalog = self.api.plane.catalog();
         let trunks = catalog.outbound_trunks();
         let trunks = trunks.filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.of(trunks, |trunk| writer.outbound(trunk));
+        let page = page.select(trunks, |trunk| writer.outbound(trunk));
         Ok((page, Some(catalog.revision())))
     }
 

@@ -25,7 +25,7 @@ pub(super) fn from_legacy(
     let fields = Fields::new(&object);
     let mut parts: Vec<(&str, Value)> = Vec::new();
     if let Some(dispatch) = fields.object("dispatch")? {
-        let dispatch = Fields::of(dispatch, "dispatch.");
+        let dispatch = Fields::nested(dispatch, "dispatch.");
         parts.extend(dispatch.get("room").map(|room| ("room", room.clone())));
         if let Some(agent) = dispatch.object("agent")? {
             parts.extend(agent.get("id").map(|id| ("agentId", id.clone())));

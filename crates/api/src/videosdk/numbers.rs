@@ -11,7 +11,7 @@ use tandem_model::{Auth, InboundTrunkSpec, OutboundTrunkSpec, PhoneNumber, Stamp
 use tandem_provisioning::{Catalog, Command, InboundTrunkUpdate, OutboundTrunkUpdate};
 
 use super::answer::time;
-use super::fields::{Fields, each, object, wrong};
+use super::fields::{Fields, object, parse_each, wrong};
 use super::gateway_from_wire as from_wire;
 use super::gateway_to_wire::GatewayWriter;
 use super::gateways::{gateway_id, gateway_json, no_gateway};
@@ -38,18 +38,21 @@ impl VideoSdk {
             check_is_free(&catalog, number)?;
         }
         let commands = wanted.commands(&object, self.api.plane.vault())?;
-        // If the catalog changes meanwhile, the client must retry, as in the reference.
+        // If the catalog changes meanwhile, the client must retry, as in VideoSDK's reference.
         let mut context = request.context.clone();
         context.expected_revision.get_or_insert(catalog.revision());
         let receipt = self.api.execute(&context, Command::All(commands)).await;
-        let is_own = request.context.expected_revision.is_none();
-        let receipt = receipt.map_err(|error| match is_own && error.code == Code::Aborted {
-            true => ApiError::new(
-                Code::AlreadyExists,
-                "another change was made at the same time: try again",
-            ),
-            false => error,
-        })?;
+        let is_unconditional = request.context.expected_revision.is_none();
+        let receipt =
+            receipt.map_err(
+                |error| match is_unconditional && error.code == Code::Aborted {
+                    true => ApiError::new(
+                        Code::AlreadyExists,
+                        "another change was made at the same time: try again",
+                    ),
+                    false => error,
+                },
+            )?;
         let now = self.api.plane.catalog();
         let writer = self.gateways();
         let numbers = wanted
@@ -82,12 +85,12 @@ impl VideoSdk {
                 .entry(number.normalized().into_owned())
                 .or_insert(number);
         }
-        let listed = numbers.iter().filter(|(spelled, _)| {
+        let listed = numbers.iter().filter(|(normalized, _)| {
             search
                 .as_ref()
-                .is_none_or(|wanted| spelled.contains(wanted.as_str()))
+                .is_none_or(|wanted| normalized.contains(wanted.as_str()))
         });
-        let page = page.of(listed, |(_, number)| item(&writer, &catalog, number));
+        let page = page.select(listed, |(_, number)| item(&writer, &catalog, number));
         Ok((page, Some(catalog.revision())))
     }
 
@@ -136,15 +139,15 @@ impl VideoSdk {
     pub(super) async fn release_phone_number(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let digits = request.id.strip_prefix(PREFIX).unwrap_or(request.id);
-        let spelled = format!("+{}", digits.trim_start_matches('+'));
-        let number = number(&spelled).map_err(|_| no_number())?;
+        let normalized = format!("+{}", digits.trim_start_matches('+'));
+        let number = number(&normalized).map_err(|_| no_number())?;
         // Releasing an unused number succeeds, so that the request can be repeated.
         let command = Command::ReleaseNumber(number);
         let receipt = self.api.execute(&request.context, command).await?;
         let body = json!({
             "message": "Phone number released successfully",
-            "phoneNumberId": id(&spelled),
-            "e164": spelled,
+            "phoneNumberId": id(&normalized),
+            "e164": normalized,
         });
         Ok((body, Some(receipt.revision)))
     }
@@ -210,10 +213,10 @@ impl<'a> NewNumbers<'a> {
     fn read(object: &'a Map<String, Value>) -> Result<Self, ApiError> {
         let fields = Fields::new(object);
         let name = fields.required_text("name")?;
-        let numbers = each("phoneNumbers", fields.texts("phoneNumbers")?, number)?;
+        let numbers = parse_each("phoneNumbers", fields.texts("phoneNumbers")?, number)?;
         let numbers = numbers.filter(|numbers| !numbers.is_empty());
         let required = |name: &'static str| wrong(name, "is required");
-        // The example in the reference sends a string.
+        // The example in VideoSDK's reference sends a string.
         let is_shared = match fields.get("isShared") {
             Some(Value::String(text)) if text == "true" => true,
             Some(Value::String(text)) if text == "false" => false,
@@ -324,10 +327,10 @@ fn info(catalog: &Catalog, number: &PhoneNumber) -> Value {
         .chain(outbound.map(|trunk| trunk.stamps))
         .chain(rule.map(|rule| rule.stamps))
         .collect();
-    let spelled = number.normalized();
+    let normalized = number.normalized();
     json!({
-        "phoneNumberId": id(&spelled),
-        "e164": spelled,
+        "phoneNumberId": id(&normalized),
+        "e164": normalized,
         "countryCode": null,
         "provider": "other",
         "origin": "SIP Configured",
@@ -338,8 +341,8 @@ fn info(catalog: &Catalog, number: &PhoneNumber) -> Value {
     })
 }
 
-fn id(spelled: &str) -> String {
-    [PREFIX, spelled.trim_start_matches('+')].concat()
+fn id(normalized: &str) -> String {
+    [PREFIX, normalized.trim_start_matches('+')].concat()
 }
 
 fn no_number() -> ApiError {

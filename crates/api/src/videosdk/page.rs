@@ -75,7 +75,11 @@ impl Page {
     }
 
     /// Selects the page from these items, and converts its items to JSON.
-    pub(crate) fn of<T>(self, items: impl Iterator<Item = T>, write: impl Fn(T) -> Value) -> Value {
+    pub(crate) fn select<T>(
+        self,
+        items: impl Iterator<Item = T>,
+        write: impl Fn(T) -> Value,
+    ) -> Value {
         let first = (self.number - 1).saturating_mul(self.length);
         let mut total = 0;
         let mut data = Vec::new();
@@ -110,7 +114,7 @@ mod tests {
             ("page=2&perPage=24", vec![24], 2),
         ] {
             let page = Query::read(query).page().expect("a page");
-            let page = page.of(0..25, |number| json!(number));
+            let page = page.select(0..25, |number| json!(number));
             assert_eq!(page["data"], json!(data), "{query}");
             assert_eq!(page["pageInfo"]["lastPage"], last);
             assert_eq!(page["pageInfo"]["total"], 25);
@@ -119,7 +123,7 @@ mod tests {
             Query::read("")
                 .page()
                 .expect("a page")
-                .of(0..0, |_| json!(0))["pageInfo"]["lastPage"],
+                .select(0..0, |_| json!(0))["pageInfo"]["lastPage"],
             1
         );
         for wrong in ["page=0", "page=x", "perPage=1001", "perPage=-1"] {

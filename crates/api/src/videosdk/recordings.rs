@@ -109,7 +109,7 @@ impl VideoSdk {
             );
             list.page_token = more.next_page_token;
             if list.page_token.is_none() || all.len() > page.end() || read >= MOST_LISTED {
-                return Ok((page.of(all.into_iter(), recording), None));
+                return Ok((page.select(all.into_iter(), recording), None));
             }
         }
     }

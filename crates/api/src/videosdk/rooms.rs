@@ -55,7 +55,7 @@ impl VideoSdk {
         let page = request.query.page()?;
         let names: Vec<&str> = request.query.get("query").into_iter().collect();
         let rooms = self.api.rooms.list_rooms(&names).await;
-        Ok((page.of(rooms.iter(), room), None))
+        Ok((page.select(rooms.iter(), room), None))
     }
 
     pub(super) async fn get_room(&self, request: &RestRequest<'_>) -> Outcome {
@@ -91,7 +91,7 @@ fn departure_timeout(fields: &Fields<'_>) -> Result<u32, ApiError> {
     let Some(config) = fields.object("autoCloseConfig")? else {
         return Ok(0);
     };
-    let config = Fields::of(config, "autoCloseConfig.");
+    let config = Fields::nested(config, "autoCloseConfig.");
     let seconds = config.number("duration", u32::MAX.into())?;
     Ok(u32::try_from(seconds.unwrap_or_default()).unwrap_or(u32::MAX))
 }

@@ -8,7 +8,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{RoutingRuleUpdate, RuleSwitches};
 
-use super::fields::{Fields, each, wrong};
+use super::fields::{Fields, parse_each, wrong};
 use crate::ApiError;
 
 /// A change must have at least one of these fields. `type` and `apiKey` are set when a rule is created.
@@ -110,19 +110,19 @@ fn read(fields: &Fields<'_>, vault: &Vault) -> Result<RoutingRuleUpdate, ApiErro
     let priority = fields.number("priority", u16::MAX.into())?;
     Ok(RoutingRuleUpdate {
         name: name.map(Into::into),
-        numbers: each("phoneNumbers", fields.texts("phoneNumbers")?, number)?,
+        numbers: parse_each("phoneNumbers", fields.texts("phoneNumbers")?, number)?,
         room: room(fields, vault)?,
         agent: agent.map(|agent| agent.filter(|name| !name.is_empty()).map(Into::into)),
         agent_metadata: metadata,
         include_headers: fields.word("includeHeaders", &INCLUDES)?,
         headers: fields.map("headers")?,
         headers_to_attributes: fields.map("headersToAttributes")?,
-        allowed_callers: each(
+        allowed_callers: parse_each(
             "allowedNumbers",
             fields.texts("allowedNumbers")?,
             CallerPattern::try_new,
         )?,
-        allowed_addresses: each(
+        allowed_addresses: parse_each(
             "allowedIpAddresses",
             fields.texts("allowedIpAddresses")?,
             AllowedAddress::try_new,
@@ -172,7 +172,7 @@ fn room(
     let Some(room) = fields.object("room")? else {
         return Ok(None);
     };
-    let room = Fields::of(room, "room.");
+    let room = Fields::nested(room, "room.");
     let id = room
         .nullable_text("id")?
         .flatten()

@@ -42,7 +42,7 @@ impl VideoSdk {
         let filter = Filter::read(&request.query);
         let catalog = self.api.plane.catalog();
         let rules = catalog.dispatch_rules().filter(|rule| filter.matches(rule));
-        let page = page.of(rules, |rule| self.rule_json(rule, request));
+        let page = page.select(rules, |rule| self.rule_json(rule, request));
         Ok((page, Some(catalog.revision())))
     }
 

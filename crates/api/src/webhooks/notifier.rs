@@ -134,6 +134,7 @@ impl Notifier {
     }
 
     fn report_call(&self, event: CallEvent, call: &CallRecord, at: Timestamp) {
+        // The call as it is reported if this node stops or is killed before the call ends.
         let lost = (event != CallEvent::Ended).then(|| CallRecord {
             state: CallState::Ended,
             reason: Some(ReasonCode::NodeLost),
@@ -182,7 +183,7 @@ impl Notifier {
 
     fn send(&self, event: Option<Event>, subject: Option<Subject>, at: Timestamp) {
         let deliveries = event.map(|event| {
-            let receivers = self.subscribers.of(&event);
+            let receivers = self.subscribers.receivers_of(&event);
             event.into_deliveries(receivers, at)
         });
         self.webhooks.send(deliveries.unwrap_or_default(), subject);

@@ -83,7 +83,7 @@ impl Api {
         method: &str,
         request: &impl Message,
     ) -> (Vec<Reply>, u32) {
-        let call = Call::of(context, request);
+        let call = Call::protobuf(context, request);
         let replies = self
             .forwarder
             .ask_other_nodes((SERVICE, method), &call)

@@ -52,7 +52,7 @@ impl Subscribers {
     }
 
     /// The names of the receivers that want an event.
-    pub(super) fn of(&self, event: &Event) -> Vec<String> {
+    pub(super) fn receivers_of(&self, event: &Event) -> Vec<String> {
         match event.format {
             Format::LiveKit if self.events.contains(&&*event.name) => {
                 self.url_by_name.keys().cloned().collect()

@@ -10,7 +10,7 @@ use tandem_model::{Webhook, WebhookEvent, WebhookId, WebhookSpec, WebhookUrl};
 use tandem_provisioning::{Command, Event, texts};
 
 use super::answer::time;
-use super::fields::{Fields, each, object, wrong};
+use super::fields::{Fields, object, parse_each, wrong};
 use crate::api::recorded_or_stored;
 use crate::auth::Grant;
 use crate::videosdk::request::{Outcome, RestRequest};
@@ -42,7 +42,7 @@ impl VideoSdk {
             let url = webhook.spec.url.without_tokens().as_str().to_lowercase();
             search.as_ref().is_none_or(|wanted| url.contains(wanted))
         });
-        let page = page.of(found, |found| webhook(found));
+        let page = page.select(found, |found| webhook(found));
         Ok((page, Some(catalog.revision())))
     }
 
@@ -91,7 +91,7 @@ fn spec(vault: &Vault, body: &[u8]) -> Result<WebhookSpec, ApiError> {
     let fields = Fields::new(&object);
     let url = fields.required_text("url")?;
     let url = WebhookUrl::try_new(url).map_err(|error| wrong("url", error))?;
-    let events = each("events", fields.texts("events")?, WebhookEvent::try_new)?;
+    let events = parse_each("events", fields.texts("events")?, WebhookEvent::try_new)?;
     let events =
         events.ok_or_else(|| wrong("events", "is required: send an array of event names"))?;
     let shown = url.without_tokens();
