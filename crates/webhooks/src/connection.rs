@@ -82,8 +82,8 @@ impl Connection {
 
     /// Whether the connection is open and leads to the host of this URL.
     pub(crate) fn connects_to(&self, url: &WebhookUrl) -> bool {
-        let is_there = self.to.authority() == url.authority();
-        is_there && self.to.is_secure() == url.is_secure() && self.requests.is_ready()
+        let is_same_authority = self.to.authority() == url.authority();
+        is_same_authority && self.to.is_secure() == url.is_secure() && self.requests.is_ready()
     }
 
     /// Sends a request, and returns the status of the response. The connection is unusable after an error.

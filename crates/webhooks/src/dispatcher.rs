@@ -52,6 +52,7 @@ impl Dispatcher {
 
     /// Runs until `stop` has changed and all remaining deliveries wait for a retry.
     pub(crate) async fn run(mut self, mut stop: watch::Receiver<()>) {
+        // The writer releases sequence numbers after it has tried to store them. Later deliveries must wait.
         let mut released = self.shared.released.subscribe();
         let mut reports = interval(REPORT_INTERVAL);
         let mut is_stopping = false;

@@ -1,3 +1,7 @@
+//! The state of deliveries in memory. A *delivery* is one event for one receiver. A *subject* is a room, call or other
+//! object whose end must be reported even after a crash. A delivery that is *set aside* has the state `Failed`, and
+//! waits for an operator to resend it.
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::RangeBounds;
 

@@ -53,7 +53,7 @@ impl Writer {
                     let path = self.shared.config.journal.clone();
                     syncs.spawn_blocking(move || Journal::sync(&path));
                 }
-                Some(Ok(synced)) = syncs.join_next() => self.check(synced),
+                Some(Ok(synced)) = syncs.join_next() => self.record_failure(synced),
                 _ = stop.changed() => break,
             }
         }
@@ -64,7 +64,7 @@ impl Writer {
     async fn on_thread(mut self, step: fn(&mut Self) -> io::Result<()>) -> Self {
         let running = spawn_blocking(move || {
             let result = step(&mut self);
-            self.check(result);
+            self.record_failure(result);
             self
         });
         running.await.expect("a write does not panic")
@@ -110,7 +110,7 @@ impl Writer {
         Journal::sync(&self.shared.config.journal)
     }
 
-    fn check(&mut self, result: io::Result<()>) {
+    fn record_failure(&mut self, result: io::Result<()>) {
         if let Err(error) = result
             && !std::mem::replace(&mut self.has_failed, true)
         {
