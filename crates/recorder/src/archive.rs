@@ -208,11 +208,11 @@ impl Archive {
                 (recording.status, recording.error) = (Status::Complete, None);
                 self.publish(RecordingEvent::Ended, &recording).await;
                 if let Err(error) = tokio::fs::remove_file(local).await {
-                    recording.report("delete", &error);
+                    recording.report_fault("delete", &error);
                 }
             }
             Err(error) => {
-                recording.report("upload", &error);
+                recording.report_fault("upload", &error);
                 if recording.error.is_none() {
                     recording.error =
                         Some(format!("the upload failed and will be repeated: {error}"));
@@ -226,7 +226,7 @@ impl Archive {
     async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
         let bucket = self.bucket(recording)?;
         let store = self.connect(&bucket).await?;
-        match store.head(&key(recording)?).await {
+        match store.head(&object_key(recording)?).await {
             Ok(_) => recording.make_name_unique(),
             // Credentials that may only write cannot find an earlier object, which is then replaced.
             Err(
@@ -239,7 +239,7 @@ impl Archive {
             false => format!("audio/{}", recording.format.extension()),
         };
         let file = tokio::fs::File::open(&recording.location).await?;
-        bucket::upload(&store, &key(recording)?, file, content_type).await?;
+        bucket::upload(&store, &object_key(recording)?, file, content_type).await?;
         Ok(format!("{}/{}", bucket.url(), recording.file_name()))
     }
 
@@ -252,7 +252,7 @@ impl Archive {
         let recording = self.get(id).await?;
         self.delete_file(&recording)
             .await
-            .inspect_err(|error| recording.report("delete", error))?;
+            .inspect_err(|error| recording.report_fault("delete", error))?;
         self.with_index(move |index| index.remove(id)).await?;
         Ok(recording)
     }
@@ -263,7 +263,7 @@ impl Archive {
             return blocking(move || delete_local(&recording)).await;
         }
         let store = self.connect(&self.bucket(recording)?).await?;
-        match store.delete(&key(recording)?).await {
+        match store.delete(&object_key(recording)?).await {
             Err(object_store::Error::NotFound { .. }) => Ok(()),
             deleted => Ok(deleted?),
         }
@@ -294,7 +294,10 @@ impl Archive {
         }
         if recording.is_in_bucket() {
             let store = self.connect(&self.bucket(recording)?).await?;
-            return Ok(store.get_range(&key(recording)?, range).await?.into());
+            return Ok(store
+                .get_range(&object_key(recording)?, range)
+                .await?
+                .into());
         }
         let path = recording.location.clone();
         blocking(move || {
@@ -332,7 +335,7 @@ impl Archive {
     }
 }
 
-fn key(recording: &Recording) -> io::Result<Key> {
+fn object_key(recording: &Recording) -> io::Result<Key> {
     Key::parse(recording.file_name()).map_err(io::Error::other)
 }
 

@@ -67,6 +67,7 @@ impl AudioFile {
 
     /// Writes the added audio, then the header that states its length. After an error, the next call writes both.
     pub(crate) fn flush(&mut self, is_last: bool) -> io::Result<()> {
+        // The last flush may be repeated after an error, but the encoder must end its stream only once.
         if !std::mem::replace(&mut self.has_ended, is_last) {
             let octets = self.encoder.take(is_last);
             self.append(octets);
@@ -74,7 +75,7 @@ impl AudioFile {
         check_space(&self.file)?;
         self.file.write_all_at(&self.pending, self.written)?;
         self.written += std::mem::take(&mut self.pending).len() as u64;
-        let header = self.stored(self.header_position, self.encoder.header());
+        let header = self.seal_if_encrypted(self.header_position, self.encoder.header());
         self.file.write_all_at(&header, self.header_position)
     }
 
@@ -85,10 +86,11 @@ impl AudioFile {
 
     fn append(&mut self, octets: Vec<u8>) {
         let position = self.written + self.pending.len() as u64;
-        self.pending.extend(self.stored(position, octets));
+        self.pending
+            .extend(self.seal_if_encrypted(position, octets));
     }
 
-    fn stored(&self, position: u64, octets: Vec<u8>) -> Vec<u8> {
+    fn seal_if_encrypted(&self, position: u64, octets: Vec<u8>) -> Vec<u8> {
         match &self.cipher {
             Some(cipher) => cipher.seal(position, &octets),
             None => octets,

@@ -1,3 +1,7 @@
+//! The index of recordings. An entry begins in the folder `open`. Once it is *final* (complete or failed), it is saved
+//! in the folder of its day. *Closing* removes the copy in `open` after the end has been reported, so a crash between
+//! the two steps repeats the report.
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -44,7 +48,7 @@ impl Index {
         };
         let mut unsaved = self.unsaved();
         if unsaved.insert(recording.id, recording.clone()).is_none() {
-            recording.report("index", &error);
+            recording.report_fault("index", &error);
         }
         if unsaved.len() > MAX_UNSAVED {
             unsaved.pop_first();

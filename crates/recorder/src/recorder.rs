@@ -262,6 +262,7 @@ impl RecorderOwner {
                 }
                 Some(session) = self.sessions.recv() => drop(sessions.spawn(session.run())),
                 Some(ended) = sessions.join_next() => {
+                    // `has_changed` fails once a session has ended and dropped its sender.
                     self.recorder.live().retain(|_, live| live.saved.has_changed().is_ok());
                     if let Ok(Recording { id, status: Status::Uploading, .. }) = ended
                         && uploads.len() < MAX_WAITING_UPLOADS

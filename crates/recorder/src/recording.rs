@@ -11,6 +11,7 @@ use crate::{Bucket, Format, Layout, RecordingId, SampleRate};
 /// A request to start a recording.
 pub struct Request {
     pub room: RoomName,
+    /// The room, call, participant or track that is recorded.
     pub subject: Subject,
     pub layout: Layout,
     pub format: Format,
@@ -131,7 +132,7 @@ impl Recording {
     }
 
     /// Logs and counts a failed step.
-    pub(crate) fn report(&self, step: &'static str, error: &std::io::Error) {
+    pub(crate) fn report_fault(&self, step: &'static str, error: &std::io::Error) {
         instruments::recording_fault(step);
         // The full text of a store's error has the file's name, which may contain a phone number.
         tracing::error!(recording = %self.id, step, cause = %error.kind(), "a recording has a fault: `tandem recording list` shows it");

@@ -41,7 +41,7 @@ impl Session {
         match self.archive.create_file(&mut recording).await {
             Ok(file) => self.record(Arc::new(file), &mut recording).await,
             Err(error) => {
-                recording.report("start", &error);
+                recording.report_fault("start", &error);
                 recording.error = Some(format!(
                     "the file cannot be created: {error}: check `recordings.dir`"
                 ));
@@ -129,7 +129,7 @@ impl Session {
                 .and(blocking(move || file.sync_data()).await.map_err(Arc::new))
                 .err();
             if let (Some(error), None) = (&error, &recording.error) {
-                recording.report("write", error);
+                recording.report_fault("write", error);
             }
             let event = if recording.status == Status::Starting {
                 RecordingEvent::Started
