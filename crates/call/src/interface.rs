@@ -5,10 +5,10 @@ use tandem_model::ReasonCode;
 pub enum Input {
     /// The participant has joined the room.
     Entered {
-        /// Whether another participant is in the room.
+        /// Whether the condition of `Heard` is already met.
         heard: bool,
     },
-    /// Another participant joined the room.
+    /// A participant that can listen has joined the room. With a wait policy, an agent or a person publishes audio.
     Heard,
     /// The caller's agent has left the room.
     Unattended,

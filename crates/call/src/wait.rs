@@ -1,3 +1,5 @@
+//! Tracks how long a caller has been without an attendant: an agent or a person that publishes audio in its room.
+
 use std::time::{Duration, Instant};
 
 use tandem_model::WaitPolicy;
@@ -31,12 +33,12 @@ impl Wait {
 
     /// The caller has entered a room without an attendant. Returns whether the wait begins: it may be running already.
     pub(crate) fn begin(&mut self, now: Instant) -> bool {
-        self.wait_after(State::Entering, now) || self.resume(now)
+        self.begin_if_in(State::Entering, now) || self.resume(now)
     }
 
     /// The agent has left. Returns whether the wait begins again.
     pub(crate) fn resume(&mut self, now: Instant) -> bool {
-        self.wait_after(State::Attended, now)
+        self.begin_if_in(State::Attended, now)
     }
 
     /// An attendant is there. Returns whether the caller was waiting.
@@ -54,7 +56,7 @@ impl Wait {
         }
     }
 
-    fn wait_after(&mut self, expected: State, now: Instant) -> bool {
+    fn begin_if_in(&mut self, expected: State, now: Instant) -> bool {
         let begins = self.state == expected;
         if begins {
             self.state = State::WaitingSince(now);
