@@ -21,7 +21,7 @@ use crate::offer::accept_offer;
 
 impl Gateway {
     /// The call whose tag a request has in `To`.
-    fn named(&self, request: &Message) -> Option<Slot> {
+    fn slot_by_to_tag(&self, request: &Message) -> Option<Slot> {
         let to = request.to().ok()?;
         let tag = std::str::from_utf8(to.tag()?).ok()?;
         self.slot_by_tag.get(tag).copied()
@@ -36,22 +36,22 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> Option<Slot> {
-        let slot = self.named(request);
+        let slot = self.slot_by_to_tag(request);
         let Some((slot, call)) = slot.and_then(|slot| Some((slot, self.calls.get_mut(slot)?)))
         else {
-            let why = why(DialogError::Elsewhere);
+            let why = refusal_for(DialogError::Elsewhere);
             Self::refuse_request(tx, why, &[], endpoint, now);
             return None;
         };
         if call.dialog_of(request).is_some()
-            && !self.is_from_peer(slot, request, (tx, flow), endpoint, now)
+            && !self.verify_peer_or_refuse(slot, request, (tx, flow), endpoint, now)
         {
             return None;
         }
         let call = self.calls.get_mut(slot)?;
         if let Err(error) = call.accept(request, flow) {
             // The request is forged, or the peer has lost its tag: worth a notice in the record.
-            let why = why(error);
+            let why = refusal_for(error);
             let calls = self.services.plane.calls();
             calls.update(&call.id, |record| record.notice(why.1));
             Self::refuse_request(tx, why, &[], endpoint, now);
@@ -146,7 +146,7 @@ impl Gateway {
     ) {
         let call = self.calls.get_mut(slot);
         if let Some(call) = call
-            && call.dtmf.is_new(source, key, now)
+            && call.dtmf.register_press(source, key, now)
         {
             // Before the call is in a room, keys belong to its PIN.
             match &call.participant {
@@ -187,7 +187,7 @@ impl Gateway {
             return;
         };
         let Some(call) = self.calls.get_mut(slot) else {
-            let why = why(DialogError::Elsewhere);
+            let why = refusal_for(DialogError::Elsewhere);
             return Self::refuse_request(tx, why, &[], endpoint, now);
         };
         let is_settled = match &call.side {
@@ -203,11 +203,11 @@ impl Gateway {
         if !call.state_machine.is_answered() || !is_settled {
             return Self::refuse_early(call, tx, endpoint, now);
         }
-        if call.asking.is_inviting() {
+        if call.requests.is_inviting() {
             let why = (491, ReasonCode::RequestPending);
             return Self::refuse_request(tx, why, &[], endpoint, now);
         }
-        let timer = match call.session.renewed(invite, now) {
+        let timer = match call.session.handle_refresh(invite, now) {
             Ok(fields) => fields,
             Err(least) => {
                 let least = least.to_string();
@@ -229,7 +229,7 @@ impl Gateway {
         if invite.method() == Method::Invite {
             self.slot_by_invite.insert(tx, slot);
         }
-        let described = call.renewed(invite, flow);
+        let described = call.refresh_dialog(invite, flow);
         let contact = call.contact();
         let mut reply = Reply::new(200)
             .header("Contact", &contact)
@@ -270,7 +270,13 @@ impl Gateway {
         now: Instant,
     ) {
         let Some(call) = self.calls.get_mut(slot) else {
-            return Self::refuse_request(tx, why(DialogError::Elsewhere), &[], endpoint, now);
+            return Self::refuse_request(
+                tx,
+                refusal_for(DialogError::Elsewhere),
+                &[],
+                endpoint,
+                now,
+            );
         };
         let tag = update.from().ok().and_then(|from| from.tag());
         let tag = tag.unwrap_or_default();
@@ -319,7 +325,7 @@ impl Gateway {
 }
 
 /// Status and reason for a request that fits no dialog.
-pub(crate) fn why(error: DialogError) -> (u16, ReasonCode) {
+pub(crate) fn refusal_for(error: DialogError) -> (u16, ReasonCode) {
     let reason = match error {
         DialogError::Elsewhere => ReasonCode::NoDialog,
         DialogError::OutOfOrder => ReasonCode::OutOfOrder,
@@ -329,7 +335,7 @@ pub(crate) fn why(error: DialogError) -> (u16, ReasonCode) {
 
 impl LiveCall {
     /// Updates the dialog from an accepted re-INVITE or UPDATE, and returns the SDP of its 2xx.
-    fn renewed(&mut self, invite: &Message, flow: Flow) -> Option<String> {
+    fn refresh_dialog(&mut self, invite: &Message, flow: Flow) -> Option<String> {
         if let Some(dialog) = self.dialog() {
             dialog.refresh(invite);
             if dialog.move_to(flow) {

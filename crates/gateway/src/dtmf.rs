@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 /// A key that is detected in the audio and signalled within this time counts once. INFO may follow only when the key is
 /// released.
-const SAME: Duration = Duration::from_secs(2);
+const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
 
 /// How DTMF arrives from the peer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,7 +27,7 @@ pub(crate) struct DtmfFilter {
 impl DtmfFilter {
     /// Whether this is a new key press. Once the peer has signalled a key, only keys that arrive in the same way count.
     /// Tones stop counting then, because a voice may be mistaken for a key and must not displace the signalled ones.
-    pub(crate) fn is_new(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
+    pub(crate) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
         if source == DtmfSource::Tone {
             let is_new = self.source.is_none();
             self.heard = is_new.then_some((key, now));
@@ -35,8 +35,9 @@ impl DtmfFilter {
         }
         let first = *self.source.get_or_insert(source);
         let heard = self.heard.take();
-        let is_same = heard
-            .is_some_and(|(heard, at)| heard == key && now.saturating_duration_since(at) <= SAME);
+        let is_same = heard.is_some_and(|(heard, at)| {
+            heard == key && now.saturating_duration_since(at) <= DUPLICATE_WINDOW
+        });
         first == source && !is_same
     }
 }
@@ -101,7 +102,7 @@ mod tests {
         for (what, pressed, counted) in table {
             let mut keys = DtmfFilter::default();
             let new = pressed.iter().filter(|(source, key, ms)| {
-                keys.is_new(*source, *key, start + Duration::from_millis(*ms))
+                keys.register_press(*source, *key, start + Duration::from_millis(*ms))
             });
             let new: String = new.map(|(_, key, _)| *key).collect();
             assert_eq!(new, counted, "{what}");

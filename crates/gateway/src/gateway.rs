@@ -1,3 +1,9 @@
+//! Routes SIP events, commands and timers to calls.
+//!
+//! A slot is the key of a call in this gateway. Other threads know it as a number, the cookie. An owner is a number
+//! that the SIP stack returns with the outcome of our request: it identifies a call, a pending BYE, a recording
+//! session or a task of the trunk monitor. A leg is a call's RTP stream in the media engine.
+
 use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -39,7 +45,9 @@ pub struct Gateway {
     pub(crate) cluster: Cluster,
     pub(crate) command_sender: CommandSender<GatewayCommand>,
     pub(crate) calls: SlotMap<Slot, Box<LiveCall>>,
+    /// Calls by our dialog tag, which is the call's id.
     pub(crate) slot_by_tag: HashMap<Box<str>, Slot, RandomState>,
+    /// Calls by their received INVITEs and re-INVITEs, until the ACK arrives or times out.
     pub(crate) slot_by_invite: HashMap<ServerTx, Slot, RandomState>,
     pub(crate) deadlines: Deadlines<Slot>,
     pub(crate) nonces: NonceKeeper,
@@ -70,7 +78,7 @@ pub struct Services {
     pub refused: RefusedNetworks,
 }
 
-/// A command or an event from another thread.
+/// A command or an event from another thread. A leading `u64` is the number of the call's slot.
 #[derive(Debug)]
 pub enum GatewayCommand {
     /// An event of a media leg.
@@ -295,7 +303,7 @@ impl TransactionUser for Gateway {
             }
             Event::Accepted { tx, message, flow } => {
                 let slot = self.slot_by_invite.get(&tx).copied();
-                let refusal = slot.and_then(|slot| self.confirmed(slot, &message, flow));
+                let refusal = slot.and_then(|slot| self.handle_ack(slot, &message, flow));
                 self.feed_invite(tx, Input::Acked, endpoint, now);
                 if let (Some(slot), Some(refusal)) = (slot, refusal) {
                     self.feed(slot, refusal, endpoint, now);

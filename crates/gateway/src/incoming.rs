@@ -169,7 +169,7 @@ impl Gateway {
 
     /// Handles the ACK of our 200. If the 200 had our offer, the ACK must bring the answer (RFC 3261 §13.2.2.4), else a
     /// new call ends. In a running call, only the peer may bring it.
-    pub(crate) fn confirmed(&mut self, slot: Slot, ack: &Message, flow: Flow) -> Option<Input> {
+    pub(crate) fn handle_ack(&mut self, slot: Slot, ack: &Message, flow: Flow) -> Option<Input> {
         let call = self.calls.get_mut(slot)?;
         self.services.note_repair(&call.id, ack);
         self.services.media_confirmed(call);

@@ -348,7 +348,7 @@ impl Gateway {
                 trunk: decision.trunk.clone(),
                 rule: Arc::clone(rule),
             })),
-            asking: DialogClient::new(owner(slot), None, 0),
+            requests: DialogClient::new(owner(slot), None, 0),
             flow: intake.flow,
             facts,
             peer_addresses: Vec::new(),

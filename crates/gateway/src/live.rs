@@ -32,7 +32,7 @@ pub(crate) struct LiveCall {
     pub(crate) state_machine: Call,
     pub(crate) side: Side,
     /// Our requests in the dialog.
-    pub(crate) asking: DialogClient,
+    pub(crate) requests: DialogClient,
     pub(crate) flow: Flow,
     pub(crate) facts: Facts,
     pub(crate) media: CallMedia,
@@ -51,6 +51,7 @@ pub(crate) struct LiveCall {
     pub(crate) referral: Option<Box<LiveReferral>>,
     pub(crate) began: Instant,
     pub(crate) deadline: Option<Instant>,
+    /// The final response status of the INVITE; 0 before there is one.
     pub(crate) final_status: u16,
     /// Why the call ended. Set while the media leg closes and reports its statistics.
     pub(crate) closing: Option<ReasonCode>,
@@ -68,7 +69,7 @@ pub(crate) enum Side {
 /// State of an inbound call.
 pub(crate) struct Inbound {
     pub(crate) dialog: Dialog,
-    /// The INVITE, until its final response is acknowledged.
+    /// The INVITE that created the dialog. Kept until the call is released.
     pub(crate) invite: Option<ServerTx>,
     /// Reliable provisional responses, if the caller requires them and no final response was sent.
     pub(crate) reliable: Option<Reliable>,
@@ -136,7 +137,7 @@ impl LiveCall {
         }
     }
 
-    /// The INVITE of an inbound call, until its final response is acknowledged.
+    /// The INVITE that created the dialog of an inbound call.
     pub(crate) fn invite(&self) -> Option<ServerTx> {
         match &self.side {
             Side::Inbound(inbound) => inbound.invite,
@@ -198,11 +199,11 @@ impl LiveCall {
             Side::Inbound(inbound) => Some(&mut inbound.dialog),
             Side::Outbound(outbound) => outbound.dialog(),
         };
-        dialog.is_some_and(|dialog| self.asking.ask(dialog, ask, endpoint, now).is_ok())
+        dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
     }
 
     /// Handles the response to a request of [`Self::ask`].
-    pub(crate) fn asked(
+    pub(crate) fn handle_response(
         &mut self,
         tx: ClientTx,
         response: Message,
@@ -213,7 +214,7 @@ impl LiveCall {
             Side::Inbound(inbound) => &mut inbound.dialog,
             Side::Outbound(outbound) => outbound.dialog()?,
         };
-        self.asking
+        self.requests
             .handle_response(tx, response, dialog, endpoint, now)
     }
 

@@ -313,7 +313,7 @@ impl Gateway {
             id,
             state_machine: Call::Outbound(OutboundCall::new(config, now)),
             side: Side::Outbound(Box::new(outbound)),
-            asking: DialogClient::new(owner(slot), None, rand::random()),
+            requests: DialogClient::new(owner(slot), None, rand::random()),
             flow,
             facts,
             peer_addresses: Vec::new(),
@@ -533,7 +533,7 @@ impl crate::Services {
         } = answered;
         let mut made = header_attributes(|| message.all_headers(), call.header_rules());
         made.insert("sip.callTag".into(), headers::text(dialog.remote_tag()));
-        call.asking = DialogClient::new(owner(slot), digest, rand::random());
+        call.requests = DialogClient::new(owner(slot), digest, rand::random());
         call.session = Session::of_answer(&message, now);
         call.flow = flow;
         self.trust_peer(call);

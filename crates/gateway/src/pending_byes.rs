@@ -1,4 +1,6 @@
 //! BYEs that wait for their responses. Their calls are over already, or go on with another peer.
+//!
+//! An owner is a number that the SIP stack returns with each response or failure of a request. Each BYE has its own.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -29,7 +31,7 @@ pub(crate) struct PendingByes {
 
 struct PendingBye {
     dialog: Dialog,
-    asking: DialogClient,
+    requests: DialogClient,
     origin: Option<Origin>,
     /// Ends with the response.
     _span: Span,
@@ -56,11 +58,13 @@ impl PendingByes {
         let owner = OWNER_KIND << 32 | u64::from(self.count);
         let mut pending = PendingBye {
             dialog,
-            asking: call.asking.successor(owner),
+            requests: call.requests.successor(owner),
             origin: call.origin(),
             _span: spans::bye(call.spans.call(), "tandem"),
         };
-        let sent = pending.asking.ask(&mut pending.dialog, bye, endpoint, now);
+        let sent = pending
+            .requests
+            .ask(&mut pending.dialog, bye, endpoint, now);
         if sent.is_ok() && self.by_owner.len() < MAX_PENDING {
             self.by_owner.insert(owner, pending);
         }
@@ -103,11 +107,13 @@ impl Gateway {
         let Some(pending) = self.byes.by_owner.get_mut(&owner) else {
             return;
         };
-        let PendingBye { dialog, asking, .. } = pending;
-        if let Some(login) = login.filter(|_| asking.has_no_login()) {
-            asking.log_in(login);
+        let PendingBye {
+            dialog, requests, ..
+        } = pending;
+        if let Some(login) = login.filter(|_| requests.has_no_login()) {
+            requests.log_in(login);
         }
-        let asked = asking.handle_response(tx, response, dialog, endpoint, now);
+        let asked = requests.handle_response(tx, response, dialog, endpoint, now);
         if asked.is_some() {
             self.byes.remove(owner);
         }
@@ -116,7 +122,7 @@ impl Gateway {
     /// A BYE got no response, although its transaction has repeated it.
     pub(crate) fn bye_failed(&mut self, (owner, tx): (u64, ClientTx), failure: Failure) {
         let pending = self.byes.by_owner.get_mut(&owner);
-        if pending.is_some_and(|one| one.asking.handle_failure(tx, failure).is_some()) {
+        if pending.is_some_and(|one| one.requests.handle_failure(tx, failure).is_some()) {
             self.byes.remove(owner);
         }
     }

@@ -59,7 +59,7 @@ impl Gateway {
 
     /// Whether a request for this call comes from its peer. Other senders get a challenge if the trunk has a password,
     /// else 403.
-    pub(crate) fn is_from_peer(
+    pub(crate) fn verify_peer_or_refuse(
         &mut self,
         slot: Slot,
         request: &Message,

@@ -36,7 +36,9 @@ impl Session {
         let agreed = match SessionTimer::of_request(invite, now) {
             SessionAnswer::TooSmall(least) => return Err(least),
             SessionAnswer::Agreed(agreed, _) => Some(agreed),
-            SessionAnswer::None => usual.filter(|_| takes_timers(invite)).map(asked),
+            SessionAnswer::None => usual
+                .filter(|_| takes_timers(invite))
+                .map(refreshed_by_caller),
         };
         Ok(Self {
             timer: None,
@@ -70,7 +72,7 @@ impl Session {
     ///
     /// # Errors
     /// The `Min-SE` value of a 422 response.
-    pub(crate) fn renewed(
+    pub(crate) fn handle_refresh(
         &mut self,
         request: &Message,
         now: Instant,
@@ -98,7 +100,7 @@ impl Session {
 pub(crate) fn timer_request_fields(interval: Duration) -> [(String, String); 2] {
     let expires = SessionExpires {
         refresher: None,
-        ..asked(interval)
+        ..refreshed_by_caller(interval)
     };
     [
         ("Session-Expires".to_owned(), expires.value()),
@@ -107,7 +109,7 @@ pub(crate) fn timer_request_fields(interval: Duration) -> [(String, String); 2] 
 }
 
 /// A timer that the caller refreshes.
-fn asked(interval: Duration) -> SessionExpires {
+fn refreshed_by_caller(interval: Duration) -> SessionExpires {
     let interval_s = u32::try_from(interval.as_secs()).unwrap_or(u32::MAX);
     SessionExpires {
         interval_s: interval_s.max(MIN_SE_S),

@@ -46,7 +46,7 @@ impl Gateway {
             Ok(slot) => slot,
             Err(refused) => return self.refuse(intake, None, &refused, endpoint, now),
         };
-        if !self.may_take_over(slot, intake, endpoint, now) {
+        if !self.authorize_or_refuse(slot, intake, endpoint, now) {
             return;
         }
         match self.prepare_replacement(slot, intake) {
@@ -115,8 +115,8 @@ impl Gateway {
     }
 
     /// Whether the sender may take over the call. The peer's host may; other hosts must be admitted for a call with the
-    /// same numbers.
-    fn may_take_over(
+    /// same numbers. On `false`, the INVITE has been challenged or refused.
+    fn authorize_or_refuse(
         &mut self,
         slot: Slot,
         intake: &Intake<'_>,
@@ -221,7 +221,7 @@ impl Gateway {
         self.services.capture.end(call.sip_call_id());
         self.services.end_transfer(call);
         let was_answered = call.state_machine.is_answered();
-        call.asking = DialogClient::new(owner(slot), None, rand::random());
+        call.requests = DialogClient::new(owner(slot), None, rand::random());
         call.referral = None;
         call.flow = intake.flow;
         call.media.trust = Trust::Unconfirmed;

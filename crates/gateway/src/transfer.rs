@@ -148,11 +148,11 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
-        if let Some(login) = login.filter(|_| call.asking.has_no_login()) {
-            call.asking.log_in(login);
+        if let Some(login) = login.filter(|_| call.requests.has_no_login()) {
+            call.requests.log_in(login);
         }
         call.media.liveness.signalled(now);
-        let asked = call.asked(tx, response.clone(), endpoint, now);
+        let asked = call.handle_response(tx, response.clone(), endpoint, now);
         let Some(RequestOutcome::Answered { method, message }) = asked else {
             return;
         };
@@ -206,7 +206,7 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
-        let Some(RequestOutcome::Failed { method, .. }) = call.asking.handle_failure(tx, failure)
+        let Some(RequestOutcome::Failed { method, .. }) = call.requests.handle_failure(tx, failure)
         else {
             return;
         };

@@ -1,4 +1,7 @@
 //! Monitors the providers of outbound trunks by OPTIONS, and registers trunks with their registrars.
+//!
+//! An owner is a number that the SIP stack returns with each response or failure of a request. Each probe and
+//! registration has its own.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::net::IpAddr;

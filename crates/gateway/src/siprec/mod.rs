@@ -1,6 +1,9 @@
 //! Sends the audio of calls to an external recorder, as a session recording client (RFC 7866).
 //!
 //! A recording session never passes an input to its call, so a failing recorder cannot harm the call.
+//!
+//! An owner is a number that the SIP stack returns with each response or failure of a request. Each session has its
+//! own.
 
 mod metadata;
 mod session;
