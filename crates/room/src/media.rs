@@ -1,4 +1,7 @@
 //! Tracks and the media paths between participants.
+//!
+//! The mix is the sum of the room's audio tracks, for phones and recorders. Clients receive single tracks. `index` is
+//! a participant's place in the room, and `position` a track's place among those of its publisher.
 
 use std::collections::BTreeSet;
 
@@ -72,7 +75,7 @@ impl Room {
         participant.version += 1;
         self.add_track(index, track);
         self.update_mix();
-        self.show(index);
+        self.announce_change(index);
         Ok(())
     }
 
@@ -90,7 +93,7 @@ impl Room {
         participant.version += 1;
         let track = participant.tracks.remove(position);
         self.disconnect(index, track);
-        self.show(index);
+        self.announce_change(index);
         Ok(())
     }
 
@@ -111,7 +114,7 @@ impl Room {
             participant.version += 1;
             let track = track.clone();
             self.outputs.push(Output::SetMuted { track, is_muted });
-            self.show(index);
+            self.announce_change(index);
         }
         Ok(())
     }
@@ -265,7 +268,7 @@ impl Room {
             self.outputs
                 .push(Output::Left(Box::new(changed.info()), Departure::Left));
         }
-        self.show(index);
+        self.announce_change(index);
         Ok(())
     }
 

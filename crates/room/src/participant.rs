@@ -121,7 +121,7 @@ pub(crate) struct Participant {
     pub(crate) version: u32,
     /// Whether another participant that may subscribe has been in the room at the same time.
     pub(crate) is_heard: bool,
-    /// Whether only an attendant makes this caller heard.
+    /// Whether the caller has a wait policy. Then `is_heard` requires an attendant: an agent or a person with audio.
     pub(crate) needs_attendant: bool,
     /// Whether the participant is connected to the room's mix.
     pub(crate) hears_mix: bool,

@@ -124,7 +124,7 @@ impl Room {
         self.publish_allowed(index, tracks);
         self.update_mix();
         self.notify_heard(index);
-        self.show(index);
+        self.announce_change(index);
         if self.participants[index].is_recorder() {
             self.show_room();
         }
@@ -194,7 +194,7 @@ impl Room {
             }
         }
         participant.version += 1;
-        self.show(index);
+        self.announce_change(index);
         Ok(())
     }
 
@@ -217,7 +217,7 @@ impl Room {
             }
         }
         participant.version += 1;
-        self.show(index);
+        self.announce_change(index);
         Ok(())
     }
 
@@ -379,8 +379,9 @@ impl Room {
         }
     }
 
-    /// Shows the state of a participant to all who see the room, and to callers that wait for it.
-    pub(crate) fn show(&mut self, index: usize) {
+    /// Sends the state of a participant to all clients, or only to itself if it is hidden. Also ends the wait of
+    /// callers if the participant can now talk to them.
+    pub(crate) fn announce_change(&mut self, index: usize) {
         self.end_waits(index);
         let participant = &self.participants[index];
         let is_hidden = participant.profile.permissions.is_hidden;
