@@ -27,8 +27,10 @@ pub(crate) struct HostedRoom {
     /// Recent messages of API clients, which may repeat a request.
     nonces: VecDeque<Box<[u8]>>,
     has_ended: bool,
+    /// Rooms whose agents may need to change.
     changed: Arc<ChangedRooms>,
     observer: Option<Arc<dyn RoomObserver>>,
+    /// Rooms that may have something new to record.
     with_subjects: Arc<ChangedRooms>,
     /// `None` while there is no recorder.
     recorders: Option<Recorders>,
@@ -365,8 +367,8 @@ impl HostedRoom {
         }
     }
 
-    /// Whether a message of an API client is new. One without a nonce always is.
-    pub(crate) fn is_new(&mut self, nonce: &[u8]) -> bool {
+    /// Remembers the nonce of an API client's message. Returns whether it is new; an empty nonce always is.
+    pub(crate) fn register_nonce(&mut self, nonce: &[u8]) -> bool {
         if nonce.is_empty() {
             return true;
         }

@@ -38,7 +38,9 @@ struct Shared {
     next_mix: AtomicU64,
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
+    /// Rooms whose agents may need to change.
     changed: Arc<ChangedRooms>,
+    /// Rooms that may have something new to record.
     with_subjects: Arc<ChangedRooms>,
     observer: OnceLock<Arc<dyn RoomObserver>>,
 }
@@ -325,7 +327,7 @@ impl Rooms {
     /// Sends a message of an API client to participants of a room. A message whose nonce is known is not sent again.
     pub fn send_as_client(&self, name: &RoomName, data: Data, nonce: &[u8]) {
         self.change(name, |room| {
-            if room.is_new(nonce) {
+            if room.register_nonce(nonce) {
                 room.send(None, data);
             }
         });

@@ -1,3 +1,8 @@
+//! Turns the media paths of a room into commands for the RTP and WebRTC engines.
+//!
+//! A leg is one audio stream in the RTP engine: a call, or a client's track. A mix is a set of legs that hear each
+//! other. A peer is the connection of a WebRTC client.
+
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 

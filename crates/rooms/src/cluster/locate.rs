@@ -2,6 +2,8 @@
 //!
 //! Rendezvous hashing of a room's name gives an order of all nodes. The first live node is the room's owner. The host
 //! (`holder`) is the node that has the room; it may differ from the owner after the set of live nodes has changed.
+//!
+//! The cluster is settled when its nodes have not changed for `SETTLE_TIME`, so that hosts have reported to owners.
 
 use std::time::Instant;
 
@@ -112,7 +114,7 @@ impl LocalNode {
         let now = Instant::now();
         let holder = self.holder(room, now);
         match holder {
-            Some(holder) => self.remember(room.clone(), holder, now),
+            Some(holder) => self.remember_host(room.clone(), holder, now),
             None if self.is_draining() => return Err(Status::unavailable("this node drains")),
             None => {}
         }
@@ -126,7 +128,7 @@ impl Cluster {
     pub async fn report_rooms(&self) {
         let Some(local) = &self.local else { return };
         let now = Instant::now();
-        local.elsewhere().retain(|_, (_, reported_at)| {
+        local.reported_hosts().retain(|_, (_, reported_at)| {
             now.saturating_duration_since(*reported_at) < super::REPORT_VALIDITY
         });
         let mut reports = JoinSet::new();

@@ -42,8 +42,8 @@ pub const FIND_TIMEOUT: Duration = Duration::from_millis(200);
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Streams that a node must allow on one connection: one for each relayed participant.
 pub const STREAM_BOUND: u32 = 65_536;
-/// The most nodes after this one in a room's order that it asks while the cluster is not settled. Stand-ins are the
-/// next in order.
+/// The most nodes after this one in a room's order that it asks shortly after the set of nodes has changed. The next
+/// ones in order may have created the room while this node was away.
 const MAX_LATER_NODES: usize = 8;
 /// Remembered rooms on other nodes. When the limit is reached, all are forgotten.
 const MAX_REPORTS: usize = 65_536;
@@ -66,7 +66,9 @@ struct LocalNode {
     connections: Connections,
     runtime: Handle,
     view: RwLock<View>,
-    elsewhere: Mutex<HashMap<RoomName, (u64, Instant), RandomState>>,
+    /// Rooms on other nodes, with the id of the host and the time of its last report.
+    reported_hosts: Mutex<HashMap<RoomName, (u64, Instant), RandomState>>,
+    /// Participants here whose calls are on other nodes, by relay session.
     remote_handles: Mutex<HashMap<u64, ParticipantHandle, RandomState>>,
     is_draining: AtomicBool,
 }
@@ -110,7 +112,7 @@ impl Cluster {
             connections: Connections::new(dial),
             runtime: Handle::current(),
             view: RwLock::new(View::new(Instant::now())),
-            elsewhere: Mutex::default(),
+            reported_hosts: Mutex::default(),
             remote_handles: Mutex::default(),
             is_draining: AtomicBool::new(false),
         };
@@ -234,8 +236,8 @@ impl LocalNode {
         self.is_draining.load(Ordering::Relaxed)
     }
 
-    fn elsewhere(&self) -> MutexGuard<'_, HashMap<RoomName, (u64, Instant), RandomState>> {
-        self.elsewhere
+    fn reported_hosts(&self) -> MutexGuard<'_, HashMap<RoomName, (u64, Instant), RandomState>> {
+        self.reported_hosts
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
     }
@@ -261,17 +263,17 @@ impl LocalNode {
 
     /// The other node that recently reported to host a room.
     fn holder(&self, room: &RoomName, now: Instant) -> Option<u64> {
-        let elsewhere = self.elsewhere();
-        let (holder, reported_at) = elsewhere.get(room)?;
+        let reported_hosts = self.reported_hosts();
+        let (holder, reported_at) = reported_hosts.get(room)?;
         let is_believed = now.saturating_duration_since(*reported_at) < REPORT_VALIDITY;
         (is_believed && *holder != self.id).then_some(*holder)
     }
 
-    fn remember(&self, room: RoomName, holder: u64, now: Instant) {
-        let mut elsewhere = self.elsewhere();
-        if elsewhere.len() >= MAX_REPORTS {
-            elsewhere.clear();
+    fn remember_host(&self, room: RoomName, holder: u64, now: Instant) {
+        let mut reported_hosts = self.reported_hosts();
+        if reported_hosts.len() >= MAX_REPORTS {
+            reported_hosts.clear();
         }
-        elsewhere.insert(room, (holder, now));
+        reported_hosts.insert(room, (holder, now));
     }
 }

@@ -91,7 +91,7 @@ impl Cluster {
             } else {
                 match local.create_at(&node, name, config, at).await {
                     Ok(info) => return Ok(info),
-                    Err(status) => match elsewhere(&status) {
+                    Err(status) => match redirect_target(&status) {
                         Some(named) => named,
                         None => return Err(node_unreachable(&node, &status)),
                     },
@@ -219,6 +219,7 @@ impl Cluster {
         let mut answers = local.ask_all(owner.iter(), name).await;
         let is_known = answers.iter().any(|(_, holder)| holder.is_some());
         let is_here = owner.iter().any(|owner| owner.id == local.id);
+        // An owner that knows no host is believed only if hosts have had time to report to it.
         if !is_known && !(is_settled && (is_here || !answers.is_empty())) {
             answers = local
                 .ask_all(nodes.iter().filter(|node| node.is_alive), name)
@@ -279,7 +280,7 @@ fn query(name: &RoomName, identity: &str) -> wire::ParticipantQuery {
 }
 
 /// The node that the status of a redirect names.
-fn elsewhere(status: &Status) -> Option<u64> {
+fn redirect_target(status: &Status) -> Option<u64> {
     status
         .metadata()
         .get(ELSEWHERE)?

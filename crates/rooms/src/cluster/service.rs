@@ -318,7 +318,7 @@ impl wire::rooms_server::Rooms for Service {
         let now = std::time::Instant::now();
         for room in &request.rooms {
             self.local
-                .remember(from_wire::name(room)?, request.from, now);
+                .remember_host(from_wire::name(room)?, request.from, now);
         }
         Ok(Response::new(wire::Done {}))
     }
