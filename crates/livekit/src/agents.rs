@@ -1,3 +1,8 @@
+//! Requests agents again when they fail, and switches to a rule's fallback agent.
+//!
+//! A dispatch is a room's request for an agent. The server offers its job only once, so a retry deletes the dispatch
+//! and creates an equal one. A probe is an RPC request whose acknowledgement shows that an agent is alive.
+
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -11,7 +16,7 @@ use tokio::task::JoinSet;
 
 use crate::backend::Shared;
 use crate::caller::{Caller, RULE_ID};
-use crate::error::{ServerError, found};
+use crate::error::{ServerError, none_if_not_found};
 use crate::signal::retry_pause;
 use crate::{from_wire, to_wire};
 
@@ -36,7 +41,7 @@ struct RoomApi {
 }
 
 impl Agents {
-    pub(crate) fn of(caller: &Caller) -> Self {
+    pub(crate) fn new(caller: &Caller) -> Self {
         let api = RoomApi {
             shared: Arc::clone(&caller.shared),
             room: caller.join.room.clone(),
@@ -146,7 +151,7 @@ impl RoomApi {
             .server
             .call("AgentDispatchService/DeleteDispatch", &self.room, &request)
             .await;
-        Ok(found(deleted)?
+        Ok(none_if_not_found(deleted)?
             .and_then(from_wire::dispatch)
             .map(|deleted| deleted.agent))
     }

@@ -11,7 +11,7 @@ use tokio::task::JoinSet;
 use tracing::Span;
 
 use crate::caller::Caller;
-use crate::error::found;
+use crate::error::none_if_not_found;
 use crate::server::Server;
 use crate::{ServerUrl, from_wire, to_wire};
 
@@ -44,7 +44,7 @@ pub struct LiveKit {
     shared: Arc<Shared>,
     runtime: Handle,
     tasks: Mutex<JoinSet<()>>,
-    /// The node has no rooms of its own, whose mixes could have the same numbers.
+    /// The id of the next call's mix. Ids cannot collide, because a node with this backend hosts no rooms.
     next_mix: AtomicU64,
 }
 
@@ -125,7 +125,7 @@ impl Backend for LiveKit {
             .server
             .call("RoomService/GetParticipant", room, &request)
             .await;
-        Ok(found(info)?.and_then(from_wire::participant))
+        Ok(none_if_not_found(info)?.and_then(from_wire::participant))
     }
 
     async fn remove_participant(

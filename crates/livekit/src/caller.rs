@@ -1,3 +1,8 @@
+//! The task of one call, which joins the room again when a session fails.
+//!
+//! A *resume* only replaces the WebSocket of a session. A *rejoin* starts a new session, with a new WebRTC
+//! connection. Keys are DTMF keys, and the leg is the call's RTP stream in the media engine.
+
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -30,6 +35,7 @@ pub(crate) const RULE_ID: &str = "sip.ruleID";
 pub(crate) struct Caller {
     pub(crate) shared: Arc<Shared>,
     pub(crate) join: Join,
+    /// Brings changes from the gateway, and shares the attributes with it.
     pub(crate) link: ParticipantLink,
     /// Contains the caller's leg and the tracks that it hears.
     pub(crate) mix: MixId,
@@ -47,6 +53,7 @@ pub(crate) struct Caller {
     permission: Option<wire::ParticipantPermission>,
     /// The span of the first join, until it has succeeded.
     joining: Option<Span>,
+    /// Whether the room has had a participant for the caller to talk to. Reset when a caller has to wait again.
     is_heard: bool,
 }
 
@@ -110,7 +117,7 @@ impl Caller {
     /// Stays in the room until the call ends, or ends the call.
     pub(crate) async fn run(mut self) {
         // The WebRTC library reads the bytes of strangers. Its panic must not leave a silent call behind.
-        let event = match AssertUnwindSafe(self.stay()).catch_unwind().await {
+        let event = match AssertUnwindSafe(self.run_sessions()).catch_unwind().await {
             Ok(End::Left(_)) => return,
             Ok(End::Removed(reason)) => RoomEvent::Removed(reason),
             Ok(End::Failed(error)) => {
@@ -122,7 +129,8 @@ impl Caller {
         self.report(event);
     }
 
-    async fn stay(&mut self) -> End {
+    /// Runs one session after another, until the call ends or an interruption outlasts `reconnect_timeout`.
+    async fn run_sessions(&mut self) -> End {
         let mut pause = Duration::ZERO;
         loop {
             let end = match self.connect(pause).await {

@@ -58,7 +58,9 @@ impl From<ServerError> for BackendError {
 }
 
 /// Converts the status 404 to `None`.
-pub(crate) fn found<T>(result: Result<T, ServerError>) -> Result<Option<T>, ServerError> {
+pub(crate) fn none_if_not_found<T>(
+    result: Result<T, ServerError>,
+) -> Result<Option<T>, ServerError> {
     match result {
         Err(ServerError::Status(StatusCode::NOT_FOUND, _)) => Ok(None),
         result => result.map(Some),

@@ -56,7 +56,7 @@ pub(crate) fn end(leave: &LeaveRequest) -> End {
     }
 }
 
-/// Whether a participant is gone against its will and that of API clients.
+/// Whether a failure disconnected the participant, and not its own request or that of an API client.
 pub(crate) fn has_failed(info: &wire::ParticipantInfo) -> bool {
     is_failure(info.disconnect_reason())
 }

@@ -1,3 +1,8 @@
+//! The other participants of a caller's room.
+//!
+//! A listener is an active participant that may subscribe and is not a recorder. An attendant publishes audio, and is
+//! not a phone that rings or has a wait policy.
+
 use std::collections::BTreeMap;
 
 use tandem_model::{Attributes, ParticipantSid, WaitPolicy};

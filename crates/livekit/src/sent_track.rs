@@ -2,8 +2,9 @@ use std::time::{Duration, Instant};
 
 use tandem_rtp_io::TrackPacket;
 
-/// 20 ms of silence in Opus, and its level.
+/// 20 ms of silence in Opus.
 const SILENCE: [u8; 3] = [0xf8, 0xff, 0xfe];
+/// The level of silence, in dB below full scale (RFC 6464).
 const SILENCE_BELOW: u8 = 127;
 /// The interval of packets in silence, as in Opus' own DTX.
 const SILENCE_INTERVAL: Duration = Duration::from_millis(400);
@@ -40,7 +41,7 @@ impl SentTrack {
         let timestamp = packet
             .timestamp
             .wrapping_add(*self.offset.get_or_insert(current));
-        self.numbered(timestamp, packet.level_below, packet.payload, now)
+        self.next_packet(timestamp, packet.level_below, packet.payload, now)
     }
 
     /// A packet of silence, if one is due.
@@ -52,7 +53,7 @@ impl SentTrack {
             return None;
         }
         self.offset = None;
-        Some(self.numbered(self.timestamp_at(now), SILENCE_BELOW, SILENCE.to_vec(), now))
+        Some(self.next_packet(self.timestamp_at(now), SILENCE_BELOW, SILENCE.to_vec(), now))
     }
 
     fn timestamp_at(&self, now: Instant) -> u32 {
@@ -64,7 +65,7 @@ impl SentTrack {
             .wrapping_add(frames.wrapping_mul(FRAME_TICKS))
     }
 
-    fn numbered(
+    fn next_packet(
         &mut self,
         timestamp: u32,
         level_below: u8,

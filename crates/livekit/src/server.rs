@@ -22,7 +22,7 @@ use tandem_wire::{livekit as wire, livekit_rtc as rtc};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
-use crate::error::{ServerError, found};
+use crate::error::{ServerError, none_if_not_found};
 use crate::{LiveKitConfig, to_wire};
 
 /// How long the server may take for the head of a response, and again for its body.
@@ -132,7 +132,7 @@ impl Server {
         let response = self
             .send(head, claims, Vec::new(), StatusCode::SWITCHING_PROTOCOLS)
             .await?;
-        let stream = TokioIo::new(in_time(hyper::upgrade::on(response)).await?);
+        let stream = TokioIo::new(with_timeout(hyper::upgrade::on(response)).await?);
         let limits = WebSocketConfig::default()
             .read_buffer_size(READ_BUFFER)
             .max_message_size(Some(LONGEST_MESSAGE));
@@ -176,6 +176,7 @@ impl Server {
         let listed: wire::ListParticipantsResponse = self
             .call("RoomService/ListParticipants", room, &request)
             .await?;
+        // A maximum of 0 means no limit.
         Ok((1..=listed.participants.len()).contains(&most))
     }
 
@@ -185,7 +186,7 @@ impl Server {
         room: &RoomName,
         identity: &str,
     ) -> Result<(), ServerError> {
-        found(
+        none_if_not_found(
             self.call::<()>(
                 "RoomService/RemoveParticipant",
                 room,
@@ -210,7 +211,7 @@ impl Server {
         let request = head
             .header(header::AUTHORIZATION, format!("Bearer {token}"))
             .body(octets.into());
-        let response = in_time(
+        let response = with_timeout(
             self.client
                 .request(request.map_err(ServerError::unreachable)?),
         )
@@ -241,7 +242,7 @@ async fn body(response: Response<Incoming>) -> Result<Bytes, ServerError> {
 }
 
 /// Limits an exchange with the server to [`REQUEST_TIMEOUT`].
-pub(crate) async fn in_time<T, E: std::error::Error + Send + Sync + 'static>(
+pub(crate) async fn with_timeout<T, E: std::error::Error + Send + Sync + 'static>(
     exchange: impl Future<Output = Result<T, E>>,
 ) -> Result<T, ServerError> {
     let result = tokio::time::timeout(REQUEST_TIMEOUT, exchange).await;

@@ -1,3 +1,13 @@
+//! The event loop of one join: signalling, media, and changes from the gateway.
+//!
+//! The server sends `Join`. The session then announces the caller's track and sends an SDP offer, and the caller has
+//! entered once ICE and DTLS connect. Only this side offers: the server requests `m=` sections for further tracks by
+//! `MediaSectionsRequirement`.
+//!
+//! A caller is *heard* once the room has a listener or, if the caller has a wait policy, an attendant. A listener is
+//! an active participant that may subscribe and is not a recorder. An attendant publishes audio, and is not a phone
+//! that rings or has a wait policy.
+
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -43,7 +53,7 @@ pub(crate) struct Session<'a> {
     /// When the session fails for lack of media; `None` while media flows.
     media_deadline: Option<Instant>,
     /// Whether the next update lists the whole room, as after a resume.
-    expects_all: bool,
+    expects_full_roster: bool,
 }
 
 impl<'a> Session<'a> {
@@ -57,10 +67,10 @@ impl<'a> Session<'a> {
             transport,
             roster: Roster::new(caller.shared.media.clone(), caller.mix),
             track: SentTrack::new(),
-            agents: Agents::of(caller),
+            agents: Agents::new(caller),
             needs_attendant: has_wait_policy(&caller.join.attributes),
             media_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
-            expects_all: false,
+            expects_full_roster: false,
             caller,
         };
         let Err(end) = session.serve().await;
@@ -104,7 +114,7 @@ impl<'a> Session<'a> {
         }
         self.send_due(now);
         // Without signalling, an agent that has left would seem lost.
-        if self.caller.lost_at.is_none() && !self.expects_all {
+        if self.caller.lost_at.is_none() && !self.expects_full_roster {
             let is_alone = !self.has_company();
             self.agents
                 .tick(self.caller, &mut self.transport.connection, is_alone, now);
@@ -175,7 +185,7 @@ impl<'a> Session<'a> {
         if self.media_deadline.is_none() {
             self.caller.mark_reconnected("resumed");
         }
-        self.expects_all = true;
+        self.expects_full_roster = true;
         self.roster.forget_requests();
         self.send_attributes();
         if let Some(offer) = self.transport.pending_offer.clone() {
@@ -186,13 +196,13 @@ impl<'a> Session<'a> {
 
     fn update_participants(&mut self, infos: Vec<ParticipantInfo>) {
         let now = Instant::now();
-        let has_own = infos
+        let lists_caller = infos
             .iter()
             .any(|info| *info.identity == *self.caller.join.identity);
-        for sid in self
-            .roster
-            .vanished(&infos, has_own && std::mem::take(&mut self.expects_all))
-        {
+        for sid in self.roster.vanished(
+            &infos,
+            lists_caller && std::mem::take(&mut self.expects_full_roster),
+        ) {
             self.remove_participant(&sid, false, now);
         }
         let has_lost_agent = infos

@@ -17,7 +17,7 @@ pub(crate) use wire::signal_response::Message as Response;
 
 use crate::backend::Shared;
 use crate::error::ServerError;
-use crate::server::{WebSocket, in_time};
+use crate::server::{WebSocket, with_timeout};
 use crate::to_wire;
 
 /// Messages that may wait in each direction.
@@ -157,7 +157,7 @@ impl SignalTask {
                 message: Some(request),
             }
             .encode_to_vec();
-            in_time(socket.send(Frame::Binary(octets.into()))).await?;
+            with_timeout(socket.send(Frame::Binary(octets.into()))).await?;
         }
         Err(ServerError::unreachable("no answer to pings"))
     }

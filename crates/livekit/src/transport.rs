@@ -44,7 +44,7 @@ impl Transport {
         })
     }
 
-    /// Asks for an offer with this many more sections to receive in.
+    /// Requests an offer with this many more `m=` sections for incoming audio. With 0, it only renegotiates.
     pub(crate) fn request_offer(&mut self, sections: u32) {
         self.wanted_sections = Some(sections.saturating_add(self.wanted_sections.unwrap_or(0)));
     }
