@@ -62,7 +62,7 @@ impl PhoneNumber {
     /// [`InvalidNumber`], with the first character that is not allowed.
     pub fn check(&self) -> Result<(), InvalidNumber> {
         let text = &*self.0;
-        let Err(fault) = dialled(text) else {
+        let Err(fault) = parse_number(text) else {
             return Ok(());
         };
         let has_letter = text
@@ -139,7 +139,7 @@ pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
     {
         inner = shorter;
     }
-    match dialled(inner) {
+    match parse_number(inner) {
         Ok(number) if !is_address(inner) => Cow::Owned(number),
         Ok(_) | Err(_) => Cow::Borrowed(inner),
     }
@@ -152,7 +152,7 @@ fn unescaped(text: &str) -> Option<String> {
     }
     let plain = percent_encoding::percent_decode_str(text).decode_utf8();
     let plain = plain.ok().filter(|plain| plain != text)?;
-    dialled(without_uri(&plain)).ok()
+    parse_number(without_uri(&plain)).ok()
 }
 
 /// Extracts the number or user from a text that may be a URI: `tel:+1…`, `<sip:+1…@host>`.
@@ -181,7 +181,7 @@ fn without_uri(text: &str) -> &str {
 /// extension stays: without it the call would reach another phone.
 fn without_parameters(user: &str) -> &str {
     match user.split_once(';') {
-        Some((number, rest)) if dialled(number).is_ok() && !has_extension(rest) => number,
+        Some((number, rest)) if parse_number(number).is_ok() && !has_extension(rest) => number,
         Some(_) | None => user,
     }
 }
@@ -195,7 +195,7 @@ fn has_extension(parameters: &str) -> bool {
 }
 
 /// Parses a number: digits, `*` and `#`, with at most one `+` in front.
-fn dialled(text: &str) -> Result<String, InvalidNumber> {
+fn parse_number(text: &str) -> Result<String, InvalidNumber> {
     let mut number = String::with_capacity(text.len());
     let mut letters = text.chars().zip(1..);
     while let Some((letter, at)) = letters.next() {

@@ -1,6 +1,6 @@
 use std::fmt;
 
-/// Number of recorded envelopes. Equal revisions mean equal catalogs.
+/// Number of envelopes: recorded changes to the catalog of trunks and rules. Equal revisions mean equal catalogs.
 ///
 /// This is not the Raft index, which also counts blank and membership entries.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -23,7 +23,7 @@ impl fmt::Display for Revision {
     }
 }
 
-/// A wall-clock time in nanoseconds since 1970-01-01T00:00:00Z, set when an envelope is decided.
+/// A wall-clock time in nanoseconds since 1970-01-01T00:00:00Z.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Timestamp {
     /// Nanoseconds since the epoch; overflows in the year 2554.

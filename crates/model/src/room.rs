@@ -71,17 +71,17 @@ pub struct RoomConfig {
     /// LiveKit's `RoomEgress` message: the recordings of the room. Sealed, because it contains the passwords of
     /// storage services.
     pub egress: Option<Sealed>,
-    /// In milliseconds; stored for clients only.
+    /// In milliseconds; only an external LiveKit server uses it.
     pub min_playout_delay_ms: u32,
-    /// In milliseconds; stored for clients only.
+    /// In milliseconds; only an external LiveKit server uses it.
     pub max_playout_delay_ms: u32,
-    /// Stored for clients only.
+    /// Only an external LiveKit server uses it.
     pub sync_streams: bool,
     /// Agents that are dispatched when the room is created.
     pub agents: Vec<AgentDispatch>,
     /// The room's metadata.
     pub metadata: Box<str>,
-    /// Stored for clients only.
+    /// Only an external LiveKit server uses it.
     pub tags: Attributes,
 }
 

@@ -86,7 +86,7 @@ pub struct RuleScope {
 /// Settings of a room that a rule creates.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct RoomOptions {
-    /// Name of a preset; stored for clients only.
+    /// Name of a preset; only an external LiveKit server uses it.
     pub preset: Box<str>,
     /// The room's settings.
     pub config: Option<Box<RoomConfig>>,
