@@ -1,3 +1,8 @@
+//! Offers jobs to workers, one worker at a time, until one accepts.
+//!
+//! A dispatch is a room's request for an agent, and yields jobs. A worker is a process that starts an agent for each
+//! job that it accepts. The adapter is the code that performs the I/O for this state machine.
+
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -84,6 +89,7 @@ impl Dispatcher {
 
     /// Takes a worker's report of its load.
     pub fn update_worker(&mut self, id: &WorkerId, status: WorkerStatus, now: Instant) {
+        // Always stores the status. A worker that was full before may now take pending jobs.
         if let Some(worker) = self.pool.workers.get_mut(id)
             && std::mem::replace(&mut worker.status, status).is_full
         {

@@ -1,3 +1,9 @@
+//! Detects missing and lost agents on an external LiveKit server.
+//!
+//! A dispatch is a room's request for an agent, and a job is its assignment to a worker process. The automatic
+//! dispatch has an empty agent name. A listing fetches the room's dispatches from the server. A probe is a message
+//! that a live agent acknowledges.
+
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -19,11 +25,13 @@ const MAX_FIRST_PROBES: u32 = 20;
 ///
 /// After every method that changes it, drain [`Self::poll_action`].
 pub struct Supervisor {
+    /// The names of the supervised agents.
     names: Vec<Box<str>>,
     silence_timeout: Duration,
     dispatches: BTreeMap<DispatchId, WatchedDispatch>,
     agents: BTreeMap<ParticipantSid, WatchedAgent>,
     list_at: Option<Instant>,
+    /// 1 plus the restarts so far, of all agents together.
     assignments: u32,
     actions: VecDeque<Action>,
 }
@@ -129,6 +137,7 @@ impl Supervisor {
     pub fn update_dispatches(&mut self, listed: &[ListedDispatch], is_alone: bool, now: Instant) {
         self.dispatches
             .retain(|id, _| listed.iter().any(|one| one.id == *id));
+        // Cancels the retry of this listing, but keeps a listing that is due soon.
         self.list_at = self.list_at.filter(|at| *at <= now + REPLACEMENT_TIME);
         for dispatch in listed {
             if self.names.contains(&dispatch.agent.agent_name) {
