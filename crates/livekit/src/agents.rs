@@ -20,7 +20,7 @@ use crate::error::{ServerError, none_if_not_found};
 use crate::signal::retry_pause;
 use crate::{from_wire, to_wire};
 
-/// Attempts to create a dispatch in place of a deleted one.
+/// Attempts to create a dispatch in place of a deleted one, or to change to a fallback.
 const MAX_ATTEMPTS: u32 = 5;
 
 /// Carries out the actions of a caller's [`Supervisor`], and its fallback to another agent.
@@ -157,7 +157,17 @@ impl RoomApi {
     }
 
     /// Withdraws all other agents, and requests `wanted` unless the room has it.
-    async fn keep_only(self, mut wanted: Option<AgentDispatch>) -> Result<(), ServerError> {
+    async fn keep_only(self, wanted: Option<AgentDispatch>) -> Result<(), ServerError> {
+        for _ in 1..MAX_ATTEMPTS {
+            if self.try_keep_only(wanted.clone()).await.is_ok() {
+                return Ok(());
+            }
+            tokio::time::sleep(retry_pause()).await;
+        }
+        self.try_keep_only(wanted).await
+    }
+
+    async fn try_keep_only(&self, mut wanted: Option<AgentDispatch>) -> Result<(), ServerError> {
         for listed in self.list().await? {
             if wanted
                 .take_if(|agent| agent.agent_name == listed.agent.agent_name)

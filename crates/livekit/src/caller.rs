@@ -251,6 +251,8 @@ impl Caller {
     /// Reports that media flows.
     pub(crate) fn mark_connected(&mut self) {
         if self.joining.take().is_some() {
+            // The signalling may have been resumed before this.
+            self.lost_at = None;
             self.report(RoomEvent::Entered {
                 heard: self.is_heard,
             });
