@@ -224,6 +224,8 @@ impl Gateway {
         call.requests = DialogClient::new(owner(slot), None, rand::random());
         call.referral = None;
         call.flow = intake.flow;
+        call.peer_addresses.clear();
+        call.has_sought_peer = false;
         call.media.trust = Trust::Unconfirmed;
         self.services.trust_peer(call);
         call.session = replacement.session;
