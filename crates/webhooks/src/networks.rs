@@ -4,7 +4,7 @@ use ipnet::IpNet;
 
 /// Networks that are not public (RFC 6890, RFC 4291, RFC 6598, RFC 7343). Without this list, the author of a webhook
 /// URL could reach hosts that only this node can reach.
-const NOT_PUBLIC: [&str; 21] = [
+const NOT_PUBLIC: [&str; 23] = [
     "0.0.0.0/8",
     "10.0.0.0/8",
     "100.64.0.0/10",
@@ -23,6 +23,8 @@ const NOT_PUBLIC: [&str; 21] = [
     // Unspecified, loopback, and IPv4 inside of IPv6.
     "::/96",
     "64:ff9b::/96",
+    "64:ff9b:1::/48",
+    "2002::/16",
     "100::/64",
     "2001::/23",
     "fc00::/7",
@@ -88,6 +90,8 @@ mod tests {
             ("fe80::1", false, false),
             ("64:ff9b::7f00:1", false, false),
             ("::ffff:192.0.2.1", false, false),
+            ("64:ff9b:1::1", false, false),
+            ("2002::1", false, false),
             ("8.8.8.8", true, true),
             ("2606:4700::1", true, true),
         ] {
