@@ -57,6 +57,9 @@ pub(crate) async fn accept_all(
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => return,
         };
+        if next.is_err() {
+            tokio::time::sleep(crate::timeouts::ACCEPT_RETRY_DELAY).await;
+        }
         let (tls, accepted) = (tls.clone(), accepted.clone());
         handshakes.spawn(async move {
             let stream = match next {

@@ -16,14 +16,13 @@ use tokio::task::JoinSet;
 use tower_http::add_extension::AddExtension;
 
 use crate::signal::ClientAddress;
+use crate::timeouts::ACCEPT_RETRY_DELAY;
 use crate::tls::Stream;
 
 /// The most connections at once; further ones wait in the listener's queue.
 const MOST_CONNECTIONS: usize = 4_096;
 /// The time limit for a request's header and for idle connections. The SDKs close idle connections earlier.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(60);
-/// The pause after a failed `accept`, for example when the process has no file descriptor left.
-const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// The most requests at once on one HTTP/2 connection.
 const MOST_STREAMS: u32 = 128;
 
