@@ -10,6 +10,8 @@ use crate::input::InputFrame;
 pub(crate) struct InbandDtmf {
     decoder: Decoder,
     detector: DtmfDetector,
+    /// The end of a relayed packet that did not fill a frame, as with packets of 10 or 30 ms.
+    remainder: Vec<u8>,
     /// A detected key that has not been reported yet.
     pub(crate) found: Option<char>,
 }
@@ -35,6 +37,7 @@ impl InbandDtmf {
         Self {
             decoder: Decoder::new(codec),
             detector: DtmfDetector::default(),
+            remainder: Vec::new(),
             found: None,
         }
     }
@@ -61,8 +64,10 @@ impl InbandDtmf {
             self.found = self.detector.detect(input, 48_000).or(self.found);
             return;
         }
-        for frame in packet.as_chunks::<{ Codec::FRAME_OCTETS }>().0 {
-            self.detect(&InputFrame::Payload(*frame));
+        self.remainder.extend_from_slice(packet);
+        while let Some(frame) = self.remainder.first_chunk().copied() {
+            self.remainder.drain(..Codec::FRAME_OCTETS);
+            self.detect(&InputFrame::Payload(frame));
         }
     }
 }
@@ -170,5 +175,32 @@ impl Reception {
         }
         self.stats.receive(header.sequence, header.timestamp, now);
         lost_before
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_audio::{Encoder, Signal, SignalTone};
+
+    use super::*;
+
+    #[test]
+    fn tones_in_relayed_packets_of_10_ms() {
+        let (mut tone, mut encoder) = (
+            SignalTone::new(Signal::Key('5'), 8_000),
+            Encoder::new(Codec::Pcmu),
+        );
+        let mut inband = InbandDtmf::new(Codec::Pcmu);
+        for number in 0..10 {
+            let (mut samples, mut payload) = ([0; 160], [0; Codec::FRAME_OCTETS]);
+            if number < 5 {
+                tone.fill(&mut samples);
+            }
+            encoder.encode(&samples, &mut payload);
+            payload
+                .chunks(80)
+                .for_each(|packet| inband.detect_in_packet(packet));
+        }
+        assert_eq!(inband.found, Some('5'));
     }
 }
