@@ -2,6 +2,7 @@
 import asyncio
 import math
 import os
+import sys
 
 from livekit import api, rtc
 
@@ -82,3 +83,10 @@ class Client:
         for task in self.tasks:
             task.cancel()
         await self.room.disconnect()
+
+
+def run(main):
+    """Runs a script. The SDK's native threads sometimes abort a process while Python shuts down, so that is skipped."""
+    asyncio.run(main)
+    sys.stdout.flush()
+    os._exit(0)

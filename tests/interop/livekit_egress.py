@@ -8,6 +8,7 @@ import urllib.request
 import numpy
 from livekit import api, rtc
 
+from livekit_client import run
 from tones import tones
 
 ROOM, PERSON, AGENT = "studio", 500, 1500
@@ -94,6 +95,4 @@ async def main():
         await asyncio.wait_for(check(lk), 120)
 
 
-asyncio.run(main())
-# The SDK's native threads may still be running.
-os._exit(0)
+run(main())

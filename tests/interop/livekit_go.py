@@ -6,7 +6,7 @@ Prints "done" and exits with 0 if all checks pass.
 import asyncio
 import os
 
-from livekit_client import RATE, TONES, Client, level, until
+from livekit_client import Client, RATE, TONES, level, run, until
 
 
 async def main():
@@ -22,4 +22,4 @@ async def main():
     print("done", flush=True)
 
 
-asyncio.run(main())
+run(main())

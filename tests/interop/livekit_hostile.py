@@ -10,7 +10,7 @@ import os
 import aiohttp
 from livekit import api
 from livekit.protocol import models, rtc as signal
-from livekit_client import Client, until
+from livekit_client import Client, run, until
 
 URL = os.environ["LIVEKIT_URL"].replace("ws", "http")
 
@@ -106,4 +106,4 @@ async def main():
         await client.leave()
 
 
-asyncio.run(main())
+run(main())

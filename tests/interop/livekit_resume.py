@@ -4,10 +4,9 @@ Two clients, of which one has two connections, connect to PROXY. It is to be int
 "talking", and for some seconds after the line "resumed". Reads LIVEKIT_URL, LIVEKIT_API_KEY, LIVEKIT_API_SECRET and ROOM,
 too. Prints "done" and exits with 0 if all checks pass.
 """
-import asyncio
 import os
 
-from livekit_client import Client, until
+from livekit_client import Client, run, until
 
 INTERRUPTED = ["reconnecting", "reconnected"]
 
@@ -55,4 +54,4 @@ async def main():
         await client.leave()
 
 
-asyncio.run(main())
+run(main())

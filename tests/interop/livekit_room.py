@@ -3,10 +3,9 @@
 The caller sends a tone of 440 Hz, presses 1, 2 and # after the line "heard", and hangs up after the line "done". Reads
 LIVEKIT_URL, LIVEKIT_API_KEY, LIVEKIT_API_SECRET and ROOM. Exits with 0 if all checks pass.
 """
-import asyncio
 
 from livekit import rtc
-from livekit_client import CALLER, TONES, Client, until
+from livekit_client import CALLER, Client, TONES, run, until
 
 def all_hear(clients):
     return all(one.hears(other) for one in clients for other in TONES if other != one.identity)
@@ -48,4 +47,4 @@ async def main():
         await client.leave()
 
 
-asyncio.run(main())
+run(main())

@@ -6,6 +6,8 @@ import asyncio
 import os
 
 from livekit import api, rtc
+
+from livekit_client import run
 from livekit.protocol.room import PerformRpcRequest, PerformRpcResponse, SendDataResponse
 
 ROOM = os.environ["ROOM"]
@@ -141,4 +143,4 @@ async def main():
     print("done", flush=True)
 
 
-asyncio.run(main())
+run(main())

@@ -6,7 +6,7 @@ import asyncio
 import os
 
 from livekit import api, rtc
-from livekit_client import until
+from livekit_client import run, until
 
 # Brightness, blue and red (YCbCr) of both videos, and their sizes.
 CAMERA, SCREEN = (180, 60, 200), (90, 200, 70)
@@ -70,4 +70,4 @@ async def main():
         await room.disconnect()
 
 
-asyncio.run(main())
+run(main())
