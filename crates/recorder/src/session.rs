@@ -14,7 +14,7 @@ use crate::participant::Participant;
 use crate::{Recording, RecordingEvent, SampleRate, Status};
 
 /// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
-const WRITE_INTERVAL: Duration = Duration::from_millis(400);
+const WRITE_INTERVAL: Duration = Duration::from_millis(500);
 /// Audio is written when it is this old, because a media thread catches up on 200 ms after a stall.
 const MEDIA_DELAY: Duration = Duration::from_millis(220);
 

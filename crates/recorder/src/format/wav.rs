@@ -27,10 +27,13 @@ impl Wav {
 
 impl FileEncoder for Wav {
     fn add(&mut self, channels: &[&[i16]]) {
-        for index in 0..channels[0].len() {
-            for channel in channels {
-                self.pending
-                    .extend_from_slice(&channel[index].to_le_bytes());
+        let start = self.pending.len();
+        self.pending
+            .resize(start + size_of_val(channels[0]) * channels.len(), 0);
+        let (interleaved, _) = self.pending[start..].as_chunks_mut();
+        for (offset, samples) in channels.iter().enumerate() {
+            for (block, sample) in interleaved.chunks_exact_mut(channels.len()).zip(*samples) {
+                block[offset] = sample.to_le_bytes();
             }
         }
     }
