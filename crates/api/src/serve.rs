@@ -179,18 +179,14 @@ pub async fn serve_with(
 ) -> Result<Running, ServeError> {
     let (http_listener, http) = bind(config.http).await?;
     let (grpc_listener, grpc) = bind(config.grpc).await?;
-
     let (stop, stopped) = watch::channel(false);
-    let (leader_client, leader_connection) = LeaderConnection::new(plane.clone());
+    let mut tasks = JoinSet::new();
     let notifier = NotifierOwner::start(&config, &plane, rooms.here()).await?;
     let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
     let (recordings, recorder) =
         Recordings::new(&config, http, &plane, &rooms, &notifier, &stopped);
-    let forwarder = Forwarder {
-        plane,
-        leader_client,
-        timeout: options.forward_timeout,
-    };
+    tasks.spawn(recorder);
+    let forwarder = start_forwarder(plane, options.forward_timeout, &mut tasks);
     let api = new_api(
         &config,
         forwarder,
@@ -212,7 +208,6 @@ pub async fn serve_with(
         signal: signal.clone(),
     });
     let forward = forward_service(&served, config.max_body);
-
     let app = router(Http {
         api,
         videosdk,
@@ -227,9 +222,6 @@ pub async fn serve_with(
         test_phone: config.test_phone,
         signal,
     });
-    let mut tasks = JoinSet::new();
-    tasks.spawn(leader_connection.run());
-    tasks.spawn(recorder);
     tasks.spawn(served.api.agents.clone().run(stopped.clone()));
     tasks.spawn(signal_owner.run(stopped.clone()));
     let (http_tls, grpc_tls) = (config.http_tls, config.grpc_tls);
@@ -264,6 +256,16 @@ impl Running {
         }
         // Last, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
+    }
+}
+
+fn start_forwarder(plane: ControlPlane, timeout: Duration, tasks: &mut JoinSet<()>) -> Forwarder {
+    let (leader_client, connection) = LeaderConnection::new(plane.clone());
+    tasks.spawn(connection.run());
+    Forwarder {
+        plane,
+        leader_client,
+        timeout,
     }
 }
 

@@ -15,6 +15,7 @@ mod generated;
 mod member;
 mod membership;
 mod network;
+mod open;
 pub mod peers;
 mod recent;
 pub mod rpc;

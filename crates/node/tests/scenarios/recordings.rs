@@ -12,11 +12,11 @@ use tandem_rtp_proto::Codec;
 use tempfile::{TempDir, tempdir};
 
 use crate::agents::ROOT;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::receiver::Receiver;
 use crate::support::{
-    ChildProcess, Node, Phone, TANDEM, free_port, free_ports, post, talk, talk_until, twirp_write,
-    until, write_node_config,
+    ChildProcess, Node, Phone, TANDEM, free_port, free_ports, post, talk, talk_until, until,
+    write_node_config,
 };
 use crate::{direct, tool};
 
@@ -436,17 +436,7 @@ fn egress_of_a_rule_over_three_nodes() {
     // The first node has a room of this name.
     let mut rule = direct("web", "");
     rule["dispatch_rule"]["roomConfig"] = json!({"egress": {"room": {"layout": "callers-left", "fileOutputs": [{"fileType": "MP4"}]}}});
-    twirp_write(
-        cluster.http(1),
-        "/twirp/livekit.SIP/CreateSIPDispatchRule",
-        &rule,
-    );
-    until("the gateway has the rule", || {
-        cluster
-            .tandem(1, &["rule", "list"])
-            .contains("web")
-            .then_some(())
-    });
+    create_rule_everywhere(&cluster, &rule);
     let mut anna = call(cluster.sip(1), "anna", "100", Codec::Pcmu);
     let info = recording_with(cluster.http(2), "status", "EGRESS_ACTIVE");
     assert!(text(&info["details"]).contains("MP4 is not written"));

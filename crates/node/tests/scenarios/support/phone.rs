@@ -1,0 +1,381 @@
+//! A SIP phone that sends a tone and measures the audio that it receives.
+
+use std::net::{SocketAddr, UdpSocket};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_audio::tone::{self, Sine};
+use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
+use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
+use tandem_sip_proto::{HeaderName, Limits, Message};
+
+use super::{TIMEOUT, response, until};
+
+/// A phone with one call.
+pub(crate) struct Phone {
+    sip: UdpSocket,
+    rtp: UdpSocket,
+    node: SocketAddr,
+    from: String,
+    to: String,
+    call_id: String,
+    pub(crate) codec: Codec,
+    target: Option<SocketAddr>,
+    to_tag: String,
+    sequence: u16,
+    timestamp: u32,
+    pub(crate) sine: Sine,
+    /// Sent instead of the tone.
+    key: Option<SignalTone>,
+    /// Sent instead of the tone.
+    pub(crate) noise: Option<ComfortNoise>,
+    encoder: Encoder,
+    decoder: Decoder,
+    received_audio: Vec<i16>,
+    /// The code of the last telephone event that has arrived.
+    pub(crate) last_key: Option<u8>,
+}
+
+impl Phone {
+    pub(crate) fn new(node: SocketAddr, from: &str, to: &str, codec: Codec, hertz: f32) -> Self {
+        let socket = || {
+            let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
+            socket.set_nonblocking(true).expect("a socket");
+            socket
+        };
+        let sip = socket();
+        let call_id = format!("{from}-{}", sip.local_addr().expect("an address").port());
+        Self {
+            sip,
+            rtp: socket(),
+            node,
+            from: from.to_owned(),
+            to: to.to_owned(),
+            call_id,
+            codec,
+            target: None,
+            to_tag: String::new(),
+            sequence: 1,
+            timestamp: 0,
+            sine: Sine::new(hertz, codec.sample_rate(), 8000),
+            key: None,
+            noise: None,
+            encoder: Encoder::new(codec),
+            decoder: Decoder::new(codec),
+            received_audio: Vec::new(),
+            last_key: None,
+        }
+    }
+
+    fn request(&self, method: &str, cseq: u32, more: &str, body: &str) -> String {
+        let own = self.sip.local_addr().expect("an address");
+        let tag = if self.to_tag.is_empty() {
+            String::new()
+        } else {
+            format!(";tag={}", self.to_tag)
+        };
+        format!(
+            "{method} sip:{to}@{node} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{id}{cseq}{method};rport\r\n\
+             Max-Forwards: 70\r\nFrom: <sip:{from}@{own}>;tag=f{id}\r\nTo: <sip:{to}@{node}>{tag}\r\nCall-ID: {id}\r\n\
+             CSeq: {cseq} {method}\r\nContact: <sip:{from}@{own}>\r\n{more}Content-Length: {length}\r\n\r\n{body}",
+            to = self.to,
+            from = self.from,
+            node = self.node,
+            id = self.call_id,
+            length = body.len(),
+        )
+    }
+
+    fn send(&self, text: &str) {
+        self.sip
+            .send_to(text.as_bytes(), self.node)
+            .expect("loopback takes it");
+    }
+
+    pub(crate) fn invite(&self, cseq: u32, more: &str) {
+        self.invite_with(cseq, more, "");
+    }
+
+    /// Holds or resumes the call with a re-INVITE for this direction.
+    pub(crate) fn hold(&mut self, cseq: u32, direction: &str) {
+        self.invite_with(cseq, "", &format!("a={direction}\r\n"));
+        self.answered(cseq);
+    }
+
+    fn invite_with(&self, cseq: u32, more: &str, attributes: &str) {
+        let rtp = self.rtp.local_addr().expect("an address").port();
+        let (number, name) = (self.codec.payload_type(), self.codec.name());
+        let sdp = format!(
+            "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {rtp} RTP/AVP {number} 101\r\n\
+             a=rtpmap:{number} {name}/8000\r\na=rtpmap:101 telephone-event/8000\r\n{attributes}"
+        );
+        self.send(&self.request(
+            "INVITE",
+            cseq,
+            &format!("{more}Content-Type: application/sdp\r\n"),
+            &sdp,
+        ));
+    }
+
+    /// Returns the first received message that `wanted` accepts, and drops those before it.
+    pub(crate) fn received(&self, wanted: impl Fn(&Message) -> bool) -> Option<Message> {
+        let mut buffer = [0; 4096];
+        while let Ok((count, source)) = self.sip.recv_from(&mut buffer) {
+            let octets = Bytes::copy_from_slice(&buffer[..count]);
+            let message = match Message::parse(octets, &Limits::default()) {
+                Ok(message) => message,
+                // Another program still sends to a port that it knew before.
+                Err(_) if source != self.node => continue,
+                Err(error) => panic!("the node speaks SIP: {error:?}"),
+            };
+            if wanted(&message) {
+                return Some(message);
+            }
+        }
+        None
+    }
+
+    /// Waits for the next message that `wanted` accepts.
+    pub(crate) fn expect(&self, expected: &str, wanted: impl Fn(&Message) -> bool) -> Message {
+        let until = Instant::now() + TIMEOUT;
+        loop {
+            if let Some(message) = self.received(&wanted) {
+                return message;
+            }
+            assert!(Instant::now() < until, "{} never got {expected}", self.from);
+            std::thread::sleep(Duration::from_millis(1));
+        }
+    }
+
+    pub(crate) fn expect_status(&self, status: u16) -> Message {
+        self.expect(&status.to_string(), |message| message.status() == status)
+    }
+
+    /// Calls, and acknowledges the answer.
+    pub(crate) fn call(&mut self) {
+        self.invite(1, "");
+        self.answered(1);
+    }
+
+    /// Waits for the 200, and acknowledges it.
+    pub(crate) fn answered(&mut self, cseq: u32) {
+        let answer = self.expect_status(200);
+        let text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
+        self.to_tag = text(answer.to().expect("To").tag().expect("a tag"));
+        let sdp = text(answer.body());
+        let port = sdp.lines().find_map(|line| {
+            line.strip_prefix("m=audio ")?
+                .split(' ')
+                .next()?
+                .parse()
+                .ok()
+        });
+        self.target = Some(SocketAddr::new(self.node.ip(), port.expect("a port")));
+        self.send(&self.request("ACK", cseq, "", ""));
+    }
+
+    /// Returns the node's address for the media of this call.
+    pub(crate) fn media_target(&self) -> SocketAddr {
+        self.target.expect("answered")
+    }
+
+    /// Returns the port at which the phone receives audio.
+    pub(crate) fn media_port(&self) -> u16 {
+        self.rtp.local_addr().expect("an address").port()
+    }
+
+    pub(crate) fn call_id(&self) -> &str {
+        &self.call_id
+    }
+
+    /// Cancels the INVITE with this CSeq number.
+    pub(crate) fn cancel(&self, cseq: u32) {
+        // A CANCEL has the branch of its INVITE (RFC 3261 §9.1).
+        let cancel = self.request("CANCEL", cseq, "", "").replace(
+            &format!("{cseq}CANCEL;rport"),
+            &format!("{cseq}INVITE;rport"),
+        );
+        self.send(&cancel);
+    }
+
+    pub(crate) fn bye(&self) {
+        self.send(&self.request("BYE", 9, "", ""));
+        self.expect("the answer to BYE", |message| {
+            message.status() == 200
+                && message
+                    .header(HeaderName::CSeq)
+                    .is_some_and(|cseq| cseq.ends_with(b"BYE"))
+        });
+    }
+
+    /// Returns the header line with which another phone's INVITE takes over this call (RFC 3891).
+    pub(crate) fn replaces(&self) -> String {
+        let (id, ours) = (&self.call_id, &self.to_tag);
+        format!("Replaces: {id};to-tag={ours};from-tag=f{id}\r\n")
+    }
+
+    /// Returns the phone's SIP address.
+    pub(crate) fn sip_address(&self) -> SocketAddr {
+        self.sip.local_addr().expect("an address")
+    }
+
+    /// Answers a request of the node with 200.
+    pub(crate) fn answer_ok(&self, request: &Message) {
+        self.send(&response(request, "200 OK", "", ""));
+    }
+
+    /// Acknowledges a refusal.
+    pub(crate) fn acknowledge(&mut self, refusal: &Message, cseq: u32) {
+        let tag = refusal.to().expect("To").tag().expect("a tag").to_vec();
+        self.to_tag = String::from_utf8_lossy(&tag).into_owned();
+        // The ACK of a refusal has the branch of its INVITE (RFC 3261 §17.1.1.3).
+        let ack = self
+            .request("ACK", cseq, "", "")
+            .replace(&format!("{cseq}ACK;rport"), &format!("{cseq}INVITE;rport"));
+        self.send(&ack);
+        self.to_tag.clear();
+    }
+
+    fn packet(&mut self, payload_type: u8, timestamp: u32, payload: &[u8]) {
+        let header = RtpHeader {
+            marker: false,
+            payload_type,
+            sequence: self.sequence,
+            timestamp,
+            ssrc: 7,
+        };
+        self.sequence = self.sequence.wrapping_add(1);
+        let mut octets = [0; RtpHeader::OCTETS];
+        header.write(&mut octets);
+        let target = self.target.expect("answered");
+        self.rtp
+            .send_to(&[&octets[..], payload].concat(), target)
+            .expect("loopback takes it");
+    }
+
+    fn send_audio(&mut self) {
+        let mut samples = [0; EDGE_FRAME];
+        let frame = &mut samples[..self.codec.frame_samples()];
+        match (&mut self.key, &mut self.noise) {
+            (Some(key), _) => key.fill(frame),
+            (None, Some(noise)) => noise.fill(frame),
+            (None, None) => self.sine.fill(frame),
+        }
+        let mut payload = [0; Codec::FRAME_OCTETS];
+        self.encoder.encode(&samples, &mut payload);
+        self.packet(self.codec.payload_type(), self.timestamp, &payload);
+        self.timestamp += 160;
+    }
+
+    pub(crate) fn receive_audio(&mut self) {
+        let mut buffer = [0; 1500];
+        while let Ok((count, _)) = self.rtp.recv_from(&mut buffer) {
+            let Ok(packet) = RtpPacket::parse(&buffer[..count]) else {
+                continue;
+            };
+            if packet.header.payload_type == 101 {
+                self.last_key = packet.payload.first().copied();
+            }
+            let Some(payload) = packet.payload.first_chunk::<{ Codec::FRAME_OCTETS }>() else {
+                continue;
+            };
+            let mut samples = [0; EDGE_FRAME];
+            self.received_audio
+                .extend_from_slice(self.decoder.decode(payload, &mut samples));
+        }
+    }
+
+    /// Sends DTMF digits as telephone events (RFC 4733).
+    pub(crate) fn dial(&mut self, keys: &str) {
+        for key in keys.chars() {
+            let code = u8::try_from("0123456789*#".find(key).expect("a key")).expect("small");
+            self.timestamp += 4000;
+            let timestamp = self.timestamp;
+            for duration in [160_u16, 320, 480, 480, 480] {
+                let [high, low] = duration.to_be_bytes();
+                let end = if duration == 480 { 0x80 } else { 0 };
+                self.packet(101, timestamp, &[code, end | 10, high, low]);
+            }
+        }
+    }
+
+    /// Sends DTMF digits as audible tones of 100 ms, each followed by a pause of 100 ms.
+    pub(crate) fn dial_in_band(&mut self, keys: &str) {
+        let rate = self.codec.sample_rate();
+        for key in keys.chars() {
+            let sound = SignalTone::new(Signal::Key(key), rate);
+            for sound in [Some(sound), None] {
+                self.key = sound;
+                // Counted in frames, so that a late machine does not shorten the tone.
+                for _ in 0..5 {
+                    talk(&mut [&mut *self], Duration::from_millis(20));
+                }
+            }
+        }
+    }
+
+    /// Returns the level difference in decibels between two tones in the received audio.
+    pub(crate) fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
+        tone::louder(
+            &self.received_audio,
+            wanted,
+            unwanted,
+            self.codec.sample_rate(),
+        )
+    }
+
+    /// Returns the power of a frequency in the received audio: a quarter of the squared amplitude.
+    pub(crate) fn power(&self, hertz: f32) -> f32 {
+        tone::power(&self.received_audio, hertz, self.codec.sample_rate())
+    }
+
+    /// Discards the received audio.
+    pub(crate) fn clear_audio(&mut self) {
+        self.receive_audio();
+        self.received_audio.clear();
+    }
+
+    /// Returns the level of the received audio, in decibels below the maximum.
+    pub(crate) fn level_below_max(&self) -> u8 {
+        level_below(&self.received_audio)
+    }
+
+    /// Returns the loudest received sample.
+    pub(crate) fn loudest(&self) -> u16 {
+        self.received_audio
+            .iter()
+            .map(|sample| sample.unsigned_abs())
+            .max()
+            .unwrap_or(0)
+    }
+}
+
+/// How long the phones talk before the received audio is judged.
+const TALK_TIME: Duration = Duration::from_millis(800);
+
+/// Lets all phones talk until `is_heard` accepts the received audio. A busy machine only costs time.
+pub(crate) fn talk_until(
+    condition: &str,
+    phones: &mut [&mut Phone],
+    is_heard: impl Fn(&[&mut Phone]) -> bool,
+) {
+    until(condition, || {
+        phones.iter_mut().for_each(|phone| phone.clear_audio());
+        talk(phones, TALK_TIME);
+        is_heard(phones).then_some(())
+    });
+}
+
+/// Lets all phones send and receive audio in real time.
+pub(crate) fn talk(phones: &mut [&mut Phone], time: Duration) {
+    let start = Instant::now();
+    let mut next = start;
+    while start.elapsed() < time {
+        for phone in phones.iter_mut() {
+            phone.send_audio();
+            phone.receive_audio();
+        }
+        next += Duration::from_millis(20);
+        std::thread::sleep(next.saturating_duration_since(Instant::now()));
+    }
+}
