@@ -24,6 +24,7 @@ const SCRIPT_TIMEOUT: Duration = Duration::from_secs(180);
 struct Script {
     child: Child,
     log: PathBuf,
+    errors: PathBuf,
 }
 
 impl Script {
@@ -53,7 +54,8 @@ impl Script {
             return None;
         }
         let log = folder.join(format!("{name}.log"));
-        let output = File::create(&log).expect("made");
+        // Separate files, because the logs of native threads would break into the printed lines.
+        let errors = log.with_extension("errors");
         let child = Command::new(needed[0])
             .env("SDK", tools.join("node"))
             .env("GO_CLIENT", &go_client)
@@ -63,12 +65,13 @@ impl Script {
             .env("LIVEKIT_API_SECRET", "secret")
             .env("ROOM", room)
             .env("PROXY", format!("ws://{proxy}"))
-            .stdout(output.try_clone().expect("one more"))
-            .stderr(output)
+            .stdout(File::create(&log).expect("made"))
+            .stderr(File::create(&errors).expect("made"))
             .spawn();
         Some(Self {
             child: child.expect("it runs"),
             log,
+            errors,
         })
     }
 
@@ -76,7 +79,11 @@ impl Script {
     fn has_printed(&mut self, line: &str) -> bool {
         let log = std::fs::read_to_string(&self.log).expect("readable");
         let ended = self.child.try_wait().expect("a child");
-        assert!(ended.is_none_or(|status| status.success()), "{log}");
+        assert!(
+            ended.is_none_or(|status| status.success()),
+            "{log}{}",
+            std::fs::read_to_string(&self.errors).unwrap_or_default()
+        );
         log.lines().any(|other| other == line)
     }
 
