@@ -18,8 +18,9 @@ const EXTENSIBLE: u16 = 0xfffe;
 const RATES: RangeInclusive<u32> = 8_000..=192_000;
 /// The longest sound, which takes 19 MB of memory.
 const MAX_SECONDS: usize = 600;
-/// The length of the resampling filter in samples of the lower rate, and its values for each of them.
+/// The length of the resampling filter in samples of the lower rate.
 const TAPS: usize = 16;
+/// Filter coefficients per sample of the lower rate.
 const PHASES: usize = 512;
 
 /// Why a file cannot be played.

@@ -19,6 +19,8 @@ pub struct InboundCall {
     ends_at: Instant,
     acked: bool,
     /// `None` if the rule has no wait policy.
+    ///
+    /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
     wait: Option<Box<Wait>>,
 }
 

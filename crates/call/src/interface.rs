@@ -1,3 +1,7 @@
+//! Inputs and outputs of the call state machines.
+//!
+//! A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
+
 use tandem_model::ReasonCode;
 
 /// An event of a call. Inbound calls ignore events of outbound calls, and the reverse.
@@ -98,7 +102,7 @@ pub enum Output {
     BeginWait,
     /// Let the caller hear the room.
     EndWait,
-    /// Turn to the fallback of the wait policy. The wait goes on.
+    /// Try the fallback of the wait policy: another agent, a number or a room. The wait goes on.
     FallBack,
     /// Send INVITE, then pass in its outcome.
     Invite,

@@ -32,6 +32,8 @@ impl CallsWithoutTrunk {
 }
 
 /// Reports each rule as [`Outcome::TrunkRequired`]: it would take the call if the call had a trunk.
+///
+/// The wrapped `Recorder` collects the trunks and rules that the matcher considered, for `tandem explain`.
 pub(crate) struct WithoutTrunk<'a, R>(pub(crate) &'a mut R);
 
 impl<R: Recorder> Recorder for WithoutTrunk<'_, R> {

@@ -24,6 +24,7 @@ const END_TIMEOUT: Duration = Duration::from_secs(20);
 /// Writes one recording, from its start to its end.
 pub(crate) struct Session {
     pub(crate) archive: Arc<Archive>,
+    /// The exclusive right to change or delete the recording.
     pub(crate) claim: Claim,
     pub(crate) rooms: Rooms,
     pub(crate) handle: ParticipantHandle,

@@ -27,11 +27,13 @@ pub struct Room {
     pub(crate) dispatches: Vec<Arc<Dispatch>>,
     pub(crate) egress: Option<Sealed>,
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
+    /// A subject is the target of a recording, such as the room, a participant or a track.
     pub(crate) known_subjects: BTreeSet<Subject>,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
     pub(crate) has_been_entered: bool,
     has_ended: bool,
+    /// Whether the room emits lifecycle events, for webhooks.
     pub(crate) is_observed: bool,
     pub(crate) outputs: Outputs,
 }
@@ -97,6 +99,7 @@ impl Room {
         let replaced = self
             .position_by_identity(&profile.identity)
             .filter(|_| !self.is_echo());
+        // Agents and recorders are dependent: they neither keep the room open nor count towards its maximum.
         let is_dependent = profile.kind.is_dependent();
         let people = self.participants.iter().enumerate();
         let others = people.filter(|(index, one)| !one.is_dependent() && Some(*index) != replaced);
@@ -109,6 +112,7 @@ impl Room {
         if let Some(index) = replaced {
             self.remove_at(index, RemovalReason::DuplicateIdentity);
         }
+        // An attendant is an agent or a person that publishes audio, and so can talk to a waiting caller.
         let is_heard = self.is_echo()
             || match profile.has_wait_policy() {
                 true => self.has_attendant(),

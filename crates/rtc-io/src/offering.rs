@@ -53,7 +53,7 @@ impl Peer {
                 });
             }
         }
-        // After the new ones, so that no section changes from one track to another without a pause.
+        // Ended tracks are removed last, so that no new track reuses their media section in the same offer.
         for ended in self.subscriptions.extract_if(.., |one| one.is_ended) {
             if let Some(sent) = ended.sent {
                 self.connection.remove_track(sent.sender)?;
@@ -61,6 +61,7 @@ impl Peer {
         }
         self.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
         self.receive_nothing();
+        // Media sections without a track become inactive.
         self.rest_unused_sections();
         let offers = self.offers.get_or_insert_default();
         offers.last_id += 1;
@@ -120,7 +121,7 @@ impl Peer {
         Ok(())
     }
 
-    /// Lets the client check its ways to this node again, after its network has changed.
+    /// Lets the client repeat its connectivity checks, after its network has changed.
     pub(crate) fn restart_ice(&mut self, now: Instant) -> Result<(), Error> {
         let Some(offers) = &mut self.offers else {
             return Ok(());

@@ -1,4 +1,6 @@
 //! Converts objects to responses.
+//!
+//! A trunk's `terms` are its settings that LiveKit's API does not have.
 
 use std::collections::BTreeMap;
 

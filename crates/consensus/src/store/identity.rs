@@ -1,4 +1,6 @@
-//! The identity file, which prevents a node from rejoining its cluster with an empty disk.
+//! The identity file, which prevents a node from rejoining its cluster after it has lost its Raft log.
+//!
+//! A node refuses to start if the file exists without the log, or names another node or cluster.
 //!
 //! ```text
 //! "tandem node 1 " node id, then the line "cluster " and its name

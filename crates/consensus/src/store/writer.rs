@@ -1,4 +1,6 @@
 //! Writes the log in one thread. All waiting operations are written as one batch and synced once.
+//!
+//! The log is the Raft log, which is purged. The journal is the permanent history of events, in separate files.
 
 use std::io;
 use std::panic::{self, AssertUnwindSafe};

@@ -26,6 +26,7 @@ pub(super) struct RecordingSession {
     pub(super) call: CallId,
     /// The entry in the gateway's timers.
     pub(super) deadline: Option<Instant>,
+    /// Identifies this session. The SIP stack returns it with each response or failure of a request.
     owner: u64,
     leg: LegId,
     ports: [Arc<Reservation>; 2],

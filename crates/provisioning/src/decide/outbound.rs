@@ -35,6 +35,7 @@ pub(super) fn replace(
     let stored = stored(catalog, id)?;
     let mut spec = spec.clone();
     keep_password(&mut spec.auth, &stored.spec.auth);
+    // The terms are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
     spec.terms.clone_from(&stored.spec.terms);
     change_terms(&mut spec.terms, &spec.numbers, &TrunkTermsUpdate::default());
     let spec = with_replaced_prefix(spec);

@@ -16,6 +16,7 @@ const USER_MARKS: &str = "-_.!~*'()&=+$,";
 
 /// Checks the fields that only outbound trunks have.
 pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
+    // An idle trunk has lost its last number, and stays valid without one.
     let is_idle = spec.terms.as_ref().is_some_and(|terms| terms.is_idle);
     if spec.numbers.is_empty() && !is_idle {
         return Err(Refusal::invalid(

@@ -1,4 +1,6 @@
 //! Two callers in a room, with simulated time: the tests never wait and do not depend on the load of the machine.
+//!
+//! In test names, "the wait" is the time in which forwarding sends nothing because a frame is late.
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::time::Duration;

@@ -125,6 +125,7 @@ pub(crate) struct RelayedLeg {
     /// `None` for a track of a WebRTC participant.
     pub(crate) end: Option<RelayEnd>,
     pub(crate) codec: Codec,
+    /// An opaque value that is returned with every event of the leg.
     pub(crate) cookie: u64,
     pub(crate) events: Arc<dyn MediaEvents>,
 }
