@@ -1,62 +1,14 @@
+mod fake_node;
+
 use std::fs;
-use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
 use std::path::PathBuf;
-use std::thread::JoinHandle;
 
 use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
 
+use self::fake_node::{Request, node};
 use super::{Cli, Command, Exit, Fault, carry_out, explain, rule, table};
-
-/// A request that the node received.
-struct Request {
-    path: String,
-    authorization: String,
-    body: Value,
-}
-
-/// Starts a node that answers one request.
-fn node(status: u16, answer: Value) -> (String, JoinHandle<Request>) {
-    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let url = format!("ws://{}", listener.local_addr().expect("an address"));
-    let served = std::thread::spawn(move || {
-        let (stream, _) = listener.accept().expect("a client comes");
-        let mut reader = BufReader::new(stream);
-        let mut lines = Vec::new();
-        loop {
-            let mut line = String::new();
-            reader.read_line(&mut line).expect("a line");
-            if line.trim().is_empty() {
-                break;
-            }
-            lines.push(line.trim().to_owned());
-        }
-        let header = |name: &str| {
-            let of = |line: &String| {
-                Some(line.split_once(": ")?)
-                    .filter(|(key, _)| key.eq_ignore_ascii_case(name))
-                    .map(|(_, value)| value.to_owned())
-            };
-            lines.iter().find_map(of).expect("the header is there")
-        };
-        let mut body = vec![0; header("content-length").parse().expect("a length")];
-        reader.read_exact(&mut body).expect("a body");
-        let answer = answer.to_string();
-        write!(
-            reader.into_inner(),
-            "HTTP/1.1 {status} x\r\ncontent-type: application/json\r\ncontent-length: {}\r\n\r\n{answer}",
-            answer.len()
-        )
-        .expect("the client listens");
-        Request {
-            path: lines[0].split(' ').nth(1).expect("a path").to_owned(),
-            authorization: header("authorization"),
-            body: serde_json::from_slice(&body).expect("JSON"),
-        }
-    });
-    (url, served)
-}
 
 fn run(url: &str, arguments: &[&str]) -> (Result<(), Fault>, String) {
     let connection = [
