@@ -19,7 +19,6 @@ use crate::auth::Grant;
 use crate::context::Context;
 use crate::egress::Recordings;
 use crate::forward::forwarder::Forwarder;
-
 use crate::{ApiError, Code, targets};
 
 /// How long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -33,7 +32,6 @@ pub struct Api {
     pub(crate) agents: Agents,
     pub(crate) recordings: Recordings,
     pub(crate) capture: Capture,
-
     pub(crate) webhooks: Webhooks,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,

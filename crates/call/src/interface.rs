@@ -2,7 +2,7 @@
 //!
 //! A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
 
-use tandem_model::ReasonCode;
+use tandem_model::{CallStatus, ReasonCode};
 
 /// An event of a call. Inbound calls ignore events of outbound calls, and the reverse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -118,33 +118,4 @@ pub enum Output {
     Status(CallStatus),
     /// Leave the room, close the media, write the record: the call is over.
     Release(ReasonCode),
-}
-
-/// The values of the attribute `sip.callStatus`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallStatus {
-    /// The INVITE is on its way.
-    Dialing,
-    /// Not answered yet.
-    Ringing,
-    /// Answered, and DTMF digits are being sent before the callee hears the room.
-    Automation,
-    /// Answered, and in the room.
-    Active,
-    /// About to leave the room.
-    Hangup,
-}
-
-impl CallStatus {
-    /// The value on the wire.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Dialing => "dialing",
-            Self::Ringing => "ringing",
-            Self::Automation => "automation",
-            Self::Active => "active",
-            Self::Hangup => "hangup",
-        }
-    }
 }

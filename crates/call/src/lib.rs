@@ -17,10 +17,11 @@ mod wait;
 
 pub use call::Call;
 pub use inbound::{AnswerPolicy, CallConfig, InboundCall};
-pub use interface::{CallStatus, Input, Output, PinCheck, PinPrompt};
+pub use interface::{Input, Output, PinCheck, PinPrompt};
 pub use liveness::Liveness;
 pub use outbound::{OutboundCall, OutboundConfig};
 pub use pin_entry::MAX_PIN_DIGITS;
 pub use referral::{Referral, ReferralStep};
 pub use replaces::{NotReplaced, ReplacesTarget};
+pub use tandem_model::CallStatus;
 pub use transfer::{Transfer, TransferInput, TransferOutcome, TransferStep};

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use serde_json::Value;
-use tandem_model::{AgentDispatch, Attributes, ParticipantSid};
+use tandem_model::{AgentDispatch, Attributes, CallStatus, ParticipantSid};
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RemovalReason, RoomEvent};
 use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
 use tandem_telemetry::instruments;
@@ -242,10 +242,7 @@ impl Caller {
 
     /// Whether the call has been answered.
     pub(crate) fn is_answered(&self) -> bool {
-        let attributes = self.link.attributes();
-        attributes
-            .get("sip.callStatus")
-            .is_some_and(|status| matches!(&**status, "active" | "automation"))
+        CallStatus::of(&self.link.attributes()).is_some_and(CallStatus::is_answered)
     }
 
     /// Reports that media flows.

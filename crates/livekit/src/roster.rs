@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, ParticipantSid, WaitPolicy};
+use tandem_model::{Attributes, CallStatus, ParticipantSid, WaitPolicy};
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
 use wire::participant_info::{Kind, State};
@@ -72,9 +72,7 @@ impl Roster {
         }
         let can_subscribe = info.permission.as_ref().is_none_or(|one| one.can_subscribe);
         let attributes = from_wire::attributes(info.attributes.clone());
-        let is_active = attributes
-            .get("sip.callStatus")
-            .is_some_and(|status| &**status == "active");
+        let is_active = CallStatus::of(&attributes) == Some(CallStatus::Active);
         let member = Member {
             may_attend: info.kind() != Kind::Sip || (is_active && !has_wait_policy(&attributes)),
             identity: info.identity.clone(),

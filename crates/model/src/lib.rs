@@ -4,6 +4,7 @@
 //! trunks and rules; `tandem-dispatch` finds the rule for a call. Read [`InboundTrunk`] and [`DispatchRule`] first.
 
 mod address;
+mod call_status;
 mod id;
 mod number;
 mod pattern;
@@ -22,6 +23,7 @@ mod wait;
 mod webhook;
 
 pub use address::{AllowedAddress, InvalidAddress};
+pub use call_status::CallStatus;
 pub use id::{
     CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId, ParticipantSid,
     RoomSid, TrackId, TrunkId, WebhookId, WorkerId,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use tandem_model::{ParticipantSid, RECORDING_ATTRIBUTE, Sealed, TrackId};
+use tandem_model::{CallStatus, ParticipantSid, RECORDING_ATTRIBUTE, Sealed, TrackId};
 
 use crate::participant::Participant;
 use crate::{ParticipantKind, Room, TrackKind};
@@ -112,10 +112,7 @@ impl Room {
 impl Participant {
     fn is_answered_call(&self) -> bool {
         self.profile.kind == ParticipantKind::Sip
-            && matches!(
-                self.attribute("sip.callStatus"),
-                Some("active" | "automation")
-            )
+            && CallStatus::of(&self.profile.attributes).is_some_and(CallStatus::is_answered)
     }
 
     fn is_recorded_call(&self) -> bool {

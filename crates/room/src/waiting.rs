@@ -1,6 +1,6 @@
 //! Callers that wait until an agent or a person attends to them.
 
-use tandem_model::{ParticipantSid, WaitPolicy};
+use tandem_model::{CallStatus, ParticipantSid, WaitPolicy};
 
 use crate::participant::Participant;
 use crate::{Notification, ParticipantKind, Profile, Room, TrackKind};
@@ -17,15 +17,14 @@ impl Participant {
     /// and a phone is in the room while it rings.
     fn is_attendant(&self) -> bool {
         let profile = &self.profile;
-        let status = profile.attributes.get("sip.callStatus");
+        let status = CallStatus::of(&profile.attributes);
         !self.needs_attendant
             && !profile.permissions.is_hidden
             && self
                 .tracks
                 .iter()
                 .any(|track| track.info.kind == TrackKind::Audio)
-            && (profile.kind != ParticipantKind::Sip
-                || status.is_some_and(|status| &**status == "active"))
+            && (profile.kind != ParticipantKind::Sip || status == Some(CallStatus::Active))
     }
 }
 

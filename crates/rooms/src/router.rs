@@ -7,7 +7,6 @@ use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 
 use ahash::RandomState;
-
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerId, Rtc};

@@ -11,7 +11,6 @@ use super::call_to_wire::{call, direction};
 use super::fields::{Fields, object, wrong};
 use super::page::Query;
 use super::request::{Outcome, RestRequest, SERVICE};
-
 use super::service::VideoSdk;
 use crate::auth::Grant;
 use crate::forward::other_nodes::unknown_call;
