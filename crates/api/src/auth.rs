@@ -236,6 +236,8 @@ pub(crate) struct VideoGrant {
 pub(crate) struct SipGrant {
     admin: bool,
     call: bool,
+    /// Tandem's own; `admin` implies it.
+    read: bool,
 }
 
 /// An authenticated caller and its grants. The default is an anonymous caller without grants.
@@ -251,6 +253,8 @@ pub struct Caller {
 pub(crate) enum Grant<'a> {
     /// Change and read trunks and rules.
     SipAdmin,
+    /// Read calls, trunks, rules, their history and the cluster's state, without secrets.
+    SipRead,
     /// Place and transfer calls.
     SipCall,
     /// Make and delete rooms.
@@ -278,6 +282,7 @@ impl Caller {
             sip: SipGrant {
                 admin: true,
                 call: true,
+                read: true,
             },
             video: VideoGrant {
                 room_create: true,
@@ -315,6 +320,7 @@ impl Caller {
             sip: SipGrant {
                 admin: true,
                 call: false,
+                read: true,
             },
             ..Self::default()
         }
@@ -337,6 +343,7 @@ impl Caller {
             key: self.key().to_owned(),
             sip_admin: self.sip.admin,
             sip_call: self.sip.call,
+            sip_read: self.sip.read,
             room_create: self.video.room_create,
             room_list: self.video.room_list,
             room_record: self.video.room_record,
@@ -361,6 +368,7 @@ impl Caller {
             sip: SipGrant {
                 admin: claims.sip_admin,
                 call: claims.sip_call,
+                read: claims.sip_read,
             },
         }
     }
@@ -372,6 +380,7 @@ impl Caller {
     pub(crate) fn check(&self, grant: Grant<'_>) -> Result<(), ApiError> {
         let is_granted = match grant {
             Grant::SipAdmin => self.sip.admin,
+            Grant::SipRead => self.sip.admin || self.sip.read,
             Grant::SipCall => self.sip.call,
             Grant::RoomCreate => self.video.room_create,
             Grant::RoomList => self.video.room_list,

@@ -23,7 +23,7 @@ impl Api {
         context: &Context,
         _: wire::ClusterStatusRequest,
     ) -> Outcome {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let mut here = self.status();
         if let Some(leader) = self.status_of_leader(context).await {
             for member in &mut here.members {

@@ -42,7 +42,7 @@ impl Api {
         context: &Context,
         _: wire::ListCountryRoutesRequest,
     ) -> Outcome<wire::ListCountryRoutesResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let items = catalog.country_routes().map(|route| country_route(route));
         let message = wire::ListCountryRoutesResponse {
@@ -80,7 +80,7 @@ impl Api {
         context: &Context,
         request: wire::ExplainPlacementRequest,
     ) -> Outcome<wire::ExplainPlacementResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let wrong = |field: &str, error: &dyn std::fmt::Display| {
             ApiError::invalid(format!("{field}: {error}")).with("field", field)
         };

@@ -22,7 +22,7 @@ impl Api {
         context: &Context,
         request: wire::TraceCallRequest,
     ) -> Result<Answer<wire::CallTrace>, ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         if request.call.is_empty() {
             let text = "call is empty: send the call's id, its Call-ID, or the identity of its participant";
             return Err(ApiError::invalid(text).with("field", "call"));

@@ -17,7 +17,7 @@ impl Api {
         context: &Context,
         request: wire::ListTrunkHealthRequest,
     ) -> Result<Answer<wire::ListTrunkHealthResponse>, ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let ids = &request.trunk_ids;
         let is_wanted = |id: &TrunkId| ids.is_empty() || ids.iter().any(|one| one == id.as_str());
         let own = self.plane.trunk_states().list().into_iter();

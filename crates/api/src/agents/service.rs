@@ -105,7 +105,7 @@ impl Api {
         context: &Context,
         request: admin::ListAgentsRequest,
     ) -> Outcome<admin::ListAgentsResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let mut all = self.agents.read(|dispatcher| {
             let workers = dispatcher.workers().map(|(id, worker)| admin::AgentWorker {
                 id: id.to_string(),

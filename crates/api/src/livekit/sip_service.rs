@@ -30,6 +30,15 @@ impl Api {
         }
     }
 
+    /// Like [`Self::writer`], but a caller that may only read receives no secrets.
+    fn writer_for(&self, context: &Context) -> Writer<'_> {
+        let mut writer = self.writer();
+        if context.caller.check(Grant::SipAdmin).is_err() {
+            writer.shows = ShownSecrets::Nothing;
+        }
+        writer
+    }
+
     fn inbound_answer(
         &self,
         receipt: &Receipt,
@@ -181,12 +190,12 @@ impl Api {
         context: &Context,
         request: wire::GetSipInboundTrunkRequest,
     ) -> Outcome<wire::GetSipInboundTrunkResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
         let catalog = self.plane.catalog();
         let trunk = catalog.inbound_trunk(&id).ok_or_else(no_trunk)?;
         let message = wire::GetSipInboundTrunkResponse {
-            trunk: Some(self.writer().inbound_trunk(trunk)),
+            trunk: Some(self.writer_for(context).inbound_trunk(trunk)),
         };
         Ok(Answer::at(catalog.revision(), message))
     }
@@ -196,12 +205,12 @@ impl Api {
         context: &Context,
         request: wire::GetSipOutboundTrunkRequest,
     ) -> Outcome<wire::GetSipOutboundTrunkResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
         let catalog = self.plane.catalog();
         let trunk = catalog.outbound_trunk(&id).ok_or_else(no_trunk)?;
         let message = wire::GetSipOutboundTrunkResponse {
-            trunk: Some(self.writer().outbound_trunk(trunk)),
+            trunk: Some(self.writer_for(context).outbound_trunk(trunk)),
         };
         Ok(Answer::at(catalog.revision(), message))
     }
@@ -211,7 +220,7 @@ impl Api {
         context: &Context,
         request: wire::ListSipInboundTrunkRequest,
     ) -> Outcome<wire::ListSipInboundTrunkResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let listed = catalog.inbound_trunks().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
@@ -222,7 +231,7 @@ impl Api {
                 )
         });
         let items = listed
-            .map(|trunk| self.writer().inbound_trunk(trunk))
+            .map(|trunk| self.writer_for(context).inbound_trunk(trunk))
             .collect();
         let message = wire::ListSipInboundTrunkResponse { items };
         Ok(Answer::at(catalog.revision(), message))
@@ -233,7 +242,7 @@ impl Api {
         context: &Context,
         request: wire::ListSipOutboundTrunkRequest,
     ) -> Outcome<wire::ListSipOutboundTrunkResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let listed = catalog.outbound_trunks().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
@@ -248,7 +257,7 @@ impl Api {
                     }))
         });
         let items = listed
-            .map(|trunk| self.writer().outbound_trunk(trunk))
+            .map(|trunk| self.writer_for(context).outbound_trunk(trunk))
             .collect();
         let message = wire::ListSipOutboundTrunkResponse { items };
         Ok(Answer::at(catalog.revision(), message))
@@ -259,14 +268,14 @@ impl Api {
         context: &Context,
         request: wire::ListSipTrunkRequest,
     ) -> Outcome<wire::ListSipTrunkResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()
-            .map(|trunk| legacy_inbound(self.writer().inbound_trunk(trunk)));
+            .map(|trunk| legacy_inbound(self.writer_for(context).inbound_trunk(trunk)));
         let outbound = catalog
             .outbound_trunks()
-            .map(|trunk| legacy_outbound(self.writer().outbound_trunk(trunk)));
+            .map(|trunk| legacy_outbound(self.writer_for(context).outbound_trunk(trunk)));
         let mut items: Vec<_> = inbound
             .chain(outbound)
             .filter(|trunk| is_after_cursor(request.page.as_ref(), &trunk.sip_trunk_id))
@@ -348,7 +357,7 @@ impl Api {
         context: &Context,
         request: wire::ListSipDispatchRuleRequest,
     ) -> Outcome<wire::ListSipDispatchRuleResponse> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let listed = catalog.dispatch_rules().filter(|rule| {
             let trunks = &rule.spec.scope.trunk_ids;
@@ -363,7 +372,7 @@ impl Api {
                         .any(|id| matches_ids(&request.trunk_ids, id.as_str())))
         });
         let items = listed
-            .map(|rule| self.writer().dispatch_rule(rule))
+            .map(|rule| self.writer_for(context).dispatch_rule(rule))
             .collect();
         let message = wire::ListSipDispatchRuleResponse { items };
         Ok(Answer::at(catalog.revision(), message))

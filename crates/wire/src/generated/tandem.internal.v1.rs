@@ -650,6 +650,8 @@ pub struct Claims {
     pub destination_room: ::prost::alloc::string::String,
     #[prost(bool, tag = "9")]
     pub room_record: bool,
+    #[prost(bool, tag = "10")]
+    pub sip_read: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallResponse {
