@@ -203,6 +203,345 @@ impl<'de> serde::Deserialize<'de> for AgentWorker {
         deserializer.deserialize_struct("tandem.admin.v1.AgentWorker", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ApplyRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ApplyRequest", len)?;
+        struct_ser.serialize_field("draft", &self.draft)?;
+        if true {
+            struct_ser.serialize_field("dry_run", &self.dry_run)?;
+        }
+        if true {
+            struct_ser.serialize_field("comment", &self.comment)?;
+        }
+        if let Some(v) = self.expected_revision.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("expected_revision", ToString::to_string(&v).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("max_deletions", &self.max_deletions)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ApplyRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "draft",
+            "dry_run",
+            "dryRun",
+            "comment",
+            "expected_revision",
+            "expectedRevision",
+            "max_deletions",
+            "maxDeletions",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Draft,
+            DryRun,
+            Comment,
+            ExpectedRevision,
+            MaxDeletions,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "draft" => Ok(GeneratedField::Draft),
+                            "dryRun" | "dry_run" => Ok(GeneratedField::DryRun),
+                            "comment" => Ok(GeneratedField::Comment),
+                            "expectedRevision" | "expected_revision" => Ok(GeneratedField::ExpectedRevision),
+                            "maxDeletions" | "max_deletions" => Ok(GeneratedField::MaxDeletions),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ApplyRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ApplyRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ApplyRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut draft__ = None;
+                let mut dry_run__ = None;
+                let mut comment__ = None;
+                let mut expected_revision__ = None;
+                let mut max_deletions__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Draft => {
+                            if draft__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("draft"));
+                            }
+                            draft__ = map_.next_value()?;
+                        }
+                        GeneratedField::DryRun => {
+                            if dry_run__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dryRun"));
+                            }
+                            dry_run__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Comment => {
+                            if comment__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("comment"));
+                            }
+                            comment__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ExpectedRevision => {
+                            if expected_revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expectedRevision"));
+                            }
+                            expected_revision__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::MaxDeletions => {
+                            if max_deletions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("maxDeletions"));
+                            }
+                            max_deletions__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ApplyRequest {
+                    draft: draft__,
+                    dry_run: dry_run__.unwrap_or_default(),
+                    comment: comment__.unwrap_or_default(),
+                    expected_revision: expected_revision__,
+                    max_deletions: max_deletions__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ApplyRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ApplyResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ApplyResponse", len)?;
+        if true {
+            struct_ser.serialize_field("changes", &self.changes)?;
+        }
+        if true {
+            struct_ser.serialize_field("unchanged", &self.unchanged)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("recorded", &self.recorded)?;
+        }
+        if true {
+            struct_ser.serialize_field("warnings", &self.warnings)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ApplyResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "changes",
+            "unchanged",
+            "revision",
+            "recorded",
+            "warnings",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Changes,
+            Unchanged,
+            Revision,
+            Recorded,
+            Warnings,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "changes" => Ok(GeneratedField::Changes),
+                            "unchanged" => Ok(GeneratedField::Unchanged),
+                            "revision" => Ok(GeneratedField::Revision),
+                            "recorded" => Ok(GeneratedField::Recorded),
+                            "warnings" => Ok(GeneratedField::Warnings),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ApplyResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ApplyResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ApplyResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut changes__ = None;
+                let mut unchanged__ = None;
+                let mut revision__ = None;
+                let mut recorded__ = None;
+                let mut warnings__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Changes => {
+                            if changes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("changes"));
+                            }
+                            changes__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Unchanged => {
+                            if unchanged__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unchanged"));
+                            }
+                            unchanged__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Recorded => {
+                            if recorded__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recorded"));
+                            }
+                            recorded__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Warnings => {
+                            if warnings__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("warnings"));
+                            }
+                            warnings__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ApplyResponse {
+                    changes: changes__.unwrap_or_default(),
+                    unchanged: unchanged__.unwrap_or_default(),
+                    revision: revision__.unwrap_or_default(),
+                    recorded: recorded__.unwrap_or_default(),
+                    warnings: warnings__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ApplyResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Call {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -3281,6 +3620,118 @@ impl<'de> serde::Deserialize<'de> for DeleteCountryRouteRequest {
         deserializer.deserialize_struct("tandem.admin.v1.DeleteCountryRouteRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Draft {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Draft", len)?;
+        if true {
+            struct_ser.serialize_field("objects", &self.objects)?;
+        }
+        if true {
+            struct_ser.serialize_field("prune", &self.prune)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Draft {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "objects",
+            "prune",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Objects,
+            Prune,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "objects" => Ok(GeneratedField::Objects),
+                            "prune" => Ok(GeneratedField::Prune),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Draft;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Draft")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Draft, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut objects__ = None;
+                let mut prune__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Objects => {
+                            if objects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("objects"));
+                            }
+                            objects__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Prune => {
+                            if prune__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("prune"));
+                            }
+                            prune__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Draft {
+                    objects: objects__.unwrap_or_default(),
+                    prune: prune__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Draft", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ExplainPlacementRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -4074,6 +4525,323 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ExplainResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ExportRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("tandem.admin.v1.ExportRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ExportRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ExportRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ExportRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ExportRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(ExportRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ExportRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ExportResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExportResponse", len)?;
+        if true {
+            struct_ser.serialize_field("objects", &self.objects)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ExportResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "objects",
+            "revision",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Objects,
+            Revision,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "objects" => Ok(GeneratedField::Objects),
+                            "revision" => Ok(GeneratedField::Revision),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ExportResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ExportResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ExportResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut objects__ = None;
+                let mut revision__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Objects => {
+                            if objects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("objects"));
+                            }
+                            objects__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ExportResponse {
+                    objects: objects__.unwrap_or_default(),
+                    revision: revision__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ExportResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FieldChange {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.FieldChange", len)?;
+        if true {
+            struct_ser.serialize_field("path", &self.path)?;
+        }
+        if true {
+            struct_ser.serialize_field("before", &self.before)?;
+        }
+        if true {
+            struct_ser.serialize_field("after", &self.after)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FieldChange {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "path",
+            "before",
+            "after",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Path,
+            Before,
+            After,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "path" => Ok(GeneratedField::Path),
+                            "before" => Ok(GeneratedField::Before),
+                            "after" => Ok(GeneratedField::After),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FieldChange;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.FieldChange")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FieldChange, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut path__ = None;
+                let mut before__ = None;
+                let mut after__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Path => {
+                            if path__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("path"));
+                            }
+                            path__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Before => {
+                            if before__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("before"));
+                            }
+                            before__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::After => {
+                            if after__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("after"));
+                            }
+                            after__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FieldChange {
+                    path: path__.unwrap_or_default(),
+                    before: before__.unwrap_or_default(),
+                    after: after__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.FieldChange", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for GetCallRequest {
@@ -6220,6 +6988,361 @@ impl<'de> serde::Deserialize<'de> for Notice {
         deserializer.deserialize_struct("tandem.admin.v1.Notice", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Object {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.kind.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Object", len)?;
+        if let Some(v) = self.trunk_terms.as_ref() {
+            struct_ser.serialize_field("trunk_terms", v)?;
+        }
+        if let Some(v) = self.rule_terms.as_ref() {
+            struct_ser.serialize_field("rule_terms", v)?;
+        }
+        if let Some(v) = self.kind.as_ref() {
+            match v {
+                object::Kind::InboundTrunk(v) => {
+                    struct_ser.serialize_field("inbound_trunk", v)?;
+                }
+                object::Kind::OutboundTrunk(v) => {
+                    struct_ser.serialize_field("outbound_trunk", v)?;
+                }
+                object::Kind::DispatchRule(v) => {
+                    struct_ser.serialize_field("dispatch_rule", v)?;
+                }
+                object::Kind::CountryRoute(v) => {
+                    struct_ser.serialize_field("country_route", v)?;
+                }
+                object::Kind::Webhook(v) => {
+                    struct_ser.serialize_field("webhook", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Object {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "trunk_terms",
+            "trunkTerms",
+            "rule_terms",
+            "ruleTerms",
+            "inbound_trunk",
+            "inboundTrunk",
+            "outbound_trunk",
+            "outboundTrunk",
+            "dispatch_rule",
+            "dispatchRule",
+            "country_route",
+            "countryRoute",
+            "webhook",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            TrunkTerms,
+            RuleTerms,
+            InboundTrunk,
+            OutboundTrunk,
+            DispatchRule,
+            CountryRoute,
+            Webhook,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "trunkTerms" | "trunk_terms" => Ok(GeneratedField::TrunkTerms),
+                            "ruleTerms" | "rule_terms" => Ok(GeneratedField::RuleTerms),
+                            "inboundTrunk" | "inbound_trunk" => Ok(GeneratedField::InboundTrunk),
+                            "outboundTrunk" | "outbound_trunk" => Ok(GeneratedField::OutboundTrunk),
+                            "dispatchRule" | "dispatch_rule" => Ok(GeneratedField::DispatchRule),
+                            "countryRoute" | "country_route" => Ok(GeneratedField::CountryRoute),
+                            "webhook" => Ok(GeneratedField::Webhook),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Object;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Object")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Object, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut trunk_terms__ = None;
+                let mut rule_terms__ = None;
+                let mut kind__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::TrunkTerms => {
+                            if trunk_terms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkTerms"));
+                            }
+                            trunk_terms__ = map_.next_value()?;
+                        }
+                        GeneratedField::RuleTerms => {
+                            if rule_terms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleTerms"));
+                            }
+                            rule_terms__ = map_.next_value()?;
+                        }
+                        GeneratedField::InboundTrunk => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inboundTrunk"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::InboundTrunk)
+;
+                        }
+                        GeneratedField::OutboundTrunk => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outboundTrunk"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::OutboundTrunk)
+;
+                        }
+                        GeneratedField::DispatchRule => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dispatchRule"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::DispatchRule)
+;
+                        }
+                        GeneratedField::CountryRoute => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("countryRoute"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::CountryRoute)
+;
+                        }
+                        GeneratedField::Webhook => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhook"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::Webhook)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Object {
+                    trunk_terms: trunk_terms__,
+                    rule_terms: rule_terms__,
+                    kind: kind__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Object", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ObjectChange {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ObjectChange", len)?;
+        if true {
+            struct_ser.serialize_field("action", &self.action)?;
+        }
+        if true {
+            struct_ser.serialize_field("kind", &self.kind)?;
+        }
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("fields", &self.fields)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ObjectChange {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "action",
+            "kind",
+            "id",
+            "name",
+            "fields",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Action,
+            Kind,
+            Id,
+            Name,
+            Fields,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "action" => Ok(GeneratedField::Action),
+                            "kind" => Ok(GeneratedField::Kind),
+                            "id" => Ok(GeneratedField::Id),
+                            "name" => Ok(GeneratedField::Name),
+                            "fields" => Ok(GeneratedField::Fields),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ObjectChange;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ObjectChange")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ObjectChange, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut action__ = None;
+                let mut kind__ = None;
+                let mut id__ = None;
+                let mut name__ = None;
+                let mut fields__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Action => {
+                            if action__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("action"));
+                            }
+                            action__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Kind => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("kind"));
+                            }
+                            kind__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Fields => {
+                            if fields__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fields"));
+                            }
+                            fields__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ObjectChange {
+                    action: action__.unwrap_or_default(),
+                    kind: kind__.unwrap_or_default(),
+                    id: id__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    fields: fields__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ObjectChange", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for PlacementStep {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -6384,6 +7507,157 @@ impl<'de> serde::Deserialize<'de> for PlacementStep {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.PlacementStep", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for Problem {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Problem", len)?;
+        if true {
+            struct_ser.serialize_field("index", &self.index)?;
+        }
+        if true {
+            struct_ser.serialize_field("field", &self.field)?;
+        }
+        if true {
+            struct_ser.serialize_field("text", &self.text)?;
+        }
+        if let Some(v) = self.other_index.as_ref() {
+            struct_ser.serialize_field("other_index", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Problem {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "index",
+            "field",
+            "text",
+            "other_index",
+            "otherIndex",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Index,
+            Field,
+            Text,
+            OtherIndex,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "index" => Ok(GeneratedField::Index),
+                            "field" => Ok(GeneratedField::Field),
+                            "text" => Ok(GeneratedField::Text),
+                            "otherIndex" | "other_index" => Ok(GeneratedField::OtherIndex),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Problem;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Problem")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Problem, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut index__ = None;
+                let mut field__ = None;
+                let mut text__ = None;
+                let mut other_index__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Index => {
+                            if index__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("index"));
+                            }
+                            index__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Field => {
+                            if field__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("field"));
+                            }
+                            field__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Text => {
+                            if text__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("text"));
+                            }
+                            text__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::OtherIndex => {
+                            if other_index__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("otherIndex"));
+                            }
+                            other_index__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Problem {
+                    index: index__.unwrap_or_default(),
+                    field: field__.unwrap_or_default(),
+                    text: text__.unwrap_or_default(),
+                    other_index: other_index__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Problem", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ResendWebhookEventsRequest {
@@ -6594,6 +7868,339 @@ impl<'de> serde::Deserialize<'de> for ResendWebhookEventsResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ResendWebhookEventsResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RuleTerms {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleTerms", len)?;
+        if true {
+            struct_ser.serialize_field("idle", &self.idle)?;
+        }
+        if true {
+            struct_ser.serialize_field("outbound", &self.outbound)?;
+        }
+        if true {
+            struct_ser.serialize_field("random_room", &self.random_room)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_callers", &self.allowed_callers)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_addresses", &self.allowed_addresses)?;
+        }
+        if true {
+            struct_ser.serialize_field("priority", &self.priority)?;
+        }
+        if true {
+            struct_ser.serialize_field("headers", &self.headers)?;
+        }
+        if true {
+            struct_ser.serialize_field("headers_to_attributes", &self.headers_to_attributes)?;
+        }
+        if true {
+            struct_ser.serialize_field("attributes_to_headers", &self.attributes_to_headers)?;
+        }
+        if true {
+            let v = super::super::super::livekit::SipHeaderOptions::try_from(self.include_headers)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.include_headers)))?;
+            struct_ser.serialize_field("include_headers", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("tags", &self.tags)?;
+        }
+        if true {
+            struct_ser.serialize_field("recording", &self.recording)?;
+        }
+        if true {
+            struct_ser.serialize_field("dtmf", &self.dtmf)?;
+        }
+        if true {
+            struct_ser.serialize_field("api_key", &self.api_key)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RuleTerms {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "idle",
+            "outbound",
+            "random_room",
+            "randomRoom",
+            "allowed_callers",
+            "allowedCallers",
+            "allowed_addresses",
+            "allowedAddresses",
+            "priority",
+            "headers",
+            "headers_to_attributes",
+            "headersToAttributes",
+            "attributes_to_headers",
+            "attributesToHeaders",
+            "include_headers",
+            "includeHeaders",
+            "tags",
+            "recording",
+            "dtmf",
+            "api_key",
+            "apiKey",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Idle,
+            Outbound,
+            RandomRoom,
+            AllowedCallers,
+            AllowedAddresses,
+            Priority,
+            Headers,
+            HeadersToAttributes,
+            AttributesToHeaders,
+            IncludeHeaders,
+            Tags,
+            Recording,
+            Dtmf,
+            ApiKey,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "idle" => Ok(GeneratedField::Idle),
+                            "outbound" => Ok(GeneratedField::Outbound),
+                            "randomRoom" | "random_room" => Ok(GeneratedField::RandomRoom),
+                            "allowedCallers" | "allowed_callers" => Ok(GeneratedField::AllowedCallers),
+                            "allowedAddresses" | "allowed_addresses" => Ok(GeneratedField::AllowedAddresses),
+                            "priority" => Ok(GeneratedField::Priority),
+                            "headers" => Ok(GeneratedField::Headers),
+                            "headersToAttributes" | "headers_to_attributes" => Ok(GeneratedField::HeadersToAttributes),
+                            "attributesToHeaders" | "attributes_to_headers" => Ok(GeneratedField::AttributesToHeaders),
+                            "includeHeaders" | "include_headers" => Ok(GeneratedField::IncludeHeaders),
+                            "tags" => Ok(GeneratedField::Tags),
+                            "recording" => Ok(GeneratedField::Recording),
+                            "dtmf" => Ok(GeneratedField::Dtmf),
+                            "apiKey" | "api_key" => Ok(GeneratedField::ApiKey),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RuleTerms;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RuleTerms")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleTerms, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut idle__ = None;
+                let mut outbound__ = None;
+                let mut random_room__ = None;
+                let mut allowed_callers__ = None;
+                let mut allowed_addresses__ = None;
+                let mut priority__ = None;
+                let mut headers__ = None;
+                let mut headers_to_attributes__ = None;
+                let mut attributes_to_headers__ = None;
+                let mut include_headers__ = None;
+                let mut tags__ = None;
+                let mut recording__ = None;
+                let mut dtmf__ = None;
+                let mut api_key__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Idle => {
+                            if idle__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("idle"));
+                            }
+                            idle__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Outbound => {
+                            if outbound__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outbound"));
+                            }
+                            outbound__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RandomRoom => {
+                            if random_room__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("randomRoom"));
+                            }
+                            random_room__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedCallers => {
+                            if allowed_callers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedCallers"));
+                            }
+                            allowed_callers__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedAddresses => {
+                            if allowed_addresses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedAddresses"));
+                            }
+                            allowed_addresses__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Priority => {
+                            if priority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("priority"));
+                            }
+                            priority__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Headers => {
+                            if headers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("headers"));
+                            }
+                            headers__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::HeadersToAttributes => {
+                            if headers_to_attributes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("headersToAttributes"));
+                            }
+                            headers_to_attributes__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::AttributesToHeaders => {
+                            if attributes_to_headers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attributesToHeaders"));
+                            }
+                            attributes_to_headers__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::IncludeHeaders => {
+                            if include_headers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("includeHeaders"));
+                            }
+                            include_headers__ = Some(map_.next_value::<super::super::super::livekit::SipHeaderOptions>()? as i32);
+                        }
+                        GeneratedField::Tags => {
+                            if tags__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tags"));
+                            }
+                            tags__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Recording => {
+                            if recording__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recording"));
+                            }
+                            recording__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Dtmf => {
+                            if dtmf__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dtmf"));
+                            }
+                            dtmf__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ApiKey => {
+                            if api_key__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("apiKey"));
+                            }
+                            api_key__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RuleTerms {
+                    idle: idle__.unwrap_or_default(),
+                    outbound: outbound__.unwrap_or_default(),
+                    random_room: random_room__.unwrap_or_default(),
+                    allowed_callers: allowed_callers__.unwrap_or_default(),
+                    allowed_addresses: allowed_addresses__.unwrap_or_default(),
+                    priority: priority__.unwrap_or_default(),
+                    headers: headers__.unwrap_or_default(),
+                    headers_to_attributes: headers_to_attributes__.unwrap_or_default(),
+                    attributes_to_headers: attributes_to_headers__.unwrap_or_default(),
+                    include_headers: include_headers__.unwrap_or_default(),
+                    tags: tags__.unwrap_or_default(),
+                    recording: recording__.unwrap_or_default(),
+                    dtmf: dtmf__.unwrap_or_default(),
+                    api_key: api_key__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RuleTerms", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SetCountryRouteRequest {
@@ -8323,6 +9930,206 @@ impl<'de> serde::Deserialize<'de> for TrunkRegistration {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.TrunkRegistration", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TrunkTerms {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrunkTerms", len)?;
+        if true {
+            struct_ser.serialize_field("idle", &self.idle)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_callers", &self.allowed_callers)?;
+        }
+        if true {
+            struct_ser.serialize_field("geo_region", &self.geo_region)?;
+        }
+        if true {
+            struct_ser.serialize_field("tags", &self.tags)?;
+        }
+        if true {
+            struct_ser.serialize_field("recording", &self.recording)?;
+        }
+        if true {
+            struct_ser.serialize_field("dtmf", &self.dtmf)?;
+        }
+        if true {
+            struct_ser.serialize_field("noise_suppression", &self.noise_suppression)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrunkTerms {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "idle",
+            "allowed_callers",
+            "allowedCallers",
+            "geo_region",
+            "geoRegion",
+            "tags",
+            "recording",
+            "dtmf",
+            "noise_suppression",
+            "noiseSuppression",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Idle,
+            AllowedCallers,
+            GeoRegion,
+            Tags,
+            Recording,
+            Dtmf,
+            NoiseSuppression,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "idle" => Ok(GeneratedField::Idle),
+                            "allowedCallers" | "allowed_callers" => Ok(GeneratedField::AllowedCallers),
+                            "geoRegion" | "geo_region" => Ok(GeneratedField::GeoRegion),
+                            "tags" => Ok(GeneratedField::Tags),
+                            "recording" => Ok(GeneratedField::Recording),
+                            "dtmf" => Ok(GeneratedField::Dtmf),
+                            "noiseSuppression" | "noise_suppression" => Ok(GeneratedField::NoiseSuppression),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrunkTerms;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.TrunkTerms")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrunkTerms, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut idle__ = None;
+                let mut allowed_callers__ = None;
+                let mut geo_region__ = None;
+                let mut tags__ = None;
+                let mut recording__ = None;
+                let mut dtmf__ = None;
+                let mut noise_suppression__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Idle => {
+                            if idle__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("idle"));
+                            }
+                            idle__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedCallers => {
+                            if allowed_callers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedCallers"));
+                            }
+                            allowed_callers__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::GeoRegion => {
+                            if geo_region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("geoRegion"));
+                            }
+                            geo_region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Tags => {
+                            if tags__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tags"));
+                            }
+                            tags__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Recording => {
+                            if recording__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recording"));
+                            }
+                            recording__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Dtmf => {
+                            if dtmf__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dtmf"));
+                            }
+                            dtmf__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NoiseSuppression => {
+                            if noise_suppression__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("noiseSuppression"));
+                            }
+                            noise_suppression__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrunkTerms {
+                    idle: idle__.unwrap_or_default(),
+                    allowed_callers: allowed_callers__.unwrap_or_default(),
+                    geo_region: geo_region__.unwrap_or_default(),
+                    tags: tags__.unwrap_or_default(),
+                    recording: recording__.unwrap_or_default(),
+                    dtmf: dtmf__.unwrap_or_default(),
+                    noise_suppression: noise_suppression__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.TrunkTerms", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for WatchRequest {
