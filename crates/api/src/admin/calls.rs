@@ -107,7 +107,11 @@ impl Api {
             .iter()
             .map(call)
             .collect();
-        Ok(wire::ListCallsResponse { calls }.into())
+        Ok(wire::ListCallsResponse {
+            calls,
+            ..Default::default()
+        }
+        .into())
     }
 
     pub(crate) async fn get_call(
@@ -221,6 +225,8 @@ pub(crate) fn call(record: &CallRecord) -> wire::Call {
     wire::Call {
         call_id: record.id.to_string(),
         sip_call_id: record.sip_call_id.to_string(),
+        node_id: 0,
+        refused_at_once: false,
         direction: match record.direction {
             Direction::Inbound => "inbound".to_owned(),
             Direction::Outbound => "outbound".to_owned(),

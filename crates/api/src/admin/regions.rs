@@ -159,6 +159,7 @@ impl Api {
             heard_ms: millis(since),
             revision: pulse.revision.0,
             staleness_ms: pulse.staleness.map(millis),
+            version: pulse.version,
         })
     }
 

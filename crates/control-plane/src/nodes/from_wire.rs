@@ -27,5 +27,6 @@ pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         is_draining: pulse.is_draining,
         revision: Revision(pulse.revision),
         staleness: pulse.staleness_ms.map(Duration::from_millis),
+        version: pulse.version.clone(),
     })
 }

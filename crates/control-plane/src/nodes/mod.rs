@@ -54,6 +54,8 @@ pub struct Pulse {
     pub revision: Revision,
     /// The time since the node last heard from a leader; `None` if it never has.
     pub staleness: Option<Duration>,
+    /// The release that the node runs; empty if that release does not report it.
+    pub version: String,
 }
 
 /// The state of this node and of the other members. Clones share the state.
@@ -126,6 +128,7 @@ impl ControlPlane {
             cpu_permille: own.cpu_permille.load(Ordering::Relaxed),
         };
         Pulse {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
             load,
             is_ready: own.is_ready.load(Ordering::Relaxed),
@@ -244,6 +247,7 @@ mod tests {
 
     fn pulse() -> Pulse {
         Pulse {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
             facts: NodeFacts::default(),
             load: Load {
                 calls: 1,

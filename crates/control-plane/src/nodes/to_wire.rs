@@ -20,5 +20,6 @@ pub(super) fn pulse(pulse: &Pulse) -> wire::PulseReply {
         is_draining: pulse.is_draining,
         revision: pulse.revision.0,
         staleness_ms: pulse.staleness.map(millis),
+        version: pulse.version.clone(),
     }
 }

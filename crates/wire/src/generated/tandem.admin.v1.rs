@@ -284,19 +284,72 @@ pub struct ExplainResponse {
     #[prost(uint64, tag = "11")]
     pub revision: u64,
 }
+/// Selects the calls that have all of these values. Empty fields match every call.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListCallsRequest {
-    /// "live", "ended" or "all"; "all" when empty.
+    /// "live", "ringing", "active", "ended" or "all".
     #[prost(string, tag = "1")]
     pub which: ::prost::alloc::string::String,
-    /// The maximum number of calls; 0 means 100.
+    /// The size of a page: 100 by default, and at most 10,000.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+    /// "inbound" or "outbound".
+    #[prost(string, tag = "4")]
+    pub direction: ::prost::alloc::string::String,
+    /// A part of the calling number or user.
+    #[prost(string, tag = "5")]
+    pub from: ::prost::alloc::string::String,
+    /// A part of the called number or user.
+    #[prost(string, tag = "6")]
+    pub to: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub room_name: ::prost::alloc::string::String,
+    /// A reason code.
+    #[prost(string, tag = "10")]
+    pub reason: ::prost::alloc::string::String,
+    /// Omits calls that ended before this time.
+    #[prost(message, optional, tag = "11")]
+    pub since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Omits calls that started after this time.
+    #[prost(message, optional, tag = "12")]
+    pub until: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The gateway.
+    #[prost(uint64, tag = "13")]
+    pub node_id: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsResponse {
+    /// Calls that were refused at once take at most half of a page while there are others, so that a network scan does not
+    /// hide real calls. Later pages have the rest.
     #[prost(message, repeated, tag = "1")]
     pub calls: ::prost::alloc::vec::Vec<Call>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The number of nodes whose calls are missing.
+    #[prost(uint32, tag = "3")]
+    pub unreachable_nodes: u32,
+    /// The clock of the answering node before it read the calls.
+    #[prost(message, optional, tag = "4")]
+    pub listed_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HangUpCallRequest {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HangUpCallResponse {
+    /// False if the call had ended before.
+    #[prost(bool, tag = "1")]
+    pub was_live: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCallRequest {
@@ -309,6 +362,12 @@ pub struct Call {
     pub call_id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub sip_call_id: ::prost::alloc::string::String,
+    /// The gateway. Only set in lists.
+    #[prost(uint64, tag = "40")]
+    pub node_id: u64,
+    /// Whether the call was refused before it rang. Only set in lists.
+    #[prost(bool, tag = "41")]
+    pub refused_at_once: bool,
     #[prost(string, tag = "3")]
     pub direction: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
@@ -864,6 +923,9 @@ pub struct NodeLoad {
     /// Milliseconds since its last contact with the leader, at the time of the report. Absent before the first contact.
     #[prost(uint64, optional, tag = "7")]
     pub staleness_ms: ::core::option::Option<u64>,
+    /// The release that the node runs. Empty if that release does not report it.
+    #[prost(string, tag = "8")]
+    pub version: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTrunkHealthRequest {
@@ -1195,7 +1257,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Explain"));
             self.inner.unary(req, path, codec).await
         }
-        /// Lists calls, the latest first.
+        /// Lists the calls of all nodes, the latest first.
         pub async fn list_calls(
             &mut self,
             request: impl tonic::IntoRequest<super::ListCallsRequest>,
@@ -1240,6 +1302,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends a call at any node, whether it rings, asks for a PIN or is in a room. Succeeds for a call that has ended.
+        pub async fn hang_up_call(
+            &mut self,
+            request: impl tonic::IntoRequest<super::HangUpCallRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::HangUpCallResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/HangUpCall",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "HangUpCall"));
             self.inner.unary(req, path, codec).await
         }
         /// Returns the SIP messages and media events of a live or ended call, at any node.

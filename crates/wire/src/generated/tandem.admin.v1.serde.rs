@@ -631,12 +631,26 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
         }
         if true {
             struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("refused_at_once", &self.refused_at_once)?;
         }
         if true {
             struct_ser.serialize_field("direction", &self.direction)?;
@@ -727,6 +741,10 @@ impl<'de> serde::Deserialize<'de> for Call {
             "callId",
             "sip_call_id",
             "sipCallId",
+            "node_id",
+            "nodeId",
+            "refused_at_once",
+            "refusedAtOnce",
             "direction",
             "from",
             "to",
@@ -768,6 +786,8 @@ impl<'de> serde::Deserialize<'de> for Call {
         enum GeneratedField {
             CallId,
             SipCallId,
+            NodeId,
+            RefusedAtOnce,
             Direction,
             From,
             To,
@@ -817,6 +837,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                         match value {
                             "callId" | "call_id" => Ok(GeneratedField::CallId),
                             "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "refusedAtOnce" | "refused_at_once" => Ok(GeneratedField::RefusedAtOnce),
                             "direction" => Ok(GeneratedField::Direction),
                             "from" => Ok(GeneratedField::From),
                             "to" => Ok(GeneratedField::To),
@@ -863,6 +885,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             {
                 let mut call_id__ = None;
                 let mut sip_call_id__ = None;
+                let mut node_id__ = None;
+                let mut refused_at_once__ = None;
                 let mut direction__ = None;
                 let mut from__ = None;
                 let mut to__ = None;
@@ -901,6 +925,20 @@ impl<'de> serde::Deserialize<'de> for Call {
                                 return Err(serde::de::Error::duplicate_field("sipCallId"));
                             }
                             sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::RefusedAtOnce => {
+                            if refused_at_once__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("refusedAtOnce"));
+                            }
+                            refused_at_once__ = Some(map_.next_value()?);
                         }
                         GeneratedField::Direction => {
                             if direction__.is_some() {
@@ -1064,6 +1102,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                 Ok(Call {
                     call_id: call_id__.unwrap_or_default(),
                     sip_call_id: sip_call_id__.unwrap_or_default(),
+                    node_id: node_id__.unwrap_or_default(),
+                    refused_at_once: refused_at_once__.unwrap_or_default(),
                     direction: direction__.unwrap_or_default(),
                     from: from__.unwrap_or_default(),
                     to: to__.unwrap_or_default(),
@@ -4940,6 +4980,198 @@ impl<'de> serde::Deserialize<'de> for GetCallRequest {
         deserializer.deserialize_struct("tandem.admin.v1.GetCallRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for HangUpCallRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HangUpCallRequest", len)?;
+        if true {
+            struct_ser.serialize_field("call_id", &self.call_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for HangUpCallRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "call_id",
+            "callId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CallId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "callId" | "call_id" => Ok(GeneratedField::CallId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = HangUpCallRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.HangUpCallRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<HangUpCallRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut call_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CallId => {
+                            if call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callId"));
+                            }
+                            call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(HangUpCallRequest {
+                    call_id: call_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.HangUpCallRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for HangUpCallResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HangUpCallResponse", len)?;
+        if true {
+            struct_ser.serialize_field("was_live", &self.was_live)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for HangUpCallResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "was_live",
+            "wasLive",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            WasLive,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "wasLive" | "was_live" => Ok(GeneratedField::WasLive),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = HangUpCallResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.HangUpCallResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<HangUpCallResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut was_live__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::WasLive => {
+                            if was_live__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("wasLive"));
+                            }
+                            was_live__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(HangUpCallResponse {
+                    was_live: was_live__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.HangUpCallResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for HeaderField {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -5336,12 +5568,76 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("which", &self.which)?;
         }
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if true {
+            struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("direction", &self.direction)?;
+        }
+        if true {
+            struct_ser.serialize_field("from", &self.from)?;
+        }
+        if true {
+            struct_ser.serialize_field("to", &self.to)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_id", &self.rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        struct_ser.serialize_field("since", &self.since)?;
+        struct_ser.serialize_field("until", &self.until)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
         }
         struct_ser.end()
     }
@@ -5355,12 +5651,39 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
         const FIELDS: &[&str] = &[
             "which",
             "limit",
+            "page_token",
+            "pageToken",
+            "direction",
+            "from",
+            "to",
+            "trunk_id",
+            "trunkId",
+            "rule_id",
+            "ruleId",
+            "room_name",
+            "roomName",
+            "reason",
+            "since",
+            "until",
+            "node_id",
+            "nodeId",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Which,
             Limit,
+            PageToken,
+            Direction,
+            From,
+            To,
+            TrunkId,
+            RuleId,
+            RoomName,
+            Reason,
+            Since,
+            Until,
+            NodeId,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5385,6 +5708,17 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                         match value {
                             "which" => Ok(GeneratedField::Which),
                             "limit" => Ok(GeneratedField::Limit),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "direction" => Ok(GeneratedField::Direction),
+                            "from" => Ok(GeneratedField::From),
+                            "to" => Ok(GeneratedField::To),
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
+                            "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "reason" => Ok(GeneratedField::Reason),
+                            "since" => Ok(GeneratedField::Since),
+                            "until" => Ok(GeneratedField::Until),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5406,6 +5740,17 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             {
                 let mut which__ = None;
                 let mut limit__ = None;
+                let mut page_token__ = None;
+                let mut direction__ = None;
+                let mut from__ = None;
+                let mut to__ = None;
+                let mut trunk_id__ = None;
+                let mut rule_id__ = None;
+                let mut room_name__ = None;
+                let mut reason__ = None;
+                let mut since__ = None;
+                let mut until__ = None;
+                let mut node_id__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Which => {
@@ -5422,6 +5767,74 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Direction => {
+                            if direction__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("direction"));
+                            }
+                            direction__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::From => {
+                            if from__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("from"));
+                            }
+                            from__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::To => {
+                            if to__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("to"));
+                            }
+                            to__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleId => {
+                            if rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleId"));
+                            }
+                            rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Since => {
+                            if since__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("since"));
+                            }
+                            since__ = map_.next_value()?;
+                        }
+                        GeneratedField::Until => {
+                            if until__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("until"));
+                            }
+                            until__ = map_.next_value()?;
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5430,6 +5843,17 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                 Ok(ListCallsRequest {
                     which: which__.unwrap_or_default(),
                     limit: limit__.unwrap_or_default(),
+                    page_token: page_token__.unwrap_or_default(),
+                    direction: direction__.unwrap_or_default(),
+                    from: from__.unwrap_or_default(),
+                    to: to__.unwrap_or_default(),
+                    trunk_id: trunk_id__.unwrap_or_default(),
+                    rule_id: rule_id__.unwrap_or_default(),
+                    room_name: room_name__.unwrap_or_default(),
+                    reason: reason__.unwrap_or_default(),
+                    since: since__,
+                    until: until__,
+                    node_id: node_id__.unwrap_or_default(),
                 })
             }
         }
@@ -5447,10 +5871,26 @@ impl serde::Serialize for ListCallsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsResponse", len)?;
         if true {
             struct_ser.serialize_field("calls", &self.calls)?;
         }
+        if true {
+            struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        struct_ser.serialize_field("listed_at", &self.listed_at)?;
         struct_ser.end()
     }
 }
@@ -5462,11 +5902,20 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
     {
         const FIELDS: &[&str] = &[
             "calls",
+            "next_page_token",
+            "nextPageToken",
+            "unreachable_nodes",
+            "unreachableNodes",
+            "listed_at",
+            "listedAt",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Calls,
+            NextPageToken,
+            UnreachableNodes,
+            ListedAt,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5490,6 +5939,9 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                     {
                         match value {
                             "calls" => Ok(GeneratedField::Calls),
+                            "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            "listedAt" | "listed_at" => Ok(GeneratedField::ListedAt),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5510,6 +5962,9 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut calls__ = None;
+                let mut next_page_token__ = None;
+                let mut unreachable_nodes__ = None;
+                let mut listed_at__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Calls => {
@@ -5518,6 +5973,26 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                             }
                             calls__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::NextPageToken => {
+                            if next_page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPageToken"));
+                            }
+                            next_page_token__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::ListedAt => {
+                            if listed_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("listedAt"));
+                            }
+                            listed_at__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5525,6 +6000,9 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                 }
                 Ok(ListCallsResponse {
                     calls: calls__.unwrap_or_default(),
+                    next_page_token: next_page_token__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                    listed_at: listed_at__,
                 })
             }
         }
@@ -6669,6 +7147,9 @@ impl serde::Serialize for NodeLoad {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NodeLoad", len)?;
         if true {
             struct_ser.serialize_field("state", &self.state)?;
@@ -6697,6 +7178,9 @@ impl serde::Serialize for NodeLoad {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("staleness_ms", ToString::to_string(&v).as_str())?;
         }
+        if true {
+            struct_ser.serialize_field("version", &self.version)?;
+        }
         struct_ser.end()
     }
 }
@@ -6718,6 +7202,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             "revision",
             "staleness_ms",
             "stalenessMs",
+            "version",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -6729,6 +7214,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             HeardMs,
             Revision,
             StalenessMs,
+            Version,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -6758,6 +7244,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                             "heardMs" | "heard_ms" => Ok(GeneratedField::HeardMs),
                             "revision" => Ok(GeneratedField::Revision),
                             "stalenessMs" | "staleness_ms" => Ok(GeneratedField::StalenessMs),
+                            "version" => Ok(GeneratedField::Version),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -6784,6 +7271,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                 let mut heard_ms__ = None;
                 let mut revision__ = None;
                 let mut staleness_ms__ = None;
+                let mut version__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::State => {
@@ -6840,6 +7328,12 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::Version => {
+                            if version__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("version"));
+                            }
+                            version__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -6853,6 +7347,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                     heard_ms: heard_ms__.unwrap_or_default(),
                     revision: revision__.unwrap_or_default(),
                     staleness_ms: staleness_ms__,
+                    version: version__.unwrap_or_default(),
                 })
             }
         }

@@ -2494,6 +2494,9 @@ pub struct PulseReply {
     /// Milliseconds since its last contact with a leader. Absent before the first contact.
     #[prost(uint64, optional, tag = "10")]
     pub staleness_ms: ::core::option::Option<u64>,
+    /// The release that the node runs.
+    #[prost(string, tag = "11")]
+    pub version: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod nodes_client {
