@@ -203,6 +203,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     let routes = catalog.country_routes().cloned();
     let key = catalog.webhook_key().cloned().into_iter();
     let webhooks = catalog.webhooks().cloned();
+    let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
     inbound
         .map(Event::InboundTrunkCreated)
         .chain(outbound.map(Event::OutboundTrunkCreated))
@@ -210,6 +211,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(routes.map(Event::CountryRouteSet))
         .chain(key.map(Event::WebhookKeySet))
         .chain(webhooks.map(Event::WebhookCreated))
+        .chain(tests.cloned().map(Event::PolicyTestsSet))
 }
 
 fn head_to_wire(

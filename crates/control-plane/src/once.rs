@@ -83,6 +83,9 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::DetachNumber(_) => {
             event.inbound_trunk().is_some() || event.outbound_trunk().is_some()
         }
+        Command::SetPolicyTests(tests) => recorded
+            .events
+            .contains(&Event::PolicyTestsSet(tests[..].into())),
         Command::ReleaseNumber(_) => true,
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),

@@ -1,7 +1,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_model::{DispatchRule, InboundTrunk, PinTag, ReasonCode, Revision, TrunkId};
+use tandem_model::{DispatchRule, InboundTrunk, PinInput, ReasonCode, Revision, TrunkId};
 
 /// The facts of an inbound call that decide its verdict.
 #[derive(Clone, Copy, Debug)]
@@ -19,17 +19,6 @@ pub struct Attempt<'a> {
     /// Whether the caller asks for privacy (RFC 3323 §4.2). The number is then hidden, as by a rule with
     /// `hide_phone_number`.
     pub is_private: bool,
-}
-
-/// The state of the PIN dialogue.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PinInput {
-    /// The caller has not been asked.
-    NotAsked,
-    /// The caller dialled `#` alone: only rules without a PIN match.
-    Skipped,
-    /// The caller dialled this PIN: only rules with it match.
-    Entered(PinTag),
 }
 
 /// The verdict on a call, with the trunk and the catalog revision behind it.

@@ -26,9 +26,10 @@ mod trunk_entry;
 mod trunk_index;
 mod trunkless;
 
-pub use attempt::{Attempt, Decision, Match, PinInput, Refusal, Verdict};
+pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
 pub use entry::{Entry, entry, has_unique_room, hashed, merged_media, room_name};
 pub use headers::{header_attributes, header_rules};
 pub use matcher::Matcher;
+pub use tandem_model::PinInput;
 pub use trunkless::CallsWithoutTrunk;

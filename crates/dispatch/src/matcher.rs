@@ -112,6 +112,7 @@ impl Matcher {
                 | Event::WebhookCreated(_)
                 | Event::WebhookUpdated(_)
                 | Event::WebhookDeleted(_)
+                | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
             }
         }

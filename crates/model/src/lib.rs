@@ -9,6 +9,7 @@ mod id;
 mod number;
 mod pattern;
 mod place;
+mod policy_test;
 mod reason;
 mod registration;
 mod revision;
@@ -29,15 +30,16 @@ pub use id::{
     RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
-pub use pattern::{CallerPattern, InvalidPattern};
+pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
+pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use revision::{Revision, Timestamp};
 pub use room::{AgentDispatch, InvalidRoomName, RECORDING_ATTRIBUTE, RoomConfig, RoomName};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
-pub use secret::{Pin, PinTag, Sealed, SealedPin};
+pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use terms::{RuleDirection, RuleTerms, TrunkTerms, international_prefix};
 pub use text::{Attributes, Headers};
 pub use trunk::{

@@ -64,23 +64,29 @@ impl CallerPattern {
     /// Whether the pattern matches a caller, given as [`normalize`] spells numbers.
     #[must_use]
     pub fn takes(&self, caller: &str) -> bool {
-        let mut parts = self.normalized.split('*');
-        let first = parts.next().unwrap_or_default();
-        let Some(mut rest) = caller.strip_prefix(first) else {
+        matches_pattern(&self.normalized, caller)
+    }
+}
+
+/// Whether a text matches a pattern, in which `*` stands for any text.
+#[must_use]
+pub fn matches_pattern(pattern: &str, text: &str) -> bool {
+    let mut parts = pattern.split('*');
+    let first = parts.next().unwrap_or_default();
+    let Some(mut rest) = text.strip_prefix(first) else {
+        return false;
+    };
+    let Some(last) = parts.next_back() else {
+        return rest.is_empty();
+    };
+    // The first occurrence of each part is enough: a later one leaves less text for the parts after it.
+    for part in parts {
+        let Some(at) = rest.find(part) else {
             return false;
         };
-        let Some(last) = parts.next_back() else {
-            return rest.is_empty();
-        };
-        // The first occurrence of each part is enough: a later one leaves less text for the parts after it.
-        for part in parts {
-            let Some(at) = rest.find(part) else {
-                return false;
-            };
-            rest = &rest[at + part.len()..];
-        }
-        rest.ends_with(last)
+        rest = &rest[at + part.len()..];
     }
+    rest.ends_with(last)
 }
 
 impl fmt::Debug for CallerPattern {

@@ -58,3 +58,14 @@ impl fmt::Debug for Pin {
         formatter.write_str("[pin]")
     }
 }
+
+/// The state of the PIN dialogue.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PinInput {
+    /// The caller has not been asked.
+    NotAsked,
+    /// The caller dialled `#` alone: only rules without a PIN match.
+    Skipped,
+    /// The caller dialled this PIN: only rules with it match.
+    Entered(PinTag),
+}

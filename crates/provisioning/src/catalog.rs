@@ -3,7 +3,7 @@ use std::sync::Arc;
 use imbl::OrdMap;
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    PhoneNumber, Revision, TrunkId, Webhook, WebhookId, WebhookKey,
+    PhoneNumber, PolicyTest, Revision, TrunkId, Webhook, WebhookId, WebhookKey,
 };
 
 use crate::claims::{Claim, ClaimIndex, Scope};
@@ -20,6 +20,7 @@ pub struct Catalog {
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
     webhook_key: Option<Arc<WebhookKey>>,
+    policy_tests: Arc<[PolicyTest]>,
     trunk_claims: ClaimIndex<InboundTrunk>,
     rule_claims: ClaimIndex<DispatchRule>,
     inbound_numbers: NumberIndex<TrunkId>,
@@ -125,6 +126,12 @@ impl Catalog {
         self.webhook_key.as_ref()
     }
 
+    /// The tests that every change must pass.
+    #[must_use]
+    pub fn policy_tests(&self) -> &Arc<[PolicyTest]> {
+        &self.policy_tests
+    }
+
     /// How many trunks, rules, country routes and webhooks there are.
     #[must_use]
     pub fn object_count(&self) -> usize {
@@ -212,6 +219,7 @@ impl Catalog {
                 self.webhooks.remove(id);
             }
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
+            Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }
     }
 

@@ -8,8 +8,8 @@ use std::time::Duration;
 use tandem_model::{
     AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
     DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunkSpec, PhoneNumber, Registration, RuleDirection, RuleKind, Sealed, SealedPin,
-    SipTransport, TrunkId, WebhookId, WebhookKey, WebhookSpec,
+    OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration, RuleDirection, RuleKind, Sealed,
+    SealedPin, SipTransport, TrunkId, WebhookId, WebhookKey, WebhookSpec,
 };
 
 /// A requested change, which [`crate::decide`] may refuse.
@@ -51,6 +51,8 @@ pub enum Command {
     DetachNumber(PhoneNumber),
     /// Removes a number from every trunk and rule.
     ReleaseNumber(PhoneNumber),
+    /// Replaces the tests that every change must pass.
+    SetPolicyTests(Vec<PolicyTest>),
     /// Adds a webhook. The first webhook also sets the signing keys; later keys are ignored.
     CreateWebhook(Box<WebhookSpec>, Option<Box<WebhookKey>>),
     /// Replaces a webhook.

@@ -116,6 +116,8 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::UpdateRoutingRule(id, change) => routing::update(catalog, id, change, recorded_at),
         Command::DetachNumber(number) => Ok(routing::detach(catalog, number, recorded_at)),
         Command::ReleaseNumber(number) => Ok(routing::release(catalog, number, recorded_at)),
+        Command::SetPolicyTests(tests) if tests[..] == catalog.policy_tests()[..] => Ok(Vec::new()),
+        Command::SetPolicyTests(tests) => Ok(vec![Event::PolicyTestsSet(tests[..].into())]),
         Command::CreateWebhook(spec, key) => {
             webhook::create(catalog, spec, key.as_deref(), random, recorded_at)
         }

@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId, InboundTrunk, OutboundTrunk,
-    Revision, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey,
+    PolicyTest, Revision, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey,
 };
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
@@ -38,6 +38,8 @@ pub enum Event {
     WebhookDeleted(WebhookId),
     /// The key pair that signs webhook requests was set.
     WebhookKeySet(Arc<WebhookKey>),
+    /// The tests that every change must pass were replaced.
+    PolicyTestsSet(Arc<[PolicyTest]>),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -115,6 +117,7 @@ impl Event {
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
             | Self::WebhookDeleted(_)
+            | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
         })
     }

@@ -209,6 +209,7 @@ fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {
         kind: kind.to_owned(),
         id: id.to_owned(),
         outcome: outcome.to_string(),
+        ..wire::Candidate::default()
     }
 }
 

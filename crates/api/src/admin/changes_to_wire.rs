@@ -1,7 +1,7 @@
 //! Converts recorded envelopes to messages. Secrets stay sealed, as watchers may store the messages.
 
 use tandem_control_plane::Vault;
-use tandem_model::{Revision, Webhook};
+use tandem_model::{PinInput, PolicyTest, Revision, Webhook};
 use tandem_provisioning::{Envelope, Event};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
@@ -49,6 +49,9 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.to_string()),
+        Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
+            tests: tests.iter().map(policy_test).collect(),
+        }),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(wire::WebhookKey {
             public_key: key.public.to_string(),
         }),
@@ -62,5 +65,31 @@ fn webhook(webhook: &Webhook) -> wire::Webhook {
         id: webhook.id.to_string(),
         url: url.as_str().to_owned(),
         events: events.map(|event| event.as_str().to_owned()).collect(),
+    }
+}
+
+/// A policy test without its PIN.
+pub(crate) fn policy_test(test: &PolicyTest) -> wire::PolicyTest {
+    wire::PolicyTest {
+        name: test.name.to_string(),
+        call: Some(wire::PolicyTestCall {
+            from: test.from.as_str().to_owned(),
+            to: test.to.as_str().to_owned(),
+            source: test.source.to_string(),
+            pin: match test.pin {
+                PinInput::NotAsked => None,
+                PinInput::Skipped => Some(String::new()),
+                PinInput::Entered(_) => Some("***".to_owned()),
+            },
+            authenticated: test.is_authenticated,
+            private: test.is_private,
+        }),
+        expect: Some(wire::PolicyExpectation {
+            verdict: test.expect.verdict.to_string(),
+            status: test.expect.status.unwrap_or_default().into(),
+            trunk: test.expect.trunk.to_string(),
+            rule: test.expect.rule.to_string(),
+            room: test.expect.room.to_string(),
+        }),
     }
 }

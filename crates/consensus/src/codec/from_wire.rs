@@ -54,6 +54,9 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::WebhookUpdated(one) => Event::WebhookUpdated(webhook(one)?),
         Kind::WebhookDeleted(id) => Event::WebhookDeleted(webhook_id(id)?),
         Kind::WebhookKeySet(key) => Event::WebhookKeySet(webhook_key(key)),
+        Kind::PolicyTestsSet(tests) => {
+            Event::PolicyTestsSet(super::policy_tests::from_wire(tests)?)
+        }
     })
 }
 

@@ -1,6 +1,7 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read, and the messages between nodes.
 
 mod from_wire;
+mod policy_tests;
 pub(crate) mod raft;
 mod to_wire;
 

@@ -45,6 +45,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
+        Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(super::policy_tests::to_wire(tests)),
     };
     wire::Event { kind: Some(kind) }
 }

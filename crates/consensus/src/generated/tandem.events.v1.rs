@@ -374,6 +374,40 @@ pub struct AgentDispatch {
     #[prost(message, repeated, tag = "5")]
     pub attributes: ::prost::alloc::vec::Vec<Pair>,
 }
+/// The tests that every change must pass.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PolicyTests {
+    #[prost(message, repeated, tag = "1")]
+    pub tests: ::prost::alloc::vec::Vec<PolicyTest>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyTest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub to: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub source: ::prost::alloc::string::String,
+    /// The keyed hash of the dialled PIN; empty for "#" alone.
+    #[prost(bytes = "bytes", optional, tag = "5")]
+    pub pin_tag: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "6")]
+    pub is_authenticated: bool,
+    #[prost(bool, tag = "7")]
+    pub is_private: bool,
+    #[prost(string, tag = "8")]
+    pub verdict: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "9")]
+    pub status: ::core::option::Option<u32>,
+    #[prost(string, tag = "10")]
+    pub trunk: ::prost::alloc::string::String,
+    #[prost(string, tag = "11")]
+    pub rule: ::prost::alloc::string::String,
+    #[prost(string, tag = "12")]
+    pub room: ::prost::alloc::string::String,
+}
 /// The next step if no gateway in a country route's regions is available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -545,7 +579,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -584,5 +618,7 @@ pub mod event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "16")]
+        PolicyTestsSet(super::PolicyTests),
     }
 }

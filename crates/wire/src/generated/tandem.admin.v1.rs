@@ -152,6 +152,59 @@ pub struct FieldChange {
     #[prost(string, tag = "3")]
     pub after: ::prost::alloc::string::String,
 }
+/// The content of a `*.test.yaml` file.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PolicyTests {
+    #[prost(message, repeated, tag = "1")]
+    pub tests: ::prost::alloc::vec::Vec<PolicyTest>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyTest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub call: ::core::option::Option<PolicyTestCall>,
+    #[prost(message, optional, tag = "3")]
+    pub expect: ::core::option::Option<PolicyExpectation>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyTestCall {
+    #[prost(string, tag = "1")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// The source address. Empty means 192.0.2.1, an address that no real peer has (RFC 5737).
+    #[prost(string, tag = "3")]
+    pub source: ::prost::alloc::string::String,
+    /// The PIN that the caller dials if asked; empty for "#" alone. Responses show "\*\*\*".
+    #[prost(string, optional, tag = "4")]
+    pub pin: ::core::option::Option<::prost::alloc::string::String>,
+    /// The caller has the trunk's credentials.
+    #[prost(bool, tag = "5")]
+    pub authenticated: bool,
+    /// The caller requests privacy (RFC 3323).
+    #[prost(bool, tag = "6")]
+    pub private: bool,
+}
+/// At least one field must be set.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyExpectation {
+    /// "enter", "ask-pin", "challenge", the reason code of a rejection, or "reject" for any rejection.
+    #[prost(string, tag = "1")]
+    pub verdict: ::prost::alloc::string::String,
+    /// The final SIP status.
+    #[prost(uint32, tag = "2")]
+    pub status: u32,
+    /// An id or a name.
+    #[prost(string, tag = "3")]
+    pub trunk: ::prost::alloc::string::String,
+    /// An id or a name.
+    #[prost(string, tag = "4")]
+    pub rule: ::prost::alloc::string::String,
+    /// "\*" stands for any text.
+    #[prost(string, tag = "5")]
+    pub room: ::prost::alloc::string::String,
+}
 /// The wanted state of objects. Each replaces the stored object with its id or, without an id, with its name.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Draft {
@@ -177,6 +230,9 @@ pub struct ApplyRequest {
     /// Fails with failed_precondition if pruning would delete more objects. A dry run ignores the limit.
     #[prost(uint32, tag = "5")]
     pub max_deletions: u32,
+    /// If present, replaces the required policy tests in the same revision.
+    #[prost(message, optional, tag = "9")]
+    pub required_tests: ::core::option::Option<PolicyTests>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ApplyResponse {
@@ -220,6 +276,7 @@ pub struct ExportResponse {
     #[prost(uint64, tag = "2")]
     pub revision: u64,
 }
+/// Names a recorded call, or describes an inbound call for a dry run.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainRequest {
     /// The calling number or user.
@@ -242,27 +299,28 @@ pub struct ExplainRequest {
     /// Assumes that the caller has sent the trunk's credentials.
     #[prost(bool, tag = "6")]
     pub authenticated: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Candidate {
-    /// "trunk" or "rule".
-    #[prost(string, tag = "1")]
-    pub kind: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub outcome: ::prost::alloc::string::String,
+    /// The id or the Call-ID of a call at any node, in place of all other fields.
+    #[prost(string, tag = "7")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The revision for the dry run. The latest one if absent.
+    #[prost(uint64, optional, tag = "8")]
+    pub revision: ::core::option::Option<u64>,
+    /// Changes that the dry run assumes.
+    #[prost(message, optional, tag = "9")]
+    pub draft: ::core::option::Option<Draft>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainResponse {
-    /// "enter", "ask-pin", "challenge", or the reason code of the rejection.
+    /// "enter", "ask-pin", "challenge", or the reason code of the rejection. "place" for an outbound call.
     #[prost(string, tag = "1")]
     pub verdict: ::prost::alloc::string::String,
-    /// The SIP status that the caller would get.
+    /// The final SIP status. 0 if a recorded call has none.
     #[prost(uint32, tag = "2")]
     pub status: u32,
+    /// The outcome in words, with the values that decided it.
     #[prost(string, tag = "3")]
     pub cause: ::prost::alloc::string::String,
+    /// The steps that let a failed call succeed.
     #[prost(string, tag = "4")]
     pub remedy: ::prost::alloc::string::String,
     #[prost(string, tag = "5")]
@@ -274,17 +332,187 @@ pub struct ExplainResponse {
     pub room_name: ::prost::alloc::string::String,
     #[prost(string, tag = "8")]
     pub participant_identity: ::prost::alloc::string::String,
+    /// Only for a dry run.
     #[prost(btree_map = "string, string", tag = "9")]
     pub attributes: ::prost::alloc::collections::BTreeMap<
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+    /// Up to 32 trunks, then up to 32 rules; of each kind the chosen one first, then the nearest misses.
     #[prost(message, repeated, tag = "10")]
     pub considered: ::prost::alloc::vec::Vec<Candidate>,
+    /// The revision that decided.
     #[prost(uint64, tag = "11")]
     pub revision: u64,
+    /// The number of trunks and rules that `considered` leaves out.
+    #[prost(uint32, tag = "12")]
+    pub candidates_left_out: u32,
+    /// The reason code of the rejection, or of the end of a recorded call.
+    #[prost(string, tag = "13")]
+    pub reason: ::prost::alloc::string::String,
+    /// Empty for a dry run.
+    #[prost(string, tag = "14")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "15")]
+    pub notices: ::prost::alloc::vec::Vec<Notice>,
+    /// The routing that a recorded call would get at the latest revision, if it differs.
+    #[prost(message, optional, tag = "16")]
+    pub now: ::core::option::Option<CallRouting>,
 }
-/// Selects the calls that have all of these values. Empty fields match every call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Candidate {
+    /// "trunk" or "rule".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// "chosen", "outranked", or the code of the first failed predicate.
+    #[prost(string, tag = "3")]
+    pub outcome: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// Every predicate that the call fails.
+    #[prost(message, repeated, tag = "5")]
+    pub failed: ::prost::alloc::vec::Vec<FailedPredicate>,
+    /// The texts of all failed predicates, or why the chosen candidate ranks higher.
+    #[prost(string, tag = "6")]
+    pub detail: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FailedPredicate {
+    /// "other-number", "caller-not-allowed", "source-not-allowed", "other-trunk", "trunk-required", "other-pin", "idle"
+    /// or "outbound".
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    /// The field of the trunk or rule, such as "allowed_addresses".
+    #[prost(string, tag = "2")]
+    pub field: ::prost::alloc::string::String,
+    /// Up to 5 values of the field, the nearest first. Empty for a PIN.
+    #[prost(string, repeated, tag = "3")]
+    pub expected: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The call's value. Empty for a PIN.
+    #[prost(string, tag = "4")]
+    pub actual: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub text: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub remedy: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Notice {
+    /// A reason code of the catalogue, such as "foreign-media".
+    #[prost(string, tag = "1")]
+    pub reason: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub cause: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub remedy: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallRouting {
+    /// As in ExplainResponse.
+    #[prost(string, tag = "1")]
+    pub verdict: ::prost::alloc::string::String,
+    /// Empty for a trunk that a draft creates.
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub trunk_name: ::prost::alloc::string::String,
+    /// Empty for a rule that a draft creates.
+    #[prost(string, tag = "4")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// With "\*" in place of a random suffix.
+    #[prost(string, tag = "6")]
+    pub room_name: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WhatIfRequest {
+    #[prost(message, optional, tag = "1")]
+    pub draft: ::core::option::Option<Draft>,
+    /// Leaves out calls that began earlier.
+    #[prost(message, optional, tag = "2")]
+    pub since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The maximum number of listed calls; 0 means 100, and at most 10,000. All calls are counted.
+    #[prost(uint32, tag = "3")]
+    pub limit: u32,
+    /// The revision that the draft is applied to and compared with. The latest one if absent.
+    #[prost(uint64, optional, tag = "4")]
+    pub revision: ::core::option::Option<u64>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WhatIfResponse {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// The number of replayed calls.
+    #[prost(uint32, tag = "2")]
+    pub replayed: u32,
+    /// The number of calls whose outcome, trunk or room would change.
+    #[prost(uint32, tag = "3")]
+    pub changed: u32,
+    /// These calls, the latest first.
+    #[prost(message, repeated, tag = "4")]
+    pub calls: ::prost::alloc::vec::Vec<ChangedCall>,
+    /// The number of nodes whose calls are missing.
+    #[prost(uint32, tag = "5")]
+    pub unreachable_nodes: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangedCall {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub node_id: u64,
+    #[prost(message, optional, tag = "3")]
+    pub started_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(string, tag = "4")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub to: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub source: ::prost::alloc::string::String,
+    /// One or more of "outcome", "trunk" and "room".
+    #[prost(string, repeated, tag = "7")]
+    pub changes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Without the draft.
+    #[prost(message, optional, tag = "8")]
+    pub before: ::core::option::Option<CallRouting>,
+    #[prost(message, optional, tag = "9")]
+    pub after: ::core::option::Option<CallRouting>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RunPolicyTestsRequest {
+    /// At most 1,000. Without any, the required tests run.
+    #[prost(message, repeated, tag = "1")]
+    pub tests: ::prost::alloc::vec::Vec<PolicyTest>,
+    /// Changes that the tests assume.
+    #[prost(message, optional, tag = "2")]
+    pub draft: ::core::option::Option<Draft>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RunPolicyTestsResponse {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// In the order of the tests.
+    #[prost(message, repeated, tag = "2")]
+    pub results: ::prost::alloc::vec::Vec<PolicyTestResult>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyTestResult {
+    #[prost(message, optional, tag = "1")]
+    pub test: ::core::option::Option<PolicyTest>,
+    #[prost(bool, tag = "2")]
+    pub passed: bool,
+    /// Each unmet expectation, with the actual value.
+    #[prost(string, repeated, tag = "3")]
+    pub failures: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub actual: ::core::option::Option<CallRouting>,
+    /// As in ExplainResponse, for the first 32 failed tests.
+    #[prost(string, tag = "5")]
+    pub cause: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListCallsRequest {
     /// "live", "ringing", "active", "ended" or "all".
@@ -389,6 +617,8 @@ pub struct Call {
     pub final_status: u32,
     #[prost(string, tag = "12")]
     pub reason: ::prost::alloc::string::String,
+    /// GetCall and TraceCall give cause, remedy and candidates as Explain does. Lists and webhooks have the general texts
+    /// of the reason code, and only the chosen candidates.
     #[prost(string, tag = "13")]
     pub cause: ::prost::alloc::string::String,
     #[prost(string, tag = "14")]
@@ -424,16 +654,6 @@ pub struct Call {
     /// Irregularities that did not end the call.
     #[prost(message, repeated, tag = "27")]
     pub notices: ::prost::alloc::vec::Vec<Notice>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Notice {
-    /// A reason code of the catalogue, such as "foreign-media".
-    #[prost(string, tag = "1")]
-    pub reason: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub cause: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub remedy: ::prost::alloc::string::String,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -777,7 +997,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -816,6 +1036,8 @@ pub mod change_event {
         WebhookDeleted(::prost::alloc::string::String),
         #[prost(message, tag = "15")]
         WebhookKeySet(super::WebhookKey),
+        #[prost(message, tag = "16")]
+        PolicyTestsSet(super::PolicyTests),
     }
 }
 /// The key pair that signs webhook events.
@@ -1232,7 +1454,7 @@ pub mod admin_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Dry run: returns the decision for an inbound call.
+        /// Explains a recorded call, or the decision for an inbound call that has not been made (dry run).
         pub async fn explain(
             &mut self,
             request: impl tonic::IntoRequest<super::ExplainRequest>,
@@ -1255,6 +1477,75 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Explain"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replays the recorded calls of all nodes against a draft, and lists those whose routing would change.
+        pub async fn what_if(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WhatIfRequest>,
+        ) -> std::result::Result<tonic::Response<super::WhatIfResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/WhatIf",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "WhatIf"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Runs policy tests, and changes nothing.
+        pub async fn run_policy_tests(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RunPolicyTestsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RunPolicyTestsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RunPolicyTests",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RunPolicyTests"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Replaces the tests that every change must pass. They must pass now. An empty list ends the requirement.
+        pub async fn require_policy_tests(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PolicyTests>,
+        ) -> std::result::Result<tonic::Response<super::PolicyTests>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RequirePolicyTests",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RequirePolicyTests"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the calls of all nodes, the latest first.

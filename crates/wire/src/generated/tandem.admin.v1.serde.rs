@@ -226,6 +226,9 @@ impl serde::Serialize for ApplyRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ApplyRequest", len)?;
         struct_ser.serialize_field("draft", &self.draft)?;
         if true {
@@ -242,6 +245,7 @@ impl serde::Serialize for ApplyRequest {
         if true {
             struct_ser.serialize_field("max_deletions", &self.max_deletions)?;
         }
+        struct_ser.serialize_field("required_tests", &self.required_tests)?;
         struct_ser.end()
     }
 }
@@ -260,6 +264,8 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
             "expectedRevision",
             "max_deletions",
             "maxDeletions",
+            "required_tests",
+            "requiredTests",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -269,6 +275,7 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
             Comment,
             ExpectedRevision,
             MaxDeletions,
+            RequiredTests,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -296,6 +303,7 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
                             "comment" => Ok(GeneratedField::Comment),
                             "expectedRevision" | "expected_revision" => Ok(GeneratedField::ExpectedRevision),
                             "maxDeletions" | "max_deletions" => Ok(GeneratedField::MaxDeletions),
+                            "requiredTests" | "required_tests" => Ok(GeneratedField::RequiredTests),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -320,6 +328,7 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
                 let mut comment__ = None;
                 let mut expected_revision__ = None;
                 let mut max_deletions__ = None;
+                let mut required_tests__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Draft => {
@@ -356,6 +365,12 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::RequiredTests => {
+                            if required_tests__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("requiredTests"));
+                            }
+                            required_tests__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -367,6 +382,7 @@ impl<'de> serde::Deserialize<'de> for ApplyRequest {
                     comment: comment__.unwrap_or_default(),
                     expected_revision: expected_revision__,
                     max_deletions: max_deletions__.unwrap_or_default(),
+                    required_tests: required_tests__,
                 })
             }
         }
@@ -1135,6 +1151,191 @@ impl<'de> serde::Deserialize<'de> for Call {
         deserializer.deserialize_struct("tandem.admin.v1.Call", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CallRouting {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallRouting", len)?;
+        if true {
+            struct_ser.serialize_field("verdict", &self.verdict)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk_name", &self.trunk_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_id", &self.rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_name", &self.rule_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallRouting {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "verdict",
+            "trunk_id",
+            "trunkId",
+            "trunk_name",
+            "trunkName",
+            "rule_id",
+            "ruleId",
+            "rule_name",
+            "ruleName",
+            "room_name",
+            "roomName",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Verdict,
+            TrunkId,
+            TrunkName,
+            RuleId,
+            RuleName,
+            RoomName,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "verdict" => Ok(GeneratedField::Verdict),
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
+                            "trunkName" | "trunk_name" => Ok(GeneratedField::TrunkName),
+                            "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
+                            "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallRouting;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallRouting")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallRouting, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut verdict__ = None;
+                let mut trunk_id__ = None;
+                let mut trunk_name__ = None;
+                let mut rule_id__ = None;
+                let mut rule_name__ = None;
+                let mut room_name__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Verdict => {
+                            if verdict__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("verdict"));
+                            }
+                            verdict__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TrunkName => {
+                            if trunk_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkName"));
+                            }
+                            trunk_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleId => {
+                            if rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleId"));
+                            }
+                            rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleName => {
+                            if rule_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleName"));
+                            }
+                            rule_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallRouting {
+                    verdict: verdict__.unwrap_or_default(),
+                    trunk_id: trunk_id__.unwrap_or_default(),
+                    trunk_name: trunk_name__.unwrap_or_default(),
+                    rule_id: rule_id__.unwrap_or_default(),
+                    rule_name: rule_name__.unwrap_or_default(),
+                    room_name: room_name__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallRouting", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for CallTrace {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -1322,6 +1523,15 @@ impl serde::Serialize for Candidate {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Candidate", len)?;
         if true {
             struct_ser.serialize_field("kind", &self.kind)?;
@@ -1331,6 +1541,15 @@ impl serde::Serialize for Candidate {
         }
         if true {
             struct_ser.serialize_field("outcome", &self.outcome)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("failed", &self.failed)?;
+        }
+        if true {
+            struct_ser.serialize_field("detail", &self.detail)?;
         }
         struct_ser.end()
     }
@@ -1345,6 +1564,9 @@ impl<'de> serde::Deserialize<'de> for Candidate {
             "kind",
             "id",
             "outcome",
+            "name",
+            "failed",
+            "detail",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1352,6 +1574,9 @@ impl<'de> serde::Deserialize<'de> for Candidate {
             Kind,
             Id,
             Outcome,
+            Name,
+            Failed,
+            Detail,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1377,6 +1602,9 @@ impl<'de> serde::Deserialize<'de> for Candidate {
                             "kind" => Ok(GeneratedField::Kind),
                             "id" => Ok(GeneratedField::Id),
                             "outcome" => Ok(GeneratedField::Outcome),
+                            "name" => Ok(GeneratedField::Name),
+                            "failed" => Ok(GeneratedField::Failed),
+                            "detail" => Ok(GeneratedField::Detail),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1399,6 +1627,9 @@ impl<'de> serde::Deserialize<'de> for Candidate {
                 let mut kind__ = None;
                 let mut id__ = None;
                 let mut outcome__ = None;
+                let mut name__ = None;
+                let mut failed__ = None;
+                let mut detail__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Kind => {
@@ -1419,6 +1650,24 @@ impl<'de> serde::Deserialize<'de> for Candidate {
                             }
                             outcome__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Failed => {
+                            if failed__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failed"));
+                            }
+                            failed__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Detail => {
+                            if detail__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("detail"));
+                            }
+                            detail__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1428,6 +1677,9 @@ impl<'de> serde::Deserialize<'de> for Candidate {
                     kind: kind__.unwrap_or_default(),
                     id: id__.unwrap_or_default(),
                     outcome: outcome__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    failed: failed__.unwrap_or_default(),
+                    detail: detail__.unwrap_or_default(),
                 })
             }
         }
@@ -1699,6 +1951,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::WebhookKeySet(v) => {
                     struct_ser.serialize_field("webhook_key_set", v)?;
                 }
+                change_event::Kind::PolicyTestsSet(v) => {
+                    struct_ser.serialize_field("policy_tests_set", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -1741,6 +1996,8 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "webhookDeleted",
             "webhook_key_set",
             "webhookKeySet",
+            "policy_tests_set",
+            "policyTestsSet",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1760,6 +2017,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             WebhookUpdated,
             WebhookDeleted,
             WebhookKeySet,
+            PolicyTestsSet,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1797,6 +2055,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "webhookUpdated" | "webhook_updated" => Ok(GeneratedField::WebhookUpdated),
                             "webhookDeleted" | "webhook_deleted" => Ok(GeneratedField::WebhookDeleted),
                             "webhookKeySet" | "webhook_key_set" => Ok(GeneratedField::WebhookKeySet),
+                            "policyTestsSet" | "policy_tests_set" => Ok(GeneratedField::PolicyTestsSet),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1919,6 +2178,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::WebhookKeySet)
 ;
                         }
+                        GeneratedField::PolicyTestsSet => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("policyTestsSet"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::PolicyTestsSet)
+;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1930,6 +2196,238 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ChangeEvent", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ChangedCall {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ChangedCall", len)?;
+        if true {
+            struct_ser.serialize_field("call_id", &self.call_id)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        struct_ser.serialize_field("started_at", &self.started_at)?;
+        if true {
+            struct_ser.serialize_field("from", &self.from)?;
+        }
+        if true {
+            struct_ser.serialize_field("to", &self.to)?;
+        }
+        if true {
+            struct_ser.serialize_field("source", &self.source)?;
+        }
+        if true {
+            struct_ser.serialize_field("changes", &self.changes)?;
+        }
+        struct_ser.serialize_field("before", &self.before)?;
+        struct_ser.serialize_field("after", &self.after)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ChangedCall {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "call_id",
+            "callId",
+            "node_id",
+            "nodeId",
+            "started_at",
+            "startedAt",
+            "from",
+            "to",
+            "source",
+            "changes",
+            "before",
+            "after",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CallId,
+            NodeId,
+            StartedAt,
+            From,
+            To,
+            Source,
+            Changes,
+            Before,
+            After,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "callId" | "call_id" => Ok(GeneratedField::CallId),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "startedAt" | "started_at" => Ok(GeneratedField::StartedAt),
+                            "from" => Ok(GeneratedField::From),
+                            "to" => Ok(GeneratedField::To),
+                            "source" => Ok(GeneratedField::Source),
+                            "changes" => Ok(GeneratedField::Changes),
+                            "before" => Ok(GeneratedField::Before),
+                            "after" => Ok(GeneratedField::After),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ChangedCall;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ChangedCall")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ChangedCall, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut call_id__ = None;
+                let mut node_id__ = None;
+                let mut started_at__ = None;
+                let mut from__ = None;
+                let mut to__ = None;
+                let mut source__ = None;
+                let mut changes__ = None;
+                let mut before__ = None;
+                let mut after__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CallId => {
+                            if call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callId"));
+                            }
+                            call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::StartedAt => {
+                            if started_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startedAt"));
+                            }
+                            started_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::From => {
+                            if from__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("from"));
+                            }
+                            from__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::To => {
+                            if to__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("to"));
+                            }
+                            to__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Source => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("source"));
+                            }
+                            source__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Changes => {
+                            if changes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("changes"));
+                            }
+                            changes__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Before => {
+                            if before__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("before"));
+                            }
+                            before__ = map_.next_value()?;
+                        }
+                        GeneratedField::After => {
+                            if after__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("after"));
+                            }
+                            after__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ChangedCall {
+                    call_id: call_id__.unwrap_or_default(),
+                    node_id: node_id__.unwrap_or_default(),
+                    started_at: started_at__,
+                    from: from__.unwrap_or_default(),
+                    to: to__.unwrap_or_default(),
+                    source: source__.unwrap_or_default(),
+                    changes: changes__.unwrap_or_default(),
+                    before: before__,
+                    after: after__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ChangedCall", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ClusterAddLearnerRequest {
@@ -4134,6 +4632,15 @@ impl serde::Serialize for ExplainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRequest", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -4153,6 +4660,15 @@ impl serde::Serialize for ExplainRequest {
         if true {
             struct_ser.serialize_field("authenticated", &self.authenticated)?;
         }
+        if true {
+            struct_ser.serialize_field("call_id", &self.call_id)?;
+        }
+        if let Some(v) = self.revision.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&v).as_str())?;
+        }
+        struct_ser.serialize_field("draft", &self.draft)?;
         struct_ser.end()
     }
 }
@@ -4169,6 +4685,10 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             "headers",
             "pin",
             "authenticated",
+            "call_id",
+            "callId",
+            "revision",
+            "draft",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4179,6 +4699,9 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             Headers,
             Pin,
             Authenticated,
+            CallId,
+            Revision,
+            Draft,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4207,6 +4730,9 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             "headers" => Ok(GeneratedField::Headers),
                             "pin" => Ok(GeneratedField::Pin),
                             "authenticated" => Ok(GeneratedField::Authenticated),
+                            "callId" | "call_id" => Ok(GeneratedField::CallId),
+                            "revision" => Ok(GeneratedField::Revision),
+                            "draft" => Ok(GeneratedField::Draft),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4232,6 +4758,9 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                 let mut headers__ = None;
                 let mut pin__ = None;
                 let mut authenticated__ = None;
+                let mut call_id__ = None;
+                let mut revision__ = None;
+                let mut draft__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -4272,6 +4801,26 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             }
                             authenticated__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::CallId => {
+                            if call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callId"));
+                            }
+                            call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Draft => {
+                            if draft__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("draft"));
+                            }
+                            draft__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -4284,6 +4833,9 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                     headers: headers__.unwrap_or_default(),
                     pin: pin__,
                     authenticated: authenticated__.unwrap_or_default(),
+                    call_id: call_id__.unwrap_or_default(),
+                    revision: revision__,
+                    draft: draft__,
                 })
             }
         }
@@ -4298,6 +4850,21 @@ impl serde::Serialize for ExplainResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -4367,6 +4934,19 @@ impl serde::Serialize for ExplainResponse {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
         }
+        if true {
+            struct_ser.serialize_field("candidates_left_out", &self.candidates_left_out)?;
+        }
+        if true {
+            struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        if true {
+            struct_ser.serialize_field("call_id", &self.call_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("notices", &self.notices)?;
+        }
+        struct_ser.serialize_field("now", &self.now)?;
         struct_ser.end()
     }
 }
@@ -4392,6 +4972,13 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "attributes",
             "considered",
             "revision",
+            "candidates_left_out",
+            "candidatesLeftOut",
+            "reason",
+            "call_id",
+            "callId",
+            "notices",
+            "now",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4407,6 +4994,11 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Attributes,
             Considered,
             Revision,
+            CandidatesLeftOut,
+            Reason,
+            CallId,
+            Notices,
+            Now,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4440,6 +5032,11 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "attributes" => Ok(GeneratedField::Attributes),
                             "considered" => Ok(GeneratedField::Considered),
                             "revision" => Ok(GeneratedField::Revision),
+                            "candidatesLeftOut" | "candidates_left_out" => Ok(GeneratedField::CandidatesLeftOut),
+                            "reason" => Ok(GeneratedField::Reason),
+                            "callId" | "call_id" => Ok(GeneratedField::CallId),
+                            "notices" => Ok(GeneratedField::Notices),
+                            "now" => Ok(GeneratedField::Now),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4470,6 +5067,11 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut attributes__ = None;
                 let mut considered__ = None;
                 let mut revision__ = None;
+                let mut candidates_left_out__ = None;
+                let mut reason__ = None;
+                let mut call_id__ = None;
+                let mut notices__ = None;
+                let mut now__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -4544,6 +5146,38 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::CandidatesLeftOut => {
+                            if candidates_left_out__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("candidatesLeftOut"));
+                            }
+                            candidates_left_out__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CallId => {
+                            if call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callId"));
+                            }
+                            call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Notices => {
+                            if notices__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("notices"));
+                            }
+                            notices__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Now => {
+                            if now__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("now"));
+                            }
+                            now__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -4561,6 +5195,11 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     attributes: attributes__.unwrap_or_default(),
                     considered: considered__.unwrap_or_default(),
                     revision: revision__.unwrap_or_default(),
+                    candidates_left_out: candidates_left_out__.unwrap_or_default(),
+                    reason: reason__.unwrap_or_default(),
+                    call_id: call_id__.unwrap_or_default(),
+                    notices: notices__.unwrap_or_default(),
+                    now: now__,
                 })
             }
         }
@@ -4753,6 +5392,186 @@ impl<'de> serde::Deserialize<'de> for ExportResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ExportResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FailedPredicate {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.FailedPredicate", len)?;
+        if true {
+            struct_ser.serialize_field("code", &self.code)?;
+        }
+        if true {
+            struct_ser.serialize_field("field", &self.field)?;
+        }
+        if true {
+            struct_ser.serialize_field("expected", &self.expected)?;
+        }
+        if true {
+            struct_ser.serialize_field("actual", &self.actual)?;
+        }
+        if true {
+            struct_ser.serialize_field("text", &self.text)?;
+        }
+        if true {
+            struct_ser.serialize_field("remedy", &self.remedy)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FailedPredicate {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "code",
+            "field",
+            "expected",
+            "actual",
+            "text",
+            "remedy",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Code,
+            Field,
+            Expected,
+            Actual,
+            Text,
+            Remedy,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "code" => Ok(GeneratedField::Code),
+                            "field" => Ok(GeneratedField::Field),
+                            "expected" => Ok(GeneratedField::Expected),
+                            "actual" => Ok(GeneratedField::Actual),
+                            "text" => Ok(GeneratedField::Text),
+                            "remedy" => Ok(GeneratedField::Remedy),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FailedPredicate;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.FailedPredicate")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FailedPredicate, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut code__ = None;
+                let mut field__ = None;
+                let mut expected__ = None;
+                let mut actual__ = None;
+                let mut text__ = None;
+                let mut remedy__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Code => {
+                            if code__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("code"));
+                            }
+                            code__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Field => {
+                            if field__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("field"));
+                            }
+                            field__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Expected => {
+                            if expected__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expected"));
+                            }
+                            expected__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Actual => {
+                            if actual__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("actual"));
+                            }
+                            actual__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Text => {
+                            if text__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("text"));
+                            }
+                            text__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Remedy => {
+                            if remedy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("remedy"));
+                            }
+                            remedy__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FailedPredicate {
+                    code: code__.unwrap_or_default(),
+                    field: field__.unwrap_or_default(),
+                    expected: expected__.unwrap_or_default(),
+                    actual: actual__.unwrap_or_default(),
+                    text: text__.unwrap_or_default(),
+                    remedy: remedy__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.FailedPredicate", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for FieldChange {
@@ -8004,6 +8823,730 @@ impl<'de> serde::Deserialize<'de> for PlacementStep {
         deserializer.deserialize_struct("tandem.admin.v1.PlacementStep", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for PolicyExpectation {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyExpectation", len)?;
+        if true {
+            struct_ser.serialize_field("verdict", &self.verdict)?;
+        }
+        if true {
+            struct_ser.serialize_field("status", &self.status)?;
+        }
+        if true {
+            struct_ser.serialize_field("trunk", &self.trunk)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule", &self.rule)?;
+        }
+        if true {
+            struct_ser.serialize_field("room", &self.room)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PolicyExpectation {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "verdict",
+            "status",
+            "trunk",
+            "rule",
+            "room",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Verdict,
+            Status,
+            Trunk,
+            Rule,
+            Room,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "verdict" => Ok(GeneratedField::Verdict),
+                            "status" => Ok(GeneratedField::Status),
+                            "trunk" => Ok(GeneratedField::Trunk),
+                            "rule" => Ok(GeneratedField::Rule),
+                            "room" => Ok(GeneratedField::Room),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PolicyExpectation;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PolicyExpectation")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PolicyExpectation, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut verdict__ = None;
+                let mut status__ = None;
+                let mut trunk__ = None;
+                let mut rule__ = None;
+                let mut room__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Verdict => {
+                            if verdict__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("verdict"));
+                            }
+                            verdict__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Trunk => {
+                            if trunk__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunk"));
+                            }
+                            trunk__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Rule => {
+                            if rule__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("rule"));
+                            }
+                            rule__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Room => {
+                            if room__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("room"));
+                            }
+                            room__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PolicyExpectation {
+                    verdict: verdict__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                    trunk: trunk__.unwrap_or_default(),
+                    rule: rule__.unwrap_or_default(),
+                    room: room__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PolicyExpectation", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for PolicyTest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTest", len)?;
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        struct_ser.serialize_field("call", &self.call)?;
+        struct_ser.serialize_field("expect", &self.expect)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PolicyTest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "name",
+            "call",
+            "expect",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Name,
+            Call,
+            Expect,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "name" => Ok(GeneratedField::Name),
+                            "call" => Ok(GeneratedField::Call),
+                            "expect" => Ok(GeneratedField::Expect),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PolicyTest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PolicyTest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PolicyTest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut name__ = None;
+                let mut call__ = None;
+                let mut expect__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Call => {
+                            if call__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("call"));
+                            }
+                            call__ = map_.next_value()?;
+                        }
+                        GeneratedField::Expect => {
+                            if expect__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expect"));
+                            }
+                            expect__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PolicyTest {
+                    name: name__.unwrap_or_default(),
+                    call: call__,
+                    expect: expect__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PolicyTest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for PolicyTestCall {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTestCall", len)?;
+        if true {
+            struct_ser.serialize_field("from", &self.from)?;
+        }
+        if true {
+            struct_ser.serialize_field("to", &self.to)?;
+        }
+        if true {
+            struct_ser.serialize_field("source", &self.source)?;
+        }
+        if let Some(v) = self.pin.as_ref() {
+            struct_ser.serialize_field("pin", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("authenticated", &self.authenticated)?;
+        }
+        if true {
+            struct_ser.serialize_field("private", &self.private)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PolicyTestCall {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "from",
+            "to",
+            "source",
+            "pin",
+            "authenticated",
+            "private",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            From,
+            To,
+            Source,
+            Pin,
+            Authenticated,
+            Private,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "from" => Ok(GeneratedField::From),
+                            "to" => Ok(GeneratedField::To),
+                            "source" => Ok(GeneratedField::Source),
+                            "pin" => Ok(GeneratedField::Pin),
+                            "authenticated" => Ok(GeneratedField::Authenticated),
+                            "private" => Ok(GeneratedField::Private),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PolicyTestCall;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PolicyTestCall")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PolicyTestCall, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut from__ = None;
+                let mut to__ = None;
+                let mut source__ = None;
+                let mut pin__ = None;
+                let mut authenticated__ = None;
+                let mut private__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::From => {
+                            if from__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("from"));
+                            }
+                            from__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::To => {
+                            if to__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("to"));
+                            }
+                            to__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Source => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("source"));
+                            }
+                            source__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Pin => {
+                            if pin__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pin"));
+                            }
+                            pin__ = map_.next_value()?;
+                        }
+                        GeneratedField::Authenticated => {
+                            if authenticated__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("authenticated"));
+                            }
+                            authenticated__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Private => {
+                            if private__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("private"));
+                            }
+                            private__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PolicyTestCall {
+                    from: from__.unwrap_or_default(),
+                    to: to__.unwrap_or_default(),
+                    source: source__.unwrap_or_default(),
+                    pin: pin__,
+                    authenticated: authenticated__.unwrap_or_default(),
+                    private: private__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PolicyTestCall", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for PolicyTestResult {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTestResult", len)?;
+        struct_ser.serialize_field("test", &self.test)?;
+        if true {
+            struct_ser.serialize_field("passed", &self.passed)?;
+        }
+        if true {
+            struct_ser.serialize_field("failures", &self.failures)?;
+        }
+        struct_ser.serialize_field("actual", &self.actual)?;
+        if true {
+            struct_ser.serialize_field("cause", &self.cause)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PolicyTestResult {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "test",
+            "passed",
+            "failures",
+            "actual",
+            "cause",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Test,
+            Passed,
+            Failures,
+            Actual,
+            Cause,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "test" => Ok(GeneratedField::Test),
+                            "passed" => Ok(GeneratedField::Passed),
+                            "failures" => Ok(GeneratedField::Failures),
+                            "actual" => Ok(GeneratedField::Actual),
+                            "cause" => Ok(GeneratedField::Cause),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PolicyTestResult;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PolicyTestResult")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PolicyTestResult, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut test__ = None;
+                let mut passed__ = None;
+                let mut failures__ = None;
+                let mut actual__ = None;
+                let mut cause__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Test => {
+                            if test__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("test"));
+                            }
+                            test__ = map_.next_value()?;
+                        }
+                        GeneratedField::Passed => {
+                            if passed__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("passed"));
+                            }
+                            passed__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Failures => {
+                            if failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failures"));
+                            }
+                            failures__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Actual => {
+                            if actual__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("actual"));
+                            }
+                            actual__ = map_.next_value()?;
+                        }
+                        GeneratedField::Cause => {
+                            if cause__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("cause"));
+                            }
+                            cause__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PolicyTestResult {
+                    test: test__,
+                    passed: passed__.unwrap_or_default(),
+                    failures: failures__.unwrap_or_default(),
+                    actual: actual__,
+                    cause: cause__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PolicyTestResult", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for PolicyTests {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTests", len)?;
+        if true {
+            struct_ser.serialize_field("tests", &self.tests)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PolicyTests {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "tests",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Tests,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "tests" => Ok(GeneratedField::Tests),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PolicyTests;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PolicyTests")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PolicyTests, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut tests__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Tests => {
+                            if tests__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tests"));
+                            }
+                            tests__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PolicyTests {
+                    tests: tests__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PolicyTests", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Problem {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8696,6 +10239,232 @@ impl<'de> serde::Deserialize<'de> for RuleTerms {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RuleTerms", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RunPolicyTestsRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RunPolicyTestsRequest", len)?;
+        if true {
+            struct_ser.serialize_field("tests", &self.tests)?;
+        }
+        struct_ser.serialize_field("draft", &self.draft)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RunPolicyTestsRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "tests",
+            "draft",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Tests,
+            Draft,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "tests" => Ok(GeneratedField::Tests),
+                            "draft" => Ok(GeneratedField::Draft),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RunPolicyTestsRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RunPolicyTestsRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RunPolicyTestsRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut tests__ = None;
+                let mut draft__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Tests => {
+                            if tests__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tests"));
+                            }
+                            tests__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Draft => {
+                            if draft__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("draft"));
+                            }
+                            draft__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RunPolicyTestsRequest {
+                    tests: tests__.unwrap_or_default(),
+                    draft: draft__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RunPolicyTestsRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RunPolicyTestsResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RunPolicyTestsResponse", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("results", &self.results)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RunPolicyTestsResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "revision",
+            "results",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Revision,
+            Results,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "revision" => Ok(GeneratedField::Revision),
+                            "results" => Ok(GeneratedField::Results),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RunPolicyTestsResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RunPolicyTestsResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RunPolicyTestsResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut revision__ = None;
+                let mut results__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Results => {
+                            if results__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("results"));
+                            }
+                            results__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RunPolicyTestsResponse {
+                    revision: revision__.unwrap_or_default(),
+                    results: results__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RunPolicyTestsResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SetCountryRouteRequest {
@@ -11482,5 +13251,327 @@ impl<'de> serde::Deserialize<'de> for WebhookKey {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.WebhookKey", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WhatIfRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WhatIfRequest", len)?;
+        struct_ser.serialize_field("draft", &self.draft)?;
+        struct_ser.serialize_field("since", &self.since)?;
+        if true {
+            struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if let Some(v) = self.revision.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&v).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WhatIfRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "draft",
+            "since",
+            "limit",
+            "revision",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Draft,
+            Since,
+            Limit,
+            Revision,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "draft" => Ok(GeneratedField::Draft),
+                            "since" => Ok(GeneratedField::Since),
+                            "limit" => Ok(GeneratedField::Limit),
+                            "revision" => Ok(GeneratedField::Revision),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WhatIfRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.WhatIfRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WhatIfRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut draft__ = None;
+                let mut since__ = None;
+                let mut limit__ = None;
+                let mut revision__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Draft => {
+                            if draft__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("draft"));
+                            }
+                            draft__ = map_.next_value()?;
+                        }
+                        GeneratedField::Since => {
+                            if since__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("since"));
+                            }
+                            since__ = map_.next_value()?;
+                        }
+                        GeneratedField::Limit => {
+                            if limit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limit"));
+                            }
+                            limit__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(WhatIfRequest {
+                    draft: draft__,
+                    since: since__,
+                    limit: limit__.unwrap_or_default(),
+                    revision: revision__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.WhatIfRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WhatIfResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WhatIfResponse", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("replayed", &self.replayed)?;
+        }
+        if true {
+            struct_ser.serialize_field("changed", &self.changed)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls", &self.calls)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WhatIfResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "revision",
+            "replayed",
+            "changed",
+            "calls",
+            "unreachable_nodes",
+            "unreachableNodes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Revision,
+            Replayed,
+            Changed,
+            Calls,
+            UnreachableNodes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "revision" => Ok(GeneratedField::Revision),
+                            "replayed" => Ok(GeneratedField::Replayed),
+                            "changed" => Ok(GeneratedField::Changed),
+                            "calls" => Ok(GeneratedField::Calls),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WhatIfResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.WhatIfResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WhatIfResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut revision__ = None;
+                let mut replayed__ = None;
+                let mut changed__ = None;
+                let mut calls__ = None;
+                let mut unreachable_nodes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Replayed => {
+                            if replayed__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("replayed"));
+                            }
+                            replayed__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Changed => {
+                            if changed__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("changed"));
+                            }
+                            changed__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Calls => {
+                            if calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("calls"));
+                            }
+                            calls__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(WhatIfResponse {
+                    revision: revision__.unwrap_or_default(),
+                    replayed: replayed__.unwrap_or_default(),
+                    changed: changed__.unwrap_or_default(),
+                    calls: calls__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.WhatIfResponse", FIELDS, GeneratedVisitor)
     }
 }
