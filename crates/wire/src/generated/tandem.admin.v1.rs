@@ -514,6 +514,162 @@ pub struct PolicyTestResult {
     pub cause: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListHistoryRequest {
+    /// Only changes of the object with this id, or of the route of this country. Empty for all.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Only changes of this kind: "inbound_trunk", "outbound_trunk", "trunk" for both, "dispatch_rule", "country_route" or
+    /// "webhook". Empty for all.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    /// Only revisions after this point.
+    #[prost(string, tag = "3")]
+    pub after: ::prost::alloc::string::String,
+    /// Only revisions up to and including this point.
+    #[prost(string, tag = "4")]
+    pub until: ::prost::alloc::string::String,
+    #[prost(bool, tag = "5")]
+    pub oldest_first: bool,
+    /// The most entries of the page: 100 by default, and at most 1,000. A page may have fewer and not be the last.
+    #[prost(uint32, tag = "6")]
+    pub limit: u32,
+    /// From the previous page.
+    #[prost(string, tag = "7")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Returns all changes of each entry, and not only the first 100.
+    #[prost(bool, tag = "8")]
+    pub all_changes: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListHistoryResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<HistoryEntry>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The revision of `until`, or the present one.
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+}
+/// One revision.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HistoryEntry {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    #[prost(string, tag = "2")]
+    pub event_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub recorded_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The API key of the requester.
+    #[prost(string, tag = "4")]
+    pub actor: ::prost::alloc::string::String,
+    /// The identity in the requester's token, if it has one.
+    #[prost(string, tag = "5")]
+    pub identity: ::prost::alloc::string::String,
+    /// The IP address that the request came from. Empty if an earlier release recorded the change.
+    #[prost(string, tag = "6")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub user_agent: ::prost::alloc::string::String,
+    /// From the request, or from its header Tandem-Comment.
+    #[prost(string, tag = "8")]
+    pub comment: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "9")]
+    pub changes: ::prost::alloc::vec::Vec<ObjectChange>,
+    /// The number of further changes, which Diff returns.
+    #[prost(uint32, tag = "10")]
+    pub changes_left_out: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetObjectsRequest {
+    /// A point. Empty for the present revision.
+    #[prost(string, tag = "1")]
+    pub at: ::prost::alloc::string::String,
+    /// As in ListHistoryRequest.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "4")]
+    pub limit: u32,
+    #[prost(string, tag = "5")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetObjectsResponse {
+    /// By kind, then by id.
+    #[prost(message, repeated, tag = "1")]
+    pub objects: ::prost::alloc::vec::Vec<Object>,
+    /// Empty on the last page. Send it with `revision` as `at`.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiffRequest {
+    /// Two points, in any order. Empty for the present revision.
+    #[prost(string, tag = "1")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// As in ListHistoryRequest.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "5")]
+    pub limit: u32,
+    #[prost(string, tag = "6")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DiffResponse {
+    /// By kind, then by id.
+    #[prost(message, repeated, tag = "1")]
+    pub changes: ::prost::alloc::vec::Vec<ObjectChange>,
+    /// Empty on the last page. Send it with the two revisions as `from` and `to`.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub from_revision: u64,
+    #[prost(uint64, tag = "4")]
+    pub to_revision: u64,
+}
+/// Needs `to`, `undo` or `id`. With `id` alone, the last change of that object is undone.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RollbackRequest {
+    /// Restores the state at this point.
+    #[prost(string, tag = "1")]
+    pub to: ::prost::alloc::string::String,
+    /// Undoes the changes of this revision, and keeps later ones.
+    #[prost(uint64, tag = "2")]
+    pub undo: u64,
+    /// Limit the rollback, as in ListHistoryRequest.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub kind: ::prost::alloc::string::String,
+    /// Returns the changes without recording them.
+    #[prost(bool, tag = "5")]
+    pub dry_run: bool,
+    /// Discards later changes of the same objects, and deletes trunks that are in use. Conflicting claims are always refused.
+    #[prost(bool, tag = "6")]
+    pub force: bool,
+    #[prost(string, tag = "7")]
+    pub comment: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RollbackResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub changes: ::prost::alloc::vec::Vec<ObjectChange>,
+    /// The new revision; the present one if nothing was recorded.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    #[prost(bool, tag = "3")]
+    pub applied: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListCallsRequest {
     /// "live", "ringing", "active", "ended" or "all".
     #[prost(string, tag = "1")]
@@ -1879,6 +2035,103 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ResendWebhookEvents"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists revisions with their requesters and changes, the latest first.
+        pub async fn list_history(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListHistoryRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListHistoryResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListHistory",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListHistory"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns trunks, rules, routes and webhooks as they were at a revision or time.
+        pub async fn get_objects(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetObjectsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetObjectsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetObjects",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetObjects"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the changes that lead from one revision to another.
+        pub async fn diff(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DiffRequest>,
+        ) -> std::result::Result<tonic::Response<super::DiffResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/Diff",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Diff"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Restores earlier settings, as one new revision.
+        pub async fn rollback(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RollbackRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RollbackResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/Rollback",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Rollback"));
             self.inner.unary(req, path, codec).await
         }
         /// Streams every recorded change once, in order: first past changes, then each new one when this node applies it.
