@@ -82,9 +82,12 @@ impl Api {
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
         let begun = Instant::now();
         let request = Request {
-            actor: Actor(context.caller.key().into()),
+            actor: Actor {
+                key: context.caller.key().into(),
+                origin: context.origin.clone(),
+            },
             command,
-            comment: "".into(),
+            comment: context.comment.clone(),
             expected_revision: context.expected_revision,
             event_id: context.event_id.clone(),
         };

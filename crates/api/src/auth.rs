@@ -135,6 +135,7 @@ impl Keys {
         let claims: Claims = verified(token, self.key(&issuer)?)?;
         Ok(Verified {
             caller: Caller {
+                identity: claims.sub.unwrap_or_default(),
                 key: Some(issuer.iss),
                 video: claims.video,
                 sip: claims.sip,
@@ -212,6 +213,7 @@ struct Claims {
     /// Unix seconds, which may have a fraction (RFC 7519 §2). Validation requires this claim.
     #[serde(default)]
     exp: f64,
+    sub: Option<String>,
     #[serde(default)]
     video: VideoGrant,
     #[serde(default)]
@@ -244,6 +246,8 @@ pub(crate) struct SipGrant {
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Caller {
     key: Option<String>,
+    /// The subject of the token. Other nodes receive it in the origin of a request.
+    pub(crate) identity: String,
     video: VideoGrant,
     sip: SipGrant,
 }
@@ -279,6 +283,7 @@ impl Caller {
     pub(crate) fn of_video_sdk(key: String) -> Self {
         Self {
             key: Some(key),
+            identity: String::new(),
             sip: SipGrant {
                 admin: true,
                 call: true,
@@ -357,6 +362,7 @@ impl Caller {
     pub(crate) fn from_wire(claims: wire::Claims) -> Self {
         Self {
             key: Some(claims.key).filter(|key| !key.is_empty()),
+            identity: String::new(),
             video: VideoGrant {
                 room_create: claims.room_create,
                 room_list: claims.room_list,

@@ -1,9 +1,12 @@
 //! Request metadata, the same over HTTP and gRPC.
 
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
+use percent_encoding::percent_decode_str;
 use tandem_control_plane::once;
 use tandem_model::{EventId, Revision};
+use tandem_provisioning::Origin;
 
 use crate::ApiError;
 use crate::auth::Caller;
@@ -13,18 +16,26 @@ const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
 /// The longest idempotency key, in octets.
 const LONGEST_KEY: usize = 255;
 
+/// The longest comment, in bytes. The journal keeps it for ever.
+const LONGEST_COMMENT: usize = 4_096;
+
 /// Replaces a header value that is not text, so that the header does not count as absent.
 pub(crate) const NO_TEXT: &str = "\u{fffd}";
 
 const EXPECTED: &str = "tandem-expected-revision";
 const IF_MATCH: &str = "if-match";
 const WAIT: &str = "tandem-wait-revision";
+pub(crate) const COMMENT: &str = "tandem-comment";
 const KEY: &str = "idempotency-key";
 
 /// Request metadata.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Context {
     pub(crate) caller: Caller,
+    /// The client, for the history. `None` for requests of a node.
+    pub(crate) origin: Option<Origin>,
+    /// The reason for a write, for the history; may be empty.
+    pub(crate) comment: Box<str>,
     /// Refuse a write unless the catalog is at this revision.
     pub(crate) expected_revision: Option<Revision>,
     /// Respond only after this node has applied this revision.
@@ -56,6 +67,18 @@ impl Context {
         }
     }
 
+    /// Sets the comment from the body of a request. An empty one keeps that of the header.
+    ///
+    /// # Errors
+    /// `invalid_argument` for more than 4,096 bytes.
+    pub(crate) fn with_comment(&self, comment: &str) -> Result<Self, ApiError> {
+        let mut context = self.clone();
+        if !comment.is_empty() {
+            context.comment = bounded_comment("comment", comment)?;
+        }
+        Ok(context)
+    }
+
     /// The time left for the work, without [`RESPONSE_RESERVE`] but never less than it. `None` if the client sets no
     /// timeout.
     pub(crate) fn time_left(&self) -> Option<Duration> {
@@ -69,6 +92,7 @@ impl Context {
     /// An unreadable value: ignoring it would make a write unconditional, or a read too early.
     pub(crate) fn read<'a>(
         caller: Caller,
+        client: Option<IpAddr>,
         method: &str,
         header: impl Fn(&'static str) -> &'a str,
     ) -> Result<Self, ApiError> {
@@ -94,7 +118,10 @@ impl Context {
             "" => EventId::from_random(rand::random()),
             key => once::event_id(&[caller.key(), method, key]),
         };
+        let origin = |client| Origin::new(client, &caller.identity, header("user-agent"));
         Ok(Self {
+            origin: client.map(origin),
+            comment: comment(header(COMMENT))?,
             caller,
             expected_revision: expected.or(matched),
             wait_revision: revision(WAIT, header(WAIT))?,
@@ -104,6 +131,25 @@ impl Context {
             is_forwarded: false,
         })
     }
+}
+
+/// Reads the header, which is percent-encoded, because browsers and gRPC only send ASCII.
+fn comment(text: &str) -> Result<Box<str>, ApiError> {
+    if text == NO_TEXT {
+        let text = format!("{COMMENT} is not ASCII: percent-encode it as UTF-8");
+        return Err(ApiError::invalid(text).with("field", COMMENT));
+    }
+    bounded_comment(COMMENT, &percent_decode_str(text).decode_utf8_lossy())
+}
+
+fn bounded_comment(field: &'static str, comment: &str) -> Result<Box<str>, ApiError> {
+    let length = comment.len();
+    if length > LONGEST_COMMENT {
+        let text =
+            format!("{field} has {length} bytes, and the maximum is {LONGEST_COMMENT}: shorten it");
+        return Err(ApiError::invalid(text).with("field", field));
+    }
+    Ok(comment.into())
 }
 
 fn revision(name: &'static str, text: &str) -> Result<Option<Revision>, ApiError> {
@@ -137,10 +183,15 @@ mod tests {
     use crate::Code;
 
     fn read(headers: &[(&str, &'static str)]) -> Result<Context, ApiError> {
-        Context::read(Caller::default(), "livekit.SIP/DeleteSIPTrunk", |name| {
-            let found = headers.iter().find(|(header, _)| *header == name);
-            found.map_or("", |(_, value)| value)
-        })
+        Context::read(
+            Caller::default(),
+            None,
+            "livekit.SIP/DeleteSIPTrunk",
+            |name| {
+                let found = headers.iter().find(|(header, _)| *header == name);
+                found.map_or("", |(_, value)| value)
+            },
+        )
     }
 
     #[test]
@@ -175,6 +226,7 @@ mod tests {
             (&[(IF_MATCH, "\"8\""), (EXPECTED, "7")], IF_MATCH),
             (&[(WAIT, "soon")], WAIT),
             (&[(KEY, long)], KEY),
+            (&[(COMMENT, NO_TEXT)], COMMENT),
         ] {
             let error = read(headers).expect_err(field);
             assert_eq!(error.code, Code::InvalidArgument);

@@ -1,11 +1,12 @@
 //! Reads HTTP requests: headers, query parameters, and bodies within limits.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::{Buf, Bytes};
-use http::{HeaderMap, StatusCode, Uri};
+use http::{Extensions, HeaderMap, StatusCode, Uri};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 
 use crate::context::NO_TEXT;
@@ -31,6 +32,14 @@ pub(crate) fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
         .get(name)
         .map(|value| value.to_str().unwrap_or(NO_TEXT))
         .unwrap_or_default()
+}
+
+/// The peer of an HTTP connection, as an extension of its requests.
+#[derive(Clone, Copy)]
+pub(crate) struct ClientAddress(pub(crate) IpAddr);
+
+pub(crate) fn client_address(extensions: &Extensions) -> Option<IpAddr> {
+    extensions.get::<ClientAddress>().map(|client| client.0)
 }
 
 /// The token of clients that cannot set headers.

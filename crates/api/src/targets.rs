@@ -166,7 +166,7 @@ mod tests {
         let mut catalog = Catalog::default();
         catalog.apply(&Envelope {
             event_id: EventId::from_random(1),
-            actor: Actor("".into()),
+            actor: Actor::new(""),
             recorded_at: Timestamp::default(),
             comment: "".into(),
             expected_revision: None,

@@ -152,7 +152,7 @@ async fn open(dir: &Path) -> (Consensus, ConsensusOwner) {
 async fn submit(consensus: &Consensus, events: Vec<Event>) {
     let envelope = Envelope {
         event_id: EventId::from_random(7),
-        actor: Actor("bench".into()),
+        actor: Actor::new("bench"),
         recorded_at: Timestamp { unix_nanos: 1 },
         comment: "".into(),
         expected_revision: None,

@@ -337,7 +337,7 @@ fn address_samples() -> Vec<Envelope> {
 fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::try_new("EV_abcDEF234567").expect("an id"),
-        actor: Actor("devkey".into()),
+        actor: Actor::new("devkey"),
         recorded_at: Timestamp {
             unix_nanos: 1_763_700_000_123_456_789,
         },

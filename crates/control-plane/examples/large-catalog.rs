@@ -60,7 +60,7 @@ fn rule(trunk: u64, rule: u64, id: TrunkId) -> Command {
 
 /// Records a trunk and its rules.
 async fn record(plane: ControlPlane, number: u64) -> anyhow::Result<()> {
-    let actor = || Actor("large-catalog".into());
+    let actor = || Actor::new("large-catalog");
     let receipt = plane.execute(actor(), trunk(number)).await?;
     let [Event::InboundTrunkCreated(made)] = &*receipt.envelope.events else {
         anyhow::bail!("a trunk is one event");

@@ -128,7 +128,7 @@ fn is_equal(vault: &Vault, create: &Command, terms: Terms, event: &Event) -> boo
         event_id: EventId::from_random(0),
         random: 0,
         recorded_at: clock::now(),
-        actor: Actor("".into()),
+        actor: Actor::new(""),
         comment: "".into(),
         expected_revision: None,
     };

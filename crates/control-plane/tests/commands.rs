@@ -41,7 +41,7 @@ async fn open(dir: &Path, metrics: Arc<dyn Metrics>) -> (ControlPlane, ControlPl
 }
 
 fn actor() -> Actor {
-    Actor("devkey".into())
+    Actor::new("devkey")
 }
 
 fn create(number: &str) -> Command {
@@ -92,7 +92,7 @@ async fn outdated_revision_is_refused() {
     let dir = tempdir().expect("a directory");
     let (plane, owner) = open(dir.path(), Arc::new(())).await;
     let request = |actor: &str, number| Request {
-        actor: Actor(actor.into()),
+        actor: Actor::new(actor),
         command: create(number),
         comment: "upon nothing".into(),
         expected_revision: Some(Revision::ZERO),
@@ -110,7 +110,7 @@ async fn outdated_revision_is_refused() {
     let history = plane.history(Revision(1), 10).await.expect("readable");
     let told: Vec<_> = history
         .iter()
-        .map(|(revision, envelope)| (revision.0, &*envelope.actor.0, &*envelope.comment))
+        .map(|(revision, envelope)| (revision.0, &*envelope.actor.key, &*envelope.comment))
         .collect();
     assert_eq!(told, [(1, "first", "upon nothing")]);
     drop(plane);

@@ -376,7 +376,7 @@ fn index_agrees_with_linear_matcher() {
                 event_id: EventId::from_random(1),
                 random: (u128::from(dice.0) << 64) | dice.roll(1 << 30) as u128,
                 recorded_at: Timestamp::default(),
-                actor: Actor("test".into()),
+                actor: Actor::new("test"),
                 comment: "".into(),
                 expected_revision: None,
             };

@@ -22,7 +22,7 @@ impl World {
             event_id: EventId::from_random(self.2),
             random: self.2,
             recorded_at: Timestamp::default(),
-            actor: Actor("test".into()),
+            actor: Actor::new("test"),
             comment: "".into(),
             expected_revision: None,
         };

@@ -174,7 +174,7 @@ impl Net {
         };
         for (number, kind) in [("100", last), ("200", first), ("300", own)] {
             let command = Command::CreateDispatchRule(Box::new(rule(number, kind)));
-            let made = runtime.block_on(plane.execute(Actor("test".into()), command));
+            let made = runtime.block_on(plane.execute(Actor::new("test"), command));
             made.expect("recorded");
         }
         Self {

@@ -122,7 +122,7 @@ fn decided(catalog: &Catalog, command: &Command, seed: u64) -> Envelope {
         event_id: EventId::from_random(u128::from(seed)),
         random: u128::from(seed).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835),
         recorded_at: Timestamp { unix_nanos: seed },
-        actor: Actor("bench".into()),
+        actor: Actor::new("bench"),
         comment: "".into(),
         expected_revision: None,
     };

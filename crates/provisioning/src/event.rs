@@ -5,6 +5,8 @@ use tandem_model::{
     PolicyTest, Revision, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey,
 };
 
+use crate::Actor;
+
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Event {
@@ -141,7 +143,3 @@ pub struct Envelope {
     /// The changes, in order.
     pub events: Vec<Event>,
 }
-
-/// The requester of a change: an API key, or a part of Tandem itself.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Actor(pub Box<str>);

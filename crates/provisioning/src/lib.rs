@@ -4,6 +4,7 @@
 //! all events. Both are pure: ids, wall-clock time and random bits are passed in as [`Facts`]. `tandem-dispatch` finds
 //! the rule for a call; `tandem-consensus` replicates the log.
 
+mod actor;
 mod catalog;
 mod claims;
 mod command;
@@ -15,12 +16,13 @@ mod refusal;
 pub mod texts;
 mod validate;
 
+pub use actor::{Actor, Origin};
 pub use catalog::Catalog;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate,
     RoutingRuleUpdate, RuleSwitches, TrunkTermsUpdate,
 };
 pub use decide::{Facts, decide};
-pub use event::{Actor, Envelope, Event};
+pub use event::{Envelope, Event};
 pub use refusal::Refusal;
 pub use validate::{check_call, check_inline_trunk};

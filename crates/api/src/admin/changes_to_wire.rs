@@ -19,7 +19,7 @@ pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> 
     wire::Change {
         revision: revision.0,
         event_id: envelope.event_id.to_string(),
-        actor: envelope.actor.0.to_string(),
+        actor: envelope.actor.key.to_string(),
         recorded_at: Some(timestamp(envelope.recorded_at)),
         comment: envelope.comment.to_string(),
         expected_revision: envelope.expected_revision.map(|revision| revision.0),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::error::Error as _;
 
 use tandem_model::{EventId, Revision};
+use tandem_provisioning::Origin;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
@@ -11,7 +12,7 @@ use tonic::Status;
 
 use crate::auth::Caller;
 use crate::call::{Call, Encoding, Reply};
-use crate::context::Context;
+use crate::context::{COMMENT, Context};
 use crate::{ApiError, Code};
 
 /// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
@@ -19,6 +20,7 @@ pub(super) const LONGEST_ANSWER: usize = 64 << 20;
 
 const CLUSTER: &str = "tandem-cluster";
 const EVENT_ID: &str = "tandem-event-id";
+const ORIGIN: &str = "tandem-origin";
 const EXPECTED: &str = "tandem-expected-revision";
 
 /// Service and method of a request between nodes.
@@ -47,10 +49,13 @@ pub(super) fn request(
 
 fn headers(context: &Context, cluster: Option<&str>) -> BTreeMap<String, String> {
     let expected = context.expected_revision;
+    let comment = Some(&*context.comment).filter(|comment| !comment.is_empty());
     let headers = [
         (CLUSTER, cluster.map(str::to_owned)),
         (EVENT_ID, context.event_id.as_ref().map(ToString::to_string)),
         (EXPECTED, expected.map(|revision| revision.to_string())),
+        (ORIGIN, context.origin.as_ref().map(Origin::encode)),
+        (COMMENT, comment.map(str::to_owned)),
         (TRACEPARENT, spans::traceparent()),
     ];
     let headers = headers.into_iter();
@@ -81,6 +86,8 @@ pub(super) fn read_request(
         expected_revision: expected_revision
             .map_err(|_| unreadable("revision"))?
             .map(Revision),
+        origin: header(ORIGIN).and_then(|text| Origin::decode(text)),
+        comment: header(COMMENT).map_or("", String::as_str).into(),
         wait_revision: None,
         event_id: event_id.map_err(|_| unreadable("name"))?,
         is_forwarded: true,

@@ -78,7 +78,8 @@ impl Grpc {
             .keys
             .caller(text("authorization"), "")
             .map_err(|text| Status::from(ApiError::new(Code::Unauthenticated, text)))?;
-        Ok(Context::read(caller, route, text)?)
+        let client = request.remote_addr().map(|address| address.ip());
+        Ok(Context::read(caller, client, route, text)?)
     }
 
     /// The timeout that the client sets, up to a limit, or the default of the method.

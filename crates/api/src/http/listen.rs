@@ -15,7 +15,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tower_http::add_extension::AddExtension;
 
-use crate::signal::ClientAddress;
+use crate::request::ClientAddress;
 use crate::timeouts::ACCEPT_RETRY_DELAY;
 use crate::tls::Stream;
 

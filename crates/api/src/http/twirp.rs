@@ -10,7 +10,7 @@ use tandem_telemetry::spans::{self, TRACEPARENT};
 use super::state::Http;
 use crate::call::{Call, Encoding};
 use crate::context::Context;
-use crate::request::{access_token, collected, discard, header, too_large};
+use crate::request::{access_token, client_address, collected, discard, header, too_large};
 use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
 use crate::traced::traced;
 use crate::{ApiError, Code};
@@ -67,7 +67,8 @@ async fn respond(
         http.limits.max_body.min(LONGEST_ANONYMOUS_BODY)
     };
     let timeout = requested_timeout(&parts.headers, default_timeout(method, http.limits.timeout));
-    let context = Context::read(caller, route, |name| header(&parts.headers, name))?;
+    let client = client_address(&parts.extensions);
+    let context = Context::read(caller, client, route, |name| header(&parts.headers, name))?;
     let context = context.with_timeout(timeout);
     let answer = async {
         let body = match collected(&mut body, most).await {

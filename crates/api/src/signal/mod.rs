@@ -26,7 +26,7 @@ pub use ice_servers::IceServers;
 pub(crate) use owner::Signal;
 pub(crate) use request::Parameters;
 pub(crate) use requests::now_ms;
-pub(crate) use route::{ClientAddress, limited, routes};
+pub(crate) use route::{limited, routes};
 pub(crate) use to_wire::{left, server_info};
 pub(crate) use token::grants;
 

@@ -1,5 +1,3 @@
-use std::net::IpAddr;
-
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::{MatchedPath, Query, State};
@@ -16,10 +14,7 @@ use super::connection::Transport;
 use super::join::{JoinClaims, Refusal};
 use super::request::{ClientRequest, Parameters};
 use crate::http::state::Http;
-
-/// The address that a request came from.
-#[derive(Clone, Copy)]
-pub(crate) struct ClientAddress(pub(crate) IpAddr);
+use crate::request::ClientAddress;
 
 /// The path of clients with one connection.
 const PATH: &str = "/rtc/v1";

@@ -16,7 +16,7 @@ use super::{answer, openapi};
 use crate::call::{Call, Encoding, Reply};
 use crate::context::Context;
 use crate::forward::other_nodes::is_unknown_call;
-use crate::request::{RequestLimits, collected, header};
+use crate::request::{RequestLimits, client_address, collected, header};
 use crate::timeouts::{ANSWER_TIMEOUT, too_slow};
 use crate::traced::traced;
 use crate::{ApiError, Code};
@@ -67,7 +67,8 @@ impl VideoSdk {
             false => limits.timeout,
         };
         let method = method_name(parts.method.as_str(), path, &parts.uri);
-        let context = Context::read(caller, &method, |name| header(&parts.headers, name))?;
+        let client = client_address(&parts.extensions);
+        let context = Context::read(caller, client, &method, |name| header(&parts.headers, name))?;
         let context = context.with_timeout(timeout);
         let answered = async {
             let body = collected(&mut body, limits.max_body).await;

@@ -12,7 +12,7 @@ use tandem_model::{
     RuleTerms, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkTerms, Webhook,
     WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
-use tandem_provisioning::{Actor, Envelope, Event};
+use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
 use super::DecodeError;
 use crate::generated::events::{self as wire, dispatch_rule, event};
@@ -28,12 +28,22 @@ pub(super) fn envelope(envelope: wire::Envelope) -> Parsed<Envelope> {
     }
     Ok(Envelope {
         event_id: EventId::try_new(envelope.event_id).map_err(|_| invalid("event_id"))?,
-        actor: Actor(envelope.actor.into()),
+        actor: actor(&envelope.actor),
         recorded_at: timestamp(envelope.recorded_at_unix_nanos),
         comment: envelope.comment.into(),
         expected_revision: envelope.expected_revision.map(Revision),
         events: all(envelope.events, event)?,
     })
+}
+
+fn actor(text: &str) -> Actor {
+    let with_origin = text.rsplit_once('\n').and_then(|(key, origin)| {
+        Some(Actor {
+            key: key.into(),
+            origin: Some(Origin::decode(origin)?),
+        })
+    });
+    with_origin.unwrap_or_else(|| Actor::new(text))
 }
 
 pub(super) fn event(event: wire::Event) -> Parsed<Event> {

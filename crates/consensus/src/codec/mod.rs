@@ -87,7 +87,7 @@ pub fn decode_trunk(bytes: Bytes) -> Result<OutboundTrunkSpec, DecodeError> {
 pub(crate) fn sample() -> Envelope {
     Envelope {
         event_id: tandem_model::EventId::from_random(1),
-        actor: tandem_provisioning::Actor("test".into()),
+        actor: tandem_provisioning::Actor::new("test"),
         recorded_at: tandem_model::Timestamp { unix_nanos: 1 },
         comment: "".into(),
         expected_revision: None,

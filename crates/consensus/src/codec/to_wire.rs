@@ -9,7 +9,7 @@ use tandem_model::{
     RuleDirection, RuleKind, RuleTerms, SealedPin, SipTransport, Stamps, TrunkTerms, Webhook,
     WebhookKey,
 };
-use tandem_provisioning::{Envelope, Event};
+use tandem_provisioning::{Actor, Envelope, Event};
 
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
@@ -17,11 +17,19 @@ pub(super) fn envelope(envelope: &Envelope) -> wire::Envelope {
     wire::Envelope {
         version: super::VERSION,
         event_id: envelope.event_id.as_str().to_owned(),
-        actor: envelope.actor.0.to_string(),
+        actor: actor(&envelope.actor),
         recorded_at_unix_nanos: envelope.recorded_at.unix_nanos,
         comment: envelope.comment.to_string(),
         expected_revision: envelope.expected_revision.map(|revision| revision.0),
         events: envelope.events.iter().map(event).collect(),
+    }
+}
+
+/// The origin has no field of its own: during a rolling upgrade, older nodes would stop at the first write.
+fn actor(actor: &Actor) -> String {
+    match &actor.origin {
+        Some(origin) => format!("{}\n{}", actor.key, origin.encode()),
+        None => actor.key.to_string(),
     }
 }
 

@@ -563,6 +563,7 @@ pub struct Envelope {
     pub version: u32,
     #[prost(string, tag = "2")]
     pub event_id: ::prost::alloc::string::String,
+    /// The API key. A second line may have the client's address, identity and user agent, separated by tabs.
     #[prost(string, tag = "3")]
     pub actor: ::prost::alloc::string::String,
     #[prost(fixed64, tag = "4")]

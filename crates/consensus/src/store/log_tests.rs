@@ -188,7 +188,7 @@ fn large((bytes, index): (usize, u64)) -> Entry {
     };
     let record = Record::new(Envelope {
         event_id: EventId::from_random(1),
-        actor: Actor("test".into()),
+        actor: Actor::new("test"),
         recorded_at: Timestamp::default(),
         comment: "".into(),
         expected_revision: None,

@@ -47,7 +47,7 @@ pub(crate) fn create_trunk(
         };
         Ok(Envelope {
             event_id: EventId::from_random(0),
-            actor: Actor("sim".into()),
+            actor: Actor::new("sim"),
             recorded_at: Timestamp { unix_nanos: 1 },
             comment: "".into(),
             expected_revision: None,

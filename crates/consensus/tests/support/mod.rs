@@ -84,7 +84,7 @@ pub(crate) async fn open_as(
 pub(crate) fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::from_random(7),
-        actor: Actor("test".into()),
+        actor: Actor::new("test"),
         recorded_at: Timestamp { unix_nanos: 1 },
         comment: "".into(),
         expected_revision: None,

@@ -292,7 +292,7 @@ pub(crate) async fn route(nodes: &[Node], country: &str, regions: &[&str], polic
     };
     let destination = Destination::try_new(country).expect("a destination");
     let command = Command::SetCountryRoute(destination, Box::new(spec));
-    let receipt = nodes[0].plane.execute(Actor("test".into()), command).await;
+    let receipt = nodes[0].plane.execute(Actor::new("test"), command).await;
     let revision = receipt.expect("recorded").revision;
     for node in nodes.iter().filter(|node| node.between.is_some()) {
         let applied = node.plane.wait_for(revision, TIMEOUT).await;

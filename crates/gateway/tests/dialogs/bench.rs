@@ -127,7 +127,7 @@ impl Bench {
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
         let rule = DispatchRuleSpec { pin, ..rule() };
         let made = runtime.block_on(plane.execute(
-            Actor("test".into()),
+            Actor::new("test"),
             Command::CreateDispatchRule(Box::new(rule)),
         ));
         made.expect("recorded");
@@ -204,7 +204,7 @@ impl Bench {
         let made = self
             .owners
             .runtime
-            .block_on(self.plane.execute(Actor("test".into()), command));
+            .block_on(self.plane.execute(Actor::new("test"), command));
         made.expect("recorded").envelope
     }
 

@@ -32,7 +32,7 @@ pub(super) fn create(
 ) -> Result<Vec<Event>, Refusal> {
     let mut spec = updated(&default_rule(direction), change)?;
     let terms = spec.terms.get_or_insert_default();
-    terms.api_key = change.api_key.clone().unwrap_or_else(|| actor.0.clone());
+    terms.api_key = change.api_key.clone().unwrap_or_else(|| actor.key.clone());
     set_trunks(catalog, None, &mut spec)?;
     rule::create(catalog, &spec, random, now)
 }

@@ -87,7 +87,7 @@ pub(crate) fn facts(nanos: u64) -> Facts {
         // Spread like random bits, so that ids are not in ascending order.
         random: u128::from(nanos).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835),
         recorded_at: Timestamp { unix_nanos: nanos },
-        actor: Actor("test".into()),
+        actor: Actor::new("test"),
         comment: "".into(),
         expected_revision: None,
     }
