@@ -7,11 +7,9 @@ mod peers;
 mod periodic;
 mod run;
 
-use std::fmt::Display;
-use std::io::{self, Write};
 use std::process::ExitCode;
 
-use tandem_node::cli::{self, Command, Exit};
+use tandem_node::cli::{self, Command, Fault};
 use tandem_node::config::{self, Config};
 
 /// Returns memory to the system after a burst of calls, and is faster than the system's allocator.
@@ -19,36 +17,25 @@ use tandem_node::config::{self, Config};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let exit = match cli::parse() {
-        Ok(Command::Client(command)) => cli::run(command),
-        Ok(Command::Dev(args)) => match config::dev(&args) {
-            Ok(config) => run_node(&config),
-            Err(mistakes) => failed(
-                mistakes
-                    .iter()
-                    .map(ToString::to_string)
-                    .collect::<Vec<_>>()
-                    .join("\n"),
-            ),
-        },
-        Ok(Command::Serve(args)) => match config::load(&args.config) {
-            Ok(config) => run_node(&config),
-            Err(error) => failed(error),
-        },
-        Err(exit) => exit,
-    };
+    let exit = cli::invoke(|command| match command {
+        Command::Client(command) => cli::run(command),
+        Command::Dev(args) => {
+            let config = config::dev(&args).map_err(|mistakes| {
+                let lines: Vec<_> = mistakes.iter().map(ToString::to_string).collect();
+                Fault::Input(lines.join("\n"))
+            })?;
+            run_node(&config)
+        }
+        Command::Serve(args) => run_node(&config::load(&args.config)?),
+    });
     exit.into()
 }
 
-fn run_node(config: &Config) -> Exit {
-    match run::run(config) {
-        Ok(()) => Exit::Ok,
-        Err(error) => failed(format!("{error:#}")),
-    }
-}
-
-fn failed(error: impl Display) -> Exit {
-    // A closed standard error leaves nowhere to report to.
-    let _ = writeln!(io::stderr(), "error: {error}");
-    Exit::Error
+fn run_node(config: &Config) -> Result<(), Fault> {
+    run::run(config).map_err(|error| {
+        Fault::new(
+            format!("{error:#}"),
+            "remove the cause, and start the node again",
+        )
+    })
 }

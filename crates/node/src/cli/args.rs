@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use super::ClientCommand;
+pub use super::connection::Connection;
+pub(super) use super::output::Output;
 use crate::config::ReceiverUrl;
 use crate::config::values::{Answer, PortRange};
 
@@ -86,38 +88,6 @@ pub enum ConfigCommand {
         #[arg(value_name = "FILE")]
         file: Option<PathBuf>,
     },
-}
-
-/// The node to connect to, and the API key.
-#[derive(Clone, Debug, Args)]
-pub struct Connection {
-    /// URL of the node
-    #[arg(long, env = "LIVEKIT_URL", default_value = "http://127.0.0.1:7880")]
-    pub url: String,
-    /// API key
-    #[arg(
-        long,
-        env = "LIVEKIT_API_KEY",
-        hide_env_values = true,
-        default_value = ""
-    )]
-    pub api_key: String,
-    /// Secret of the API key
-    #[arg(
-        long,
-        env = "LIVEKIT_API_SECRET",
-        hide_env_values = true,
-        default_value = ""
-    )]
-    pub api_secret: String,
-}
-
-/// Output options.
-#[derive(Clone, Debug, Args)]
-pub struct Output {
-    /// Print the result as JSON
-    #[arg(long)]
-    pub json: bool,
 }
 
 /// Options of every command that connects to a node.

@@ -53,7 +53,7 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
     show(&args.output, &summary_json(&summary), out, record)?;
-    if args.output.json {
+    if !args.output.is_text() {
         return Ok(());
     }
     for remark in remarks(&config, &summary) {

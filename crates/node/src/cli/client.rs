@@ -1,3 +1,4 @@
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::time::Duration;
 
@@ -13,6 +14,8 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
 use super::Connection;
+use super::contexts::ContextError;
+use super::style::Style;
 use super::token::sign;
 
 /// Timeout of most requests.
@@ -30,6 +33,8 @@ const MAX_REFUSAL_BYTES: usize = 1 << 20;
 pub struct Client {
     base: String,
     token: String,
+    /// Further headers of each Twirp request.
+    headers: Vec<(&'static str, String)>,
     http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
     runtime: Runtime,
 }
@@ -40,10 +45,14 @@ pub enum ClientError {
     /// The URL or the API key is unusable.
     #[error("{0}")]
     Connection(String),
+    /// No option, variable or context has an API key with its secret.
+    #[error("no API key: LIVEKIT_API_KEY or LIVEKIT_API_SECRET is not set")]
+    NoApiKey,
+    /// The named cluster is unusable.
+    #[error(transparent)]
+    Context(#[from] ContextError),
     /// The node did not answer.
-    #[error(
-        "{url} does not answer: {reason}. Check that the node is running, and that --url or LIVEKIT_URL is its address"
-    )]
+    #[error("{url} does not answer: {reason}")]
     Unreachable {
         /// The URL of the request.
         url: String,
@@ -59,6 +68,8 @@ pub enum ClientError {
         message: String,
         /// Whether the request conflicts with another object or a later revision.
         is_conflict: bool,
+        /// Details for programs, such as `field`, `reason` and `remedy`.
+        meta: BTreeMap<String, String>,
     },
     /// The downloaded data cannot be written.
     #[error("the downloaded data cannot be written: {0}")]
@@ -76,6 +87,30 @@ pub enum ClientError {
 }
 
 impl ClientError {
+    /// The next step for the user of a command such as `tandem rule get`.
+    pub(super) fn remedy(&self, command: &str) -> Option<String> {
+        let text = match self {
+            Self::Connection(_) => return None,
+            Self::NoApiKey => {
+                "set both, use --api-key and --api-secret, or run `tandem context add` (`tandem dev` has devkey and secret)"
+            }
+            Self::Context(error) => &error.remedy,
+            Self::Unreachable { .. } | Self::NotTwirp { .. } => {
+                "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port"
+            }
+            Self::Write(_) => "check the free space on the disk",
+            Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
+            Self::Refused { meta, .. } if meta.contains_key("sip_status_code") => {
+                "find the call with `tandem call list`; `tandem call trace ID` shows the peer's answer"
+            }
+            Self::Refused {
+                is_conflict: true, ..
+            } => "look at the conflicting object or change, adjust it or yours, and try again",
+            Self::Refused { code, .. } => return remedy_for_code(code, command),
+        };
+        Some(text.to_owned())
+    }
+
     /// Whether the request conflicts with another object or a later revision.
     #[must_use]
     pub fn is_conflict(&self) -> bool {
@@ -103,23 +138,34 @@ impl Client {
     /// # Errors
     /// As [`Self::new`].
     pub fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
+        let connection = connection.resolve()?;
         let base = base_url(&connection.url)?;
-        if connection.api_key.is_empty() || connection.api_secret.is_empty() {
-            let text = "no API key: set LIVEKIT_API_KEY and LIVEKIT_API_SECRET, or use --api-key and --api-secret \
-                        (for `tandem dev`: devkey and secret)";
-            return Err(ClientError::Connection(text.to_owned()));
-        }
         let token = sign(&connection.api_key, &connection.api_secret, room);
         let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
-        // Trusts the authorities of this machine; SSL_CERT_FILE names others.
-        let connector = HttpsConnectorBuilder::new()
-            .with_provider_and_native_roots(rustls::crypto::ring::default_provider())
-            .map_err(|error| unusable(&error))?
-            .https_or_http()
-            .enable_http1()
-            .build();
+        let (builder, provider) = (
+            HttpsConnectorBuilder::new(),
+            rustls::crypto::ring::default_provider(),
+        );
+        let builder = if base.starts_with("https:") {
+            // Trusts the authorities of this machine; SSL_CERT_FILE names others.
+            builder
+                .with_provider_and_native_roots(provider)
+                .map_err(|error| unusable(&error))?
+        } else {
+            // Plain HTTP must also work on machines without authorities.
+            let config = rustls::ClientConfig::builder_with_provider(provider.into())
+                .with_safe_default_protocol_versions();
+            let config = config.map_err(|error| unusable(&error))?;
+            builder.with_tls_config(
+                config
+                    .with_root_certificates(rustls::RootCertStore::empty())
+                    .with_no_client_auth(),
+            )
+        };
+        let connector = builder.https_or_http().enable_http1().build();
         Ok(Self {
             base,
+            headers: Vec::new(),
             token: token.map_err(|error| unusable(&error))?,
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
@@ -127,6 +173,21 @@ impl Client {
                 .build()
                 .map_err(|error| unusable(&error))?,
         })
+    }
+
+    /// Adds a header to each Twirp request.
+    #[must_use]
+    pub fn with_header(mut self, name: &'static str, value: impl Into<String>) -> Self {
+        self.headers.push((name, value.into()));
+        self
+    }
+
+    /// Calls a method of the admin service, such as `ListCalls`.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn admin(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
+        self.call(&format!("tandem.admin.v1.Admin/{method}"), body)
     }
 
     /// Calls a method such as `livekit.SIP/ListSIPInboundTrunk`.
@@ -223,7 +284,12 @@ impl Client {
         body: &Value,
     ) -> Result<(u16, Bytes), String> {
         let granted = limit.saturating_sub(ANSWER_MARGIN).as_millis();
-        let request = Request::builder()
+        let request = self
+            .headers
+            .iter()
+            .fold(Request::builder(), |request, (name, value)| {
+                request.header(*name, value)
+            })
             .header("x-twirp-timeout-ms", granted.to_string())
             .method(Method::POST)
             .uri(url)
@@ -235,14 +301,45 @@ impl Client {
         let response = response.map_err(|error| root_cause(&error))?;
         for warning in response.headers().get_all("tandem-warning") {
             let text = String::from_utf8_lossy(warning.as_bytes());
-            // A closed standard error leaves nowhere to report to.
-            let _ = writeln!(std::io::stderr(), "warning: {text}");
+            Style::Warn.report("warning", text);
         }
         let status = response.status().as_u16();
         let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES);
         let answer = answer.collect().await.map_err(|error| error.to_string())?;
         Ok((status, answer.to_bytes()))
     }
+}
+
+/// The remedy for a refusal that brings none.
+fn remedy_for_code(code: &str, command: &str) -> Option<String> {
+    let text = match code {
+        "not_found" => {
+            let words: Vec<_> = command.split(' ').skip(1).collect();
+            let list = match words[..] {
+                ["trunk", kind @ ("in" | "out"), ..] => format!("trunk {kind} list"),
+                ["call", "create"] => "trunk out list".to_owned(),
+                ["participant", ..] => "participant list ROOM".to_owned(),
+                ["cluster", ..] => "cluster status".to_owned(),
+                ["region", ..] => "region route list".to_owned(),
+                [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),
+                _ => return None,
+            };
+            return Some(format!("look up the name or id with `tandem {list}`"));
+        }
+        "unauthenticated" => {
+            "use an API key and secret from the node's configuration, and check this machine's clock"
+        }
+        "unavailable" | "resource_exhausted" => {
+            "try again shortly; `tandem cluster status` shows the state of the nodes"
+        }
+        "deadline_exceeded" => "check whether the request took effect before you repeat it",
+        "bad_route" | "unimplemented" => {
+            "compare the releases of command and nodes with `tandem version`"
+        }
+        "internal" => "look for the cause in the node's log",
+        _ => return None,
+    };
+    Some(text.to_owned())
 }
 
 /// Limits the wait for a response, or for one chunk of it, to [`REQUEST_TIMEOUT`].
@@ -252,7 +349,7 @@ async fn within<T>(answer: impl Future<Output = Result<T, String>>) -> Result<T,
 }
 
 /// Converts any URL that LiveKit's clients accept to an HTTP URL.
-fn base_url(url: &str) -> Result<String, ClientError> {
+pub(super) fn base_url(url: &str) -> Result<String, ClientError> {
     let url = match url.split_once("://") {
         None => format!("http://{}", url.trim_end_matches('/')),
         Some(("ws" | "http", rest)) => format!("http://{}", rest.trim_end_matches('/')),
@@ -309,6 +406,7 @@ fn refused(answer: &Value) -> ClientError {
         code: code.to_owned(),
         message: message.to_owned(),
         is_conflict,
+        meta: serde_json::from_value(answer["meta"].clone()).unwrap_or_default(),
     }
 }
 
@@ -366,11 +464,7 @@ mod tests {
 
     #[test]
     fn missing_api_key() {
-        let connection = Connection {
-            url: "http://127.0.0.1:1".to_owned(),
-            api_key: String::new(),
-            api_secret: String::new(),
-        };
+        let connection = Connection::new("http://127.0.0.1:1", "", "");
         let error = Client::new(&connection).err().expect("there is no key");
         assert!(error.to_string().contains("LIVEKIT_API_KEY"));
     }

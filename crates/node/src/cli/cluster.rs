@@ -80,10 +80,7 @@ fn change_member(
 /// Adds a running node that belongs to no cluster yet. With the voter role, it becomes a voter once it has the log.
 fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let cluster = &args.common.connection;
-    let newcomer = Connection {
-        url: args.node.clone(),
-        ..cluster.clone()
-    };
+    let newcomer = cluster.at(&args.node);
     let status = call_admin(&newcomer, "ClusterStatus", &json!({}))?;
     let own = status.get("own").cloned().unwrap_or_default();
     let id = number(&own["node_id"]);

@@ -3,6 +3,7 @@
 //! [`Cli`] defines the arguments. [`run`] carries out every command except `dev` and `serve`, as a client of a running
 //! node. Results go to standard output and errors to standard error; [`Exit`] has the exit codes.
 
+mod age;
 mod agent;
 mod args;
 mod backup;
@@ -11,26 +12,38 @@ mod cert;
 mod client;
 mod cluster;
 mod config;
+mod connection;
+mod context;
+mod contexts;
+mod document;
 mod explain;
+mod fault;
+mod help;
 mod input;
+mod invocation;
+mod output;
+mod progress;
 mod recording;
 mod region;
 mod rule;
+mod schema;
+mod style;
 mod table;
 mod token;
 mod trace;
 mod trunk;
 mod webhook;
+mod yaml;
 
 use std::io::{self, Write};
 use std::process::ExitCode;
 
 pub use args::{Cli, Command, ConfigCommand, Connection, DevArgs, ServeArgs};
 pub use client::{Client, ClientError};
+pub use fault::Fault;
+pub use invocation::invoke;
 
-use args::Output;
-use clap::Parser;
-use serde_json::Value;
+use output::{show, show_item};
 
 /// The outcome of a command, as an exit code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,74 +69,14 @@ impl From<Exit> for ExitCode {
     }
 }
 
-/// Why a command failed.
-#[derive(Debug, thiserror::Error)]
-pub enum Fault {
-    /// The node refused the request or is unreachable.
-    #[error(transparent)]
-    Client(#[from] ClientError),
-    /// The input is unusable; the text says what to change.
-    #[error("{0}")]
-    Input(String),
-    /// The configuration has mistakes.
-    #[error(transparent)]
-    Config(#[from] crate::config::ConfigError),
-    /// The result cannot be written to standard output.
-    #[error("cannot write the result: {0}")]
-    Write(#[from] io::Error),
-}
-
-impl Fault {
-    /// Whether the reader has closed standard output.
-    fn is_closed_pipe(&self) -> bool {
-        matches!(self, Self::Write(error) if error.kind() == io::ErrorKind::BrokenPipe)
-    }
-
-    /// The exit code for this fault.
-    #[must_use]
-    pub fn exit(&self) -> Exit {
-        match self {
-            Self::Client(error) if error.is_conflict() => Exit::Conflict,
-            Self::Client(_) | Self::Input(_) | Self::Config(_) | Self::Write(_) => Exit::Error,
-        }
-    }
-}
-
-/// Parses the arguments. Prints help, the version, or the fault in the arguments.
+/// Carries out a client command.
 ///
 /// # Errors
-/// The exit code if there is no command to run. A fault in the arguments is [`Exit::Error`], as clap's own code 2 means
-/// [`Exit::Difference`] here.
-pub fn parse() -> Result<Command, Exit> {
-    match Cli::try_parse() {
-        Ok(cli) => Ok(cli.command),
-        Err(error) => {
-            // A closed output leaves nowhere to report to.
-            let _ = error.print();
-            Err(if error.use_stderr() {
-                Exit::Error
-            } else {
-                Exit::Ok
-            })
-        }
-    }
-}
-
-/// Carries out a client command, and reports a failure on standard error.
-#[must_use]
-pub fn run(command: ClientCommand) -> Exit {
+/// [`Fault`], for [`invoke`] to report.
+pub fn run(command: ClientCommand) -> Result<(), Fault> {
     let mut out = io::stdout().lock();
-    let fault = match carry_out(command, &mut out).and_then(|()| Ok(out.flush()?)) {
-        Ok(()) => return Exit::Ok,
-        Err(fault) => fault,
-    };
-    if fault.is_closed_pipe() {
-        // The reader, such as `head`, needs no more.
-        return Exit::Ok;
-    }
-    // A closed standard error leaves nowhere to report to.
-    let _ = writeln!(io::stderr(), "error: {fault}");
-    fault.exit()
+    carry_out(command, &mut out)?;
+    Ok(out.flush()?)
 }
 
 /// Commands that query a running node or read a file.
@@ -152,6 +105,9 @@ pub enum ClientCommand {
     /// List, start, pause, download and delete recordings
     #[command(subcommand)]
     Recording(recording::RecordingCommand),
+    /// Save clusters under names, and switch between them
+    #[command(subcommand)]
+    Context(context::ContextCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(args::ClusterCommand),
@@ -174,6 +130,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Explain(args) => explain::run(&args, out),
         ClientCommand::Call(command) => call::run(&command, out),
         ClientCommand::Recording(command) => recording::run(&command, out),
+        ClientCommand::Context(command) => context::run(&command, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
         ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Webhook(command) => webhook::run(&command, out),
@@ -182,21 +139,6 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
         ClientCommand::Restore(args) => backup::run_restore(&args, out),
     }
-}
-
-/// Writes a response: as JSON if requested, else through `render`.
-fn show(
-    output: &Output,
-    answer: &Value,
-    out: &mut dyn Write,
-    render: impl FnOnce(&Value) -> String,
-) -> Result<(), Fault> {
-    if output.json {
-        writeln!(out, "{answer:#}")?;
-    } else {
-        out.write_all(render(answer).as_bytes())?;
-    }
-    Ok(())
 }
 
 #[cfg(test)]

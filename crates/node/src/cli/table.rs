@@ -3,44 +3,102 @@
 use std::fmt::Write;
 
 use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
+
+use super::age::age;
+use super::output::Format;
+use super::style::Style;
 
 /// Maximum width of a cell in characters; longer text is cut and ends in `…`.
 const MAX_CELL: usize = 48;
 /// Space between two columns.
 const GAP: &str = "  ";
 
-/// A column: its title, and the path of its value with dots.
+/// A column: its title, and the path of its value with dots. A path that ends in `_at` names a time.
 pub(super) type Column = (&'static str, &'static str);
 
-/// Renders rows under titles. Empty columns stay, so that scripts always see the same ones.
-pub(super) fn rows(columns: &[Column], items: &[Value]) -> String {
-    let titles = columns.iter().map(|(title, _)| (*title).to_owned());
-    let mut lines: Vec<Vec<String>> = vec![titles.collect()];
-    for item in items {
-        let cells = columns.iter().map(|(_, path)| cell(value_at(item, path)));
-        lines.push(cells.collect());
-    }
-    let widths: Vec<usize> = (0..columns.len())
-        .map(|column| {
-            lines
-                .iter()
-                .map(|line| line[column].chars().count())
-                .max()
-                .unwrap_or(0)
-        })
-        .collect();
-    let mut text = String::new();
-    for line in lines {
-        let mut padded = String::new();
-        for (cell, width) in line.iter().zip(&widths) {
-            padded.push_str(cell);
-            padded.extend(std::iter::repeat_n(' ', width - cell.chars().count()));
-            padded.push_str(GAP);
+/// A table that can be continued. Empty columns stay, so that scripts always see the same ones.
+pub(super) struct Table {
+    columns: Vec<Column>,
+    is_wide: bool,
+    /// The widest cell of each column so far.
+    widths: Vec<usize>,
+}
+
+impl Table {
+    /// Only the wide format has the columns in `wide`.
+    pub(super) fn new(format: Format, columns: &[Column], wide: &[Column]) -> Self {
+        let is_wide = format == Format::Wide;
+        let columns = [columns, if is_wide { wide } else { &[] }].concat();
+        Self {
+            widths: vec![0; columns.len()],
+            columns,
+            is_wide,
         }
-        text.push_str(padded.trim_end());
-        text.push('\n');
     }
-    text
+
+    /// Renders the next rows. The titles precede them at first, and again whenever a column has grown.
+    pub(super) fn render(&mut self, items: &[Value]) -> String {
+        let titles: Vec<_> = self
+            .columns
+            .iter()
+            .map(|(title, _)| (*title).to_owned())
+            .collect();
+        let cells = |item| {
+            self.columns
+                .iter()
+                .map(|(_, path)| self.cell(item, path))
+                .collect()
+        };
+        let rows: Vec<Vec<String>> = items.iter().map(cells).collect();
+        let before = self.widths.clone();
+        for row in rows.iter().chain([&titles]) {
+            for (cell, width) in row.iter().zip(&mut self.widths) {
+                *width = cell.width().max(*width);
+            }
+        }
+        let titles = (self.widths != before).then(|| Style::Bold.paint(self.line(&titles)));
+        let lines = titles
+            .into_iter()
+            .chain(rows.iter().map(|row| self.line(row)));
+        lines.map(|line| line + "\n").collect()
+    }
+
+    fn line(&self, cells: &[String]) -> String {
+        let mut line = String::new();
+        for ((cell, width), (title, _)) in cells.iter().zip(&self.widths).zip(&self.columns) {
+            match Style::of_state(cell).filter(|_| matches!(*title, "STATE" | "STATUS")) {
+                Some(style) => line.push_str(&style.paint(cell)),
+                None => line.push_str(cell),
+            }
+            line.extend(std::iter::repeat_n(' ', width - cell.width()));
+            line.push_str(GAP);
+        }
+        line.trim_end().to_owned()
+    }
+
+    fn cell(&self, item: &Value, path: &str) -> String {
+        let text = plain(value_at(item, path));
+        if self.is_wide {
+            text
+        } else if path.ends_with("_at") {
+            age(&text)
+        } else if text.chars().count() > MAX_CELL {
+            text.chars().take(MAX_CELL - 1).chain(['…']).collect()
+        } else {
+            text
+        }
+    }
+}
+
+/// Renders rows under titles, in the default format.
+pub(super) fn rows(columns: &[Column], items: &[Value]) -> String {
+    Table::new(Format::Table, columns, &[]).render(items)
+}
+
+/// The items of a list; none if the value is absent.
+pub(super) fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
 }
 
 /// Renders one object with a field per line. Empty fields are omitted; nested ones have a path with dots.
@@ -54,7 +112,8 @@ pub(super) fn record(value: &Value) -> String {
         .unwrap_or(0);
     let mut text = String::new();
     for (path, value) in fields {
-        writeln!(text, "{path:width$}{GAP}{value}").expect("a String takes every text");
+        let path = Style::Bold.paint(format!("{path:width$}").replace(char::is_control, " "));
+        writeln!(text, "{path}{GAP}{value}").expect("a String takes every text");
     }
     text
 }
@@ -90,17 +149,8 @@ fn value_at<'a>(item: &'a Value, path: &str) -> &'a Value {
         .fold(item, |value, key| value.get(key).unwrap_or(&Value::Null))
 }
 
-fn cell(value: &Value) -> String {
-    let text = plain(value);
-    if text.chars().count() <= MAX_CELL {
-        return text;
-    }
-    let start: String = text.chars().take(MAX_CELL - 1).collect();
-    format!("{start}…")
-}
-
 /// Formats a value without JSON syntax. Control characters are replaced, so that a name cannot manipulate the terminal.
-fn plain(value: &Value) -> String {
+pub(super) fn plain(value: &Value) -> String {
     let text = match value {
         Value::Null | Value::Bool(false) => String::new(),
         Value::Bool(true) => "yes".to_owned(),

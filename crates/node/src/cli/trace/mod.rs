@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tandem_sip_trace::pcap::{self, Packet};
 
 use super::args::TraceArgs;
-use super::{Client, Fault};
+use super::{Client, Fault, show};
 use message::{Trace, TracedMessage};
 
 pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
@@ -21,15 +21,13 @@ pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
     if let Some(file) = &args.pcap {
         write_pcap(&trace, file)?;
     }
-    if args.common.output.json {
-        add_texts(&mut answer, &trace);
-        writeln!(out, "{answer:#}")?;
-    } else if args.messages {
-        out.write_all(ladder::full_text(&trace).as_bytes())?;
+    add_texts(&mut answer, &trace);
+    let render = if args.messages {
+        ladder::full_text
     } else {
-        out.write_all(ladder::draw(&trace).as_bytes())?;
-    }
-    Ok(())
+        ladder::draw
+    };
+    show(&args.common.output, &answer, out, |_| render(&trace))
 }
 
 fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {

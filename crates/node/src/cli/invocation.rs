@@ -1,0 +1,62 @@
+//! From the arguments of the process to its exit code.
+
+use std::ffi::OsString;
+use std::iter::successors;
+
+use clap::error::ErrorKind;
+use clap::{Args, CommandFactory, FromArgMatches};
+
+use super::args::Common;
+use super::output::Output;
+use super::{Cli, Command, Exit, Fault, help};
+
+/// Parses the arguments, passes the command to `run`, and reports a failure in the requested format.
+pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {
+    let arguments: Vec<OsString> = std::env::args_os().collect();
+    let output = Output::find_in(&arguments);
+    match parse(&arguments) {
+        Ok((command, name)) => {
+            run(command).map_or_else(|fault| fault.report(&name, &output), |()| Exit::Ok)
+        }
+        Err(error) => report_usage(&error, &output),
+    }
+}
+
+/// All commands with their help pages.
+pub(super) fn definition() -> clap::Command {
+    // Hidden copies let these options precede the command, as in `tandem --context prod call list`. Help pages list
+    // them only for the commands that use them.
+    let common = Common::augment_args(clap::Command::new("common"));
+    let common = common
+        .get_arguments()
+        .map(|option| option.clone().global(true).hide(true));
+    help::with_examples(Cli::command().args(common), "tandem")
+}
+
+/// Returns the command with its name, such as `tandem rule get`.
+fn parse(arguments: &[OsString]) -> Result<(Command, String), clap::Error> {
+    let matches = definition().try_get_matches_from(arguments)?;
+    let levels = successors(Some(("tandem", &matches)), |(_, matches)| {
+        matches.subcommand()
+    });
+    let words: Vec<_> = levels.map(|(word, _)| word).collect();
+    Ok((Cli::from_arg_matches(&matches)?.command, words.join(" ")))
+}
+
+/// Prints help, the version, or the fault in the arguments. clap's own exit code 2 would mean [`Exit::Difference`].
+fn report_usage(error: &clap::Error, output: &Output) -> Exit {
+    let is_help =
+        !error.use_stderr() || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
+    if is_help || output.is_text() {
+        // A closed output leaves nowhere to report to.
+        let _ = error.print();
+        return if error.use_stderr() {
+            Exit::Error
+        } else {
+            Exit::Ok
+        };
+    }
+    let text = error.to_string();
+    let (message, remedy) = text.split_once("\n\n").unwrap_or((&text, "add --help"));
+    Fault::new(message.trim_start_matches("error: "), remedy.trim()).report("tandem", output)
+}
