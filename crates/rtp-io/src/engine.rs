@@ -1,34 +1,32 @@
 //! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
 
+mod receive;
 #[cfg(test)]
 mod tests;
 
 use std::collections::HashMap;
 use std::io;
-use std::net::UdpSocket;
+use std::os::fd::AsFd;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant, SystemTime};
 
 use ahash::RandomState;
-use crossbeam_channel::{Receiver, Sender, TryRecvError};
-use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
+use nix::sys::epoll::EpollEvent;
 
+use crate::command::Command;
 use crate::dropped::DropReason;
-
 use crate::handover::Handover;
 use crate::input::InputFrame;
-use crate::leg::{LONGEST_PACKET, Leg, Place, Received};
-use crate::media::{
-    Command, Counters, LegConfig, LegId, MediaConfig, MediaEvent, MediaEvents, MixId,
-};
+use crate::leg::{Leg, Place};
+use crate::media::{Counters, LegId, MediaConfig, MediaEvent, MediaEvents, MixId};
 use crate::mixer::Mixer;
-use crate::ports::Reservation;
-use crate::quarantine::{ClosedPort, PortQuarantine};
+use crate::port_table::{LatePackets, PortTable};
+use crate::ports::{KEEP_TIME, Ports};
+use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
 use crate::relay_link::RelayLink;
-use crate::sockets::LegSockets;
 use crate::stats::StatsDelta;
 use crate::tick_clock::{Tick, TickClock};
 
@@ -36,11 +34,13 @@ use crate::tick_clock::{Tick, TickClock};
 const SLOTS: usize = 4;
 /// Ready sockets that one call of `epoll_wait` returns at most.
 const MAX_READY: usize = 1024;
-/// Calls of `epoll_wait` in one slot at most.
-const MAX_POLLS: usize = 4;
-/// How often the ports of ended calls are read while there are no legs.
-const QUARANTINE_INTERVAL: Duration = Duration::from_millis(50);
-/// Commands handled in one slot at most.
+/// After a command or a packet, the thread runs every slot for this long, so that the next ones need not wake it.
+const ACTIVE_TIME: Duration = Duration::from_millis(25);
+/// How often unused sockets are closed and late packets are reported, while the shard has sockets.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+/// Sockets closed in one slot at most.
+const CLOSE_BUDGET: usize = 64;
+/// Commands handled in a row at most.
 const COMMAND_BUDGET: usize = 4096;
 /// How long a stopping engine waits for legs that move between shards. A move takes one or two slots.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -52,10 +52,11 @@ const NTP_OFFSET_S: u64 = 2_208_988_800;
 /// A media thread, which owns one shard of the legs.
 pub(crate) struct Engine {
     config: Arc<MediaConfig>,
-    commands: Receiver<Command>,
+    commands: Receiver,
     events: Arc<dyn MediaEvents>,
     counters: Arc<Counters>,
-    epoll: Epoll,
+    ports: Ports,
+    table: PortTable,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
     /// Indexes of the empty entries of `legs`.
@@ -64,7 +65,9 @@ pub(crate) struct Engine {
     slots: [Slot; SLOTS],
     mixer: Mixer,
     handover: Handover,
-    quarantine: PortQuarantine,
+    /// Empty slots are not skipped before this time.
+    active_until: Instant,
+    sweep_at: Instant,
     /// Counts not yet added to the shared metrics.
     unreported: StatsDelta,
     /// Set when the engine stops: the latest time at which it ends.
@@ -79,21 +82,30 @@ struct Slot {
     mixes: HashMap<MixId, Vec<usize>, RandomState>,
 }
 
+impl Slot {
+    fn is_empty(&self) -> bool {
+        self.solos.is_empty() && self.mixes.is_empty()
+    }
+}
+
 impl Engine {
     pub(crate) fn new(
         config: Arc<MediaConfig>,
-        commands: Receiver<Command>,
-        shards: Vec<Sender<Command>>,
+        (shard, commands): (usize, Receiver),
+        shards: Vec<Sender>,
+        ports: Ports,
         events: Arc<dyn MediaEvents>,
         counters: Arc<Counters>,
     ) -> io::Result<Self> {
         Ok(Self {
-            quarantine: PortQuarantine::new(config.quarantine),
             config,
             commands,
             events,
             counters,
-            epoll: Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?,
+            ports,
+            table: PortTable::new(shard)?,
+            active_until: Instant::now(),
+            sweep_at: Instant::now(),
             legs: Vec::new(),
             free: Vec::new(),
             index_by_leg: HashMap::default(),
@@ -105,49 +117,73 @@ impl Engine {
         })
     }
 
-    /// Handles one slot every 5 ms: commands, received packets, then the 20 ms of a quarter of the mixes. Sleeps while
-    /// there are no legs.
+    /// Handles one slot every 5 ms: commands, received packets, then the 20 ms of a quarter of the mixes.
     pub(crate) fn run(mut self) {
         raise_priority();
         let mut ready = vec![EpollEvent::empty(); MAX_READY];
         let mut clock = TickClock::new(Instant::now());
-        for slot in (0..SLOTS).cycle() {
-            if self.may_sleep() {
-                match self.commands.recv() {
-                    Ok(command) => self.handle(command, Instant::now()),
-                    Err(_) => return,
-                }
-                clock.restart(Instant::now());
-            } else if self.is_idle() {
-                if let Ok(command) = self.commands.recv_timeout(QUARANTINE_INTERVAL) {
-                    self.handle(command, Instant::now());
-                }
-                clock.restart(Instant::now());
-            }
+        let mut slot = 0;
+        loop {
+            slot = self.skip_empty_slots(slot, &mut clock);
             std::thread::sleep(clock.wait(Instant::now()));
             let began = Instant::now();
             let tick = clock.tick(began);
-            self.take_commands();
+            self.take_commands(began);
             if self.may_stop(began) {
                 return self.close_all();
             }
             self.read(&mut ready, tick.is_punctual);
             self.run_slot(slot, tick.due);
-            let late = self.quarantine.release_expired(began);
-            self.counters.after_end.fetch_add(late, Ordering::Relaxed);
-            self.counters.dropped.add(DropReason::AfterEnd, late);
+            self.sweep(began);
             self.count(tick, began);
+            slot = (slot + 1) % SLOTS;
         }
     }
 
-    /// Whether there is nothing to do until the next command.
-    fn may_sleep(&self) -> bool {
-        self.is_idle() && self.quarantine.is_empty()
+    /// Sleeps until a slot has legs, or a command or a packet arrives. Returns the slot to run in place of `next`.
+    fn skip_empty_slots(&self, next: usize, clock: &mut TickClock) -> usize {
+        let now = Instant::now();
+        if now < self.active_until || !self.handover.is_idle() || self.stops_by.is_some() {
+            return next;
+        }
+        let sockets = self.table.epoll.0.as_fd();
+        match (0..SLOTS).find(|ahead| !self.slots[(next + ahead) % SLOTS].is_empty()) {
+            Some(0) => next,
+            Some(empty) => {
+                self.commands
+                    .wait(sockets, Some(clock.wait_after(empty, now)));
+                (next + clock.skip(empty, Instant::now())) % SLOTS
+            }
+            None => {
+                let timeout = (!self.table.is_empty()).then(|| self.sweep_at - now);
+                self.commands.wait(sockets, timeout);
+                clock.restart(Instant::now());
+                next
+            }
+        }
     }
 
-    /// Whether no audio is due.
-    fn is_idle(&self) -> bool {
-        self.index_by_leg.is_empty() && self.handover.is_idle() && self.stops_by.is_none()
+    /// Closes unused sockets and reports late packets, if that is due.
+    fn sweep(&mut self, now: Instant) {
+        // If the budget is used up, the next slot continues.
+        if now < self.sweep_at || (0..CLOSE_BUDGET).all(|_| self.ports.close_expired(now)) {
+            return;
+        }
+        self.sweep_at = now + SWEEP_INTERVAL;
+        for LatePackets {
+            cookie,
+            source,
+            packets,
+            ..
+        } in self.table.sweep(now)
+        {
+            self.counters
+                .after_end
+                .fetch_add(packets, Ordering::Relaxed);
+            self.counters.dropped.add(DropReason::AfterEnd, packets);
+            self.events
+                .media_event(cookie, MediaEvent::AfterEnd { source, packets });
+        }
     }
 
     /// Whether the engine can stop: no leg is moving to or from this shard, or the time limit has passed.
@@ -165,17 +201,14 @@ impl Engine {
         counters.busy_us.fetch_add(busy, Ordering::Relaxed);
     }
 
-    fn take_commands(&mut self) {
+    fn take_commands(&mut self, now: Instant) {
         self.handover.flush();
         for _ in 0..COMMAND_BUDGET {
-            match self.commands.try_recv() {
-                Ok(command) => self.handle(command, Instant::now()),
-                Err(TryRecvError::Empty) => return,
-                Err(TryRecvError::Disconnected) => {
-                    self.stops_by = Some(Instant::now());
-                    return;
-                }
-            }
+            let Some(command) = self.commands.try_recv() else {
+                return;
+            };
+            self.active_until = now + ACTIVE_TIME;
+            self.handle(command, now);
         }
     }
 
@@ -184,7 +217,10 @@ impl Engine {
             return;
         };
         match command {
-            Command::Open(leg, reservation, config) => self.open(leg, *reservation, &config, now),
+            Command::Open(leg, open) => {
+                let (reservation, config) = *open;
+                self.begin(Leg::new(leg, reservation, &config, &self.config, now));
+            }
             Command::OpenRelayed(leg, begin) => self.begin(Leg::relayed(leg, *begin, now)),
             Command::Attach(leg, end) => self.attach(leg, *end, now),
             Command::Relayed(leg, arrived) => {
@@ -215,6 +251,9 @@ impl Engine {
             Command::Await(leg) => self.handover.awaits(leg),
             Command::Move(id, to) => {
                 let leg = self.take(id);
+                if let Some(sockets) = leg.as_ref().and_then(|leg| leg.sockets.as_ref()) {
+                    self.table.remove(sockets);
+                }
                 self.handover.hand_over(id, leg, to);
             }
             Command::Adopt(id, leg) => {
@@ -234,10 +273,6 @@ impl Engine {
         if let Some(leg) = index.and_then(|index| self.legs[index].as_mut()) {
             act(leg);
         }
-    }
-
-    fn open(&mut self, id: LegId, reservation: Reservation, config: &LegConfig, now: Instant) {
-        self.begin(Leg::new(id, reservation, config, &self.config, now));
     }
 
     /// Relays the leg's audio to and from another node.
@@ -263,15 +298,12 @@ impl Engine {
         self.counters.lost.fetch_add(report.lost, Ordering::Relaxed);
         self.counters.dropped.add(DropReason::Late, report.late);
         let (cookie, events) = (leg.cookie, self.events_of(&leg));
-        // Frees the port before the event, so that a handler can reserve it.
-        if let Some(socket) = leg.sockets.take().map(LegSockets::close) {
-            self.quarantine.watch(ClosedPort {
-                cookie,
-                events: Arc::clone(&events),
-                socket,
-                closed_at: now,
-            });
+        if let Some(sockets) = &leg.sockets {
+            let rtp = sockets.rtp();
+            rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
+            self.table.end(rtp.address.port(), cookie, now);
         }
+        // Frees the port before the event, so that a handler can reserve it.
         drop(leg);
         events.media_event(cookie, MediaEvent::Closed(report));
     }
@@ -290,10 +322,7 @@ impl Engine {
             self.legs.len() - 1
         });
         if let Some(sockets) = &leg.sockets {
-            self.watch(&sockets.rtp, token(index, false));
-        }
-        if let Some(socket) = leg.sockets.as_ref().and_then(LegSockets::rtcp) {
-            self.watch(socket, token(index, true));
+            self.table.insert(sockets, index);
         }
         self.index_by_leg.insert(leg.id, index);
         self.slots[index % SLOTS].solos.push(index);
@@ -304,28 +333,9 @@ impl Engine {
     fn take(&mut self, id: LegId) -> Option<Box<Leg>> {
         self.place(id, Place::Alone);
         let index = self.index_by_leg.remove(&id)?;
-        self.slots[index % SLOTS]
-            .solos
-            .retain(|other| *other != index);
+        remove(&mut self.slots[index % SLOTS].solos, index);
         self.free.push(index);
-        let leg = self.legs[index].take()?;
-        let sockets = leg.sockets.as_ref();
-        let sockets = [
-            sockets.map(|sockets| &sockets.rtp),
-            sockets.and_then(LegSockets::rtcp),
-        ];
-        for socket in sockets.into_iter().flatten() {
-            // Fails only if the socket was never registered.
-            let _ = self.epoll.delete(socket);
-        }
-        Some(leg)
-    }
-
-    fn watch(&self, socket: &UdpSocket, token: u64) {
-        let event = EpollEvent::new(EpollFlags::EPOLLIN, token);
-        if let Err(error) = self.epoll.add(socket, event) {
-            tracing::error!(%error, "a media socket cannot be added to epoll");
-        }
+        self.legs[index].take()
     }
 
     fn close_all(&mut self) {
@@ -333,6 +343,7 @@ impl Engine {
         for leg in all {
             self.close(leg, Instant::now());
         }
+        while self.ports.close_expired(Instant::now() + KEEP_TIME) {}
     }
 
     /// Changes where a leg's audio goes.
@@ -350,9 +361,9 @@ impl Engine {
         // The link to the former room's node would time out, and end the call.
         leg.relay.take_if(|_| old == Place::Relayed);
         match old {
-            Place::Alone | Place::Echo | Place::Relayed => self.slots[index % SLOTS]
-                .solos
-                .retain(|other| *other != index),
+            Place::Alone | Place::Echo | Place::Relayed => {
+                remove(&mut self.slots[index % SLOTS].solos, index)
+            }
             Place::Mix(mix) => {
                 let mixes = &mut self.slots[slot_of(mix)].mixes;
                 if let Some(members) = mixes.get_mut(&mix) {
@@ -375,91 +386,13 @@ impl Engine {
         }
     }
 
-    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
-    fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
-        let mut buffer = [0; LONGEST_PACKET];
-        let now = Instant::now();
-        for _ in 0..MAX_POLLS {
-            let found = self.epoll.wait(ready, EpollTimeout::ZERO);
-            let Ok(count @ 1..) = found else {
-                return;
-            };
-            for event in &ready[..count] {
-                self.read_socket(event.data(), &mut buffer, now, is_punctual);
-            }
-        }
-    }
-
-    fn read_socket(
-        &mut self,
-        token: u64,
-        buffer: &mut [u8; LONGEST_PACKET],
-        now: Instant,
-        is_punctual: bool,
-    ) {
-        let index = usize::try_from(token >> 1).expect("tokens are indexes");
-        let Some(leg) = self.legs.get_mut(index).and_then(Option::as_mut) else {
-            return;
-        };
-        if token & 1 == 1 {
-            let socket = leg.sockets.as_ref().and_then(LegSockets::rtcp);
-            let received = socket.map(|socket| socket.recv_from(buffer));
-            if let Some(Ok((count, source))) = received {
-                leg.receive_rtcp(&mut buffer[..count], source, now);
-                if leg.take_return() {
-                    let back = MediaEvent::Returned;
-                    self.events.media_event(leg.cookie, back);
-                }
-            }
-            return;
-        }
-        let received = leg
-            .sockets
-            .as_ref()
-            .map(|sockets| sockets.rtp.recv_from(buffer));
-        let Some(Ok((count, source))) = received else {
-            return;
-        };
-        let received = leg.receive(&mut buffer[..count], source, now, is_punctual);
-        if leg.take_return() {
-            let back = MediaEvent::Returned;
-            self.events.media_event(leg.cookie, back);
-        }
-        match received {
-            Received::KeepAlive => return,
-            Received::Dropped(reason) => return self.counters.drop_one(reason),
-            Received::OtherPayloadType(number) => {
-                let event = MediaEvent::OtherPayloadType(number);
-                self.events.media_event(leg.cookie, event);
-                return self.counters.drop_one(DropReason::PayloadType);
-            }
-            Received::FirstForeign => {
-                let event = MediaEvent::Foreign(source);
-                self.events.media_event(leg.cookie, event);
-                return self.counters.drop_one(DropReason::ForeignSource);
-            }
-            Received::Audio => {}
-            Received::NotReceiving => self.counters.dropped.add(DropReason::NotReceiving, 1),
-            Received::Digit(digit) => self
-                .events
-                .media_event(leg.cookie, MediaEvent::Digit(digit)),
-        }
-        if let Some(source) = leg.take_new_source() {
-            let latched = MediaEvent::Latched(source);
-            self.events.media_event(leg.cookie, latched);
-        }
-        self.counters.packets_in.fetch_add(1, Ordering::Relaxed);
-        self.open_rtcp(index, now);
-    }
-
     /// Opens a leg's RTCP port when it is needed.
     fn open_rtcp(&mut self, index: usize, now: Instant) {
-        let leg = self.legs[index].as_mut();
-        if leg.is_some_and(|leg| leg.open_rtcp(&self.config, now)) {
-            let leg = self.legs[index].as_ref();
-            if let Some(socket) = leg.and_then(|leg| leg.sockets.as_ref()?.rtcp()) {
-                self.watch(socket, token(index, true));
-            }
+        if let Some(leg) = &mut self.legs[index]
+            && leg.open_rtcp(&self.config, now)
+            && let Some(sockets) = &leg.sockets
+        {
+            self.table.poll_rtcp(sockets);
         }
     }
 
@@ -551,13 +484,15 @@ impl Engine {
     }
 }
 
-fn slot_of(mix: MixId) -> usize {
-    usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
+/// Searches from the end, because most legs are outside a mix only for a moment.
+fn remove(solos: &mut Vec<usize>, index: usize) {
+    if let Some(at) = solos.iter().rposition(|other| *other == index) {
+        solos.swap_remove(at);
+    }
 }
 
-/// The epoll token of a socket: the leg's index, followed by one bit that is set for RTCP.
-fn token(index: usize, is_rtcp: bool) -> u64 {
-    (index as u64) << 1 | u64::from(is_rtcp)
+fn slot_of(mix: MixId) -> usize {
+    usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
 }
 
 /// Raises the thread's priority, because peers hear every delay. Without the privilege it keeps the normal one.

@@ -5,15 +5,16 @@
 use std::collections::{HashMap, VecDeque};
 
 use ahash::RandomState;
-use crossbeam_channel::{Sender, TrySendError};
 
+use crate::command::Command;
 use crate::leg::Leg;
-use crate::media::{Command, LegId, Toward};
+use crate::media::{LegId, Toward};
 use crate::player::PROMPT_BOUND;
+use crate::queue::Sender;
 
 /// Legs that are moving between this shard and others.
 pub(crate) struct Handover {
-    shards: Vec<Sender<Command>>,
+    shards: Vec<Sender>,
     /// Commands for legs that are on their way to this shard.
     awaited: HashMap<LegId, KeptCommands, RandomState>,
     /// Commands for which another shard's queue was full. Waiting for the other shard could cause a deadlock.
@@ -32,7 +33,7 @@ struct KeptCommands {
 }
 
 impl Handover {
-    pub(crate) fn new(shards: Vec<Sender<Command>>) -> Self {
+    pub(crate) fn new(shards: Vec<Sender>) -> Self {
         Self {
             shards,
             awaited: HashMap::default(),
@@ -72,7 +73,7 @@ impl Handover {
     /// Sends commands until a queue is full.
     pub(crate) fn flush(&mut self) {
         while let Some((to, command)) = self.unsent.pop_front() {
-            if let Err(TrySendError::Full(command)) = self.shards[to].try_send(command) {
+            if let Err(command) = self.shards[to].try_send(command) {
                 self.unsent.push_front((to, command));
                 return;
             }

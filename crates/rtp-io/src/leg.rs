@@ -1,5 +1,6 @@
 mod clock;
 mod forwarding;
+mod receiving;
 mod relaying;
 mod reports;
 
@@ -8,10 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadTypes};
-use tandem_rtp_proto::{
-    AudioLevel, COMFORT_NOISE, Codec, DialString, DtmfSender, Latched, RtpPacket, Signalling,
-    SourceLatch, audio_level, rtcp,
-};
+use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
 use crate::TrackSink;
@@ -20,7 +18,7 @@ use crate::fork::Forks;
 use crate::media::{LegConfig, LegId, LegReport, MediaConfig, MixId};
 use crate::ports::Reservation;
 use crate::reception::{InbandDtmf, Reception};
-use crate::relay::{self, RelayEnd, RelayedLeg};
+use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::sender::{Destination, RtpSender};
 use crate::sockets::LegSockets;
@@ -118,16 +116,6 @@ pub(crate) enum Place {
     Mix(MixId),
     /// To the node that hosts the room.
     Relayed,
-}
-
-/// The kind of a packet, by its payload type.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Kind {
-    Audio,
-    /// A telephone event (RFC 4733).
-    Event,
-    /// Comfort noise (RFC 3389).
-    Noise,
 }
 
 /// The result of receiving a datagram.
@@ -338,138 +326,6 @@ impl Leg {
         self.stream = stream;
     }
 
-    /// Handles a datagram from the RTP port. `is_punctual` says whether `now` is close to its time of arrival.
-    pub(crate) fn receive(
-        &mut self,
-        octets: &mut [u8],
-        source: SocketAddr,
-        now: Instant,
-        is_punctual: bool,
-    ) -> Received {
-        if self.stream == NOT_AGREED {
-            return Received::Dropped(DropReason::NotAgreed);
-        }
-        if octets.first().is_none_or(|first| first >> 6 != 2) {
-            // Empty datagrams and STUN messages keep a NAT binding alive (RFC 6263 §4.1, §4.4).
-            self.notice(source, now);
-            return Received::KeepAlive;
-        }
-        let mut length = octets.len();
-        if let Some(secure) = &mut self.secure {
-            let Ok(opened) = secure.unprotector.unprotect(octets) else {
-                self.stats.refused += 1;
-                return Received::Dropped(DropReason::Unauthenticated);
-            };
-            length = opened;
-        }
-        let Ok(packet) = RtpPacket::parse(&octets[..length]) else {
-            return Received::Dropped(DropReason::Malformed);
-        };
-        let header = packet.header;
-        let Some(kind) = self.kind(header.payload_type) else {
-            let is_peer = self.latch.may_be_peer(source);
-            self.notice(source, now);
-            self.stats.unplayable += 1;
-            let number = header.payload_type;
-            return match is_peer && self.other_payload_type.replace(number) != Some(number) {
-                true => Received::OtherPayloadType(number),
-                false => Received::Dropped(DropReason::PayloadType),
-            };
-        };
-        let judged = self
-            .latch
-            .judge_at(source, header.sequence, header.ssrc, now);
-        match judged {
-            Latched::Peer => {}
-            Latched::Candidate => return Received::Dropped(DropReason::UnprovenSource),
-            Latched::Foreign => {
-                self.stats.foreign += 1;
-                return match self.stats.foreign {
-                    1 => Received::FirstForeign,
-                    _ => Received::Dropped(DropReason::ForeignSource),
-                };
-            }
-        }
-        self.clock.mark_received(now);
-        let extension = self.stream.level_extension;
-        let level = extension.and_then(|number| audio_level(&octets[..length], number));
-        self.take(&packet, (kind, level), now, is_punctual)
-    }
-
-    /// The kind of a payload type. Comfort noise is recognized by its static number, even if it was not negotiated.
-    ///
-    /// A peer must use the numbers of our offer (RFC 3264 §6.1). Some use those of their answer instead, which are
-    /// accepted unless they conflict with ours.
-    fn kind(&self, payload_type: u8) -> Option<Kind> {
-        let (receives, sends) = (self.stream.receives, self.stream.sends);
-        match payload_type {
-            number if number == receives.audio => Some(Kind::Audio),
-            number if Some(number) == receives.dtmf => Some(Kind::Event),
-            number if number == sends.audio => Some(Kind::Audio),
-            number if Some(number) == sends.dtmf => Some(Kind::Event),
-            COMFORT_NOISE if self.stream.codec != Codec::Opus => Some(Kind::Noise),
-            _ => None,
-        }
-    }
-
-    /// Handles a valid packet of the peer and its audio level, if it states one.
-    fn take(
-        &mut self,
-        packet: &RtpPacket<'_>,
-        (kind, level): (Kind, Option<AudioLevel>),
-        now: Instant,
-        is_punctual: bool,
-    ) -> Received {
-        let (header, format) = (packet.header, self.format());
-        self.stats.packets_in += 1;
-        self.stats.octets_in += packet.payload.len() as u64;
-        let reception = self
-            .reception
-            .get_or_insert_with(|| Box::new(Reception::new(self.stream.codec, packet, now)));
-        self.stats.lost_before += reception.count(packet, now);
-        if kind == Kind::Event {
-            // A key replaces the audio, so frames concealed during it are not counted as a gap.
-            self.stats.pending_concealed = 0;
-            let digit = reception.dtmf.receive(&header, packet.payload);
-            self.stats.digits += u64::from(digit.is_some());
-            return digit.map_or(Received::Audio, Received::Digit);
-        }
-        if !self.is_open || self.is_muted || !self.stream.direction.receives() {
-            return Received::NotReceiving;
-        }
-        let relay = self.relay.as_mut().filter(|_| self.place == Place::Relayed);
-        if kind == Kind::Noise {
-            match relay {
-                Some(relay) => relay.relay_packet((format, relay::Kind::Noise), packet, now),
-                None => reception.receive_noise(header, packet.payload),
-            }
-            return Received::Audio;
-        }
-        if let Some(fork) = &mut self.forks.received {
-            fork.push(self.stream.codec, packet, now);
-        }
-        if reception.resume(header) {
-            self.stats.pending_concealed = 0;
-        }
-        if let Some(level) = level {
-            reception.level.add(level.below);
-        }
-        if let Some(relay) = relay {
-            if let Some(inband_dtmf) = &mut self.inband_dtmf {
-                inband_dtmf.detect_in_packet(packet.payload);
-            }
-            relay.relay_packet((format, relay::Kind::Audio), packet, now);
-        } else {
-            let jitter = &mut reception.jitter;
-            if is_punctual {
-                jitter.push(header.timestamp, packet.payload, now);
-            } else {
-                jitter.push_belated(header.timestamp, packet.payload, now);
-            }
-        }
-        Received::Audio
-    }
-
     /// Sends 20 ms of a prompt, instead of any other audio for the same 20 ms.
     pub(crate) fn send_prompt(&mut self, payload: &[u8]) {
         self.has_prompted = false;
@@ -501,7 +357,7 @@ impl Leg {
         let Some(sockets) = &self.sockets else { return };
         let before = self.sender.packets;
         let to = Destination::Peer {
-            socket: &sockets.rtp,
+            socket: &sockets.rtp().udp,
             peer: self.latch.destination().unwrap_or(NOWHERE),
             protector: self.secure.as_mut().map(|secure| &mut secure.protector),
             fork: self.forks.sent.as_deref_mut(),
@@ -595,6 +451,6 @@ mod tests {
     #[test]
     fn leg_without_media_is_small() {
         let octets = size_of::<Leg>();
-        assert!(octets <= 888, "{octets} octets");
+        assert!(octets <= 936, "{octets} octets");
     }
 }

@@ -4,6 +4,7 @@
 //! packets and processes 20 ms of a quarter of the mixes. `tandem-rooms` decides which call is in which room;
 //! `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`] first.
 
+mod command;
 mod dropped;
 mod engine;
 mod fork;
@@ -14,12 +15,14 @@ mod leg;
 mod media;
 mod mixer;
 mod player;
+mod port_table;
 mod ports;
-mod quarantine;
+mod queue;
 mod reception;
 mod relay;
 mod relay_link;
 mod router;
+mod rtp_socket;
 mod sender;
 mod sockets;
 mod srtp_context;

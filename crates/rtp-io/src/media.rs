@@ -6,22 +6,23 @@ use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use crossbeam_channel::bounded;
 use tandem_audio::{Prompt, Signal, Sound};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::{DialString, Signalling};
 
+use crate::command::Command;
 use crate::dropped::{DropReason, Dropped};
 use crate::engine::Engine;
-use crate::leg::Leg;
 use crate::player::{Clip, Music};
 use crate::ports::Ports;
-use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
+use crate::queue::bounded;
+use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
 use crate::stats::StatsDelta;
 use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink, VoiceSink};
 
-/// Commands that may wait for a media thread, which takes them every 5 ms. When the queue is full, the sender blocks.
+/// Commands that may wait for a media thread, which takes them every 5 ms. From half of that on, new calls get no
+/// port, so that the commands of existing calls find room. Only a full queue blocks the sender.
 pub const COMMAND_BOUND: usize = 65_536;
 
 /// Settings of the media engine.
@@ -32,7 +33,8 @@ pub struct MediaConfig {
     /// The number of media threads. Default: 1. One thread can handle several thousand calls. All legs of a mix are on
     /// the same thread.
     pub shards: usize,
-    /// How long a port is not used again after a call. Default: 2 s.
+    /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
+    /// port that has received nothing.
     pub quarantine: Duration,
     /// Silence after the answer, before the first packet, until [`MediaEvent::Silent`]. Default: 30 s.
     pub initial_timeout: Duration,
@@ -123,7 +125,7 @@ pub enum MediaEvent {
     AfterEnd {
         /// The source of the last packet.
         source: SocketAddr,
-        /// The number of packets that the kernel buffered.
+        /// The number of packets within one second.
         packets: u64,
     },
 }
@@ -233,84 +235,16 @@ pub struct MediaOwner {
     threads: Vec<JoinHandle<()>>,
 }
 
-pub(crate) enum Command {
-    Open(LegId, Box<Reservation>, Box<LegConfig>),
-    OpenRelayed(LegId, Box<RelayedLeg>),
-    /// Relay the leg's audio to and from another node.
-    Attach(LegId, Box<RelayEnd>),
-    /// A frame from the other node.
-    Relayed(LegId, Box<RelayedFrame>),
-    Early(LegId),
-    Start(LegId),
-    Update(LegId, Box<AudioStream>),
-    Trust(LegId, Signalling),
-    Join(LegId, MixId),
-    Leave(LegId),
-    Echo(LegId),
-    Play(LegId, Clip),
-    Music(LegId, Option<Music>),
-    Fork(LegId, Box<[Option<ForkTarget>; 2]>),
-    Dial(LegId, Box<DialString>),
-    Signal(LegId, Toward, Option<Signal>),
-    SuppressNoise(LegId),
-    /// Stop or resume the peer's audio.
-    Mute(LegId, bool),
-    /// Stop or resume the mix for the peer.
-    Deafen(LegId, bool),
-    /// Also encode the peer's audio as a track, or stop that.
-    SetTrack(LegId, Option<Arc<dyn TrackSink>>),
-    Record(LegId, Weak<dyn VoiceSink>),
-    Close(LegId),
-    /// The leg is on its way from another shard: keep its commands.
-    Await(LegId),
-    /// Hand the leg over to the shard with this index.
-    Move(LegId, usize),
-    /// An awaited leg has arrived. `None` if it no longer exists.
-    Adopt(LegId, Option<Box<Leg>>),
-    /// Close all legs, including those that are moving, and end the thread.
-    Stop,
-}
-
-impl Command {
-    /// The leg that a command addresses; `None` if the command contains the leg or addresses the shard.
-    pub(crate) fn leg(&self) -> Option<LegId> {
-        match self {
-            Self::Open(leg, ..)
-            | Self::OpenRelayed(leg, _)
-            | Self::Attach(leg, _)
-            | Self::Relayed(leg, _)
-            | Self::Early(leg)
-            | Self::Start(leg)
-            | Self::Update(leg, _)
-            | Self::Trust(leg, _)
-            | Self::Join(leg, _)
-            | Self::Leave(leg)
-            | Self::Echo(leg)
-            | Self::Play(leg, _)
-            | Self::Music(leg, _)
-            | Self::Fork(leg, _)
-            | Self::Dial(leg, _)
-            | Self::Signal(leg, ..)
-            | Self::SuppressNoise(leg)
-            | Self::SetTrack(leg, _)
-            | Self::Mute(leg, _)
-            | Self::Deafen(leg, _)
-            | Self::Record(leg, _)
-            | Self::Close(leg)
-            | Self::Await(leg)
-            | Self::Move(leg, _) => Some(*leg),
-            Self::Adopt(..) | Self::Stop => None,
-        }
-    }
-}
-
 /// Starts the media threads.
 ///
 /// # Errors
 /// The system has no resources for another thread or file descriptor.
 pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(Media, MediaOwner)> {
     let shards = config.shards.max(1);
-    let (senders, inboxes): (Vec<_>, Vec<_>) = (0..shards).map(|_| bounded(COMMAND_BOUND)).unzip();
+    let (senders, inboxes): (Vec<_>, Vec<_>) = (0..shards)
+        .map(|_| bounded(COMMAND_BOUND))
+        .collect::<io::Result<_>>()?;
+    let ports = Ports::new(&config.ports, config.quarantine);
     let counters = Arc::new(Counters::default());
     let router = Arc::new(Router::new(senders.clone()));
     let mut owner = MediaOwner {
@@ -320,16 +254,11 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     let config = Arc::new(config);
     let each = inboxes.into_iter().zip(repeat_n(events, shards));
     for (shard, (inbox, events)) in each.enumerate() {
-        // A single shard keeps no sender, so that its queue disconnects with the last handle.
-        let peers = if shards > 1 {
-            senders.clone()
-        } else {
-            Vec::new()
-        };
         let engine = Engine::new(
             Arc::clone(&config),
-            inbox,
-            peers,
+            (shard, inbox),
+            senders.clone(),
+            ports.clone(),
             events,
             Arc::clone(&counters),
         );
@@ -347,7 +276,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     }
     let shared = Shared {
         router,
-        ports: Ports::new(&config.ports, config.quarantine),
+        ports,
         next_leg: AtomicU64::new(1),
         counters,
     };
@@ -358,11 +287,14 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
 }
 
 impl Media {
-    /// Binds a free port on `bind`. [`Reservation::address`] returns it with the address `announced`.
+    /// Reserves a free port on `bind`. [`Reservation::address`] returns it with the address `announced`.
     ///
     /// # Errors
-    /// [`NoPort`].
+    /// [`NoPort`], also while a media thread is far behind its commands.
     pub fn reserve(&self, bind: IpAddr, announced: IpAddr) -> Result<Reservation, NoPort> {
+        if self.shared.router.is_congested() {
+            return Err(NoPort);
+        }
         self.shared.ports.reserve(bind, announced)
     }
 
@@ -371,7 +303,7 @@ impl Media {
     #[must_use]
     pub fn open(&self, reservation: Reservation, config: LegConfig) -> LegId {
         let leg = self.next_leg();
-        let command = Command::Open(leg, Box::new(reservation), Box::new(config));
+        let command = Command::Open(leg, Box::new((reservation, config)));
         self.shared.router.open(leg, command);
         leg
     }

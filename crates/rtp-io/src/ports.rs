@@ -1,18 +1,21 @@
-use std::collections::VecDeque;
+mod pool;
+
 use std::io;
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::ops::RangeInclusive;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use rand::seq::SliceRandom as _;
+use rustix::process::{Resource, getrlimit};
 
-/// How long a port that another process uses is skipped. Trying one costs a call a few microseconds.
-const SKIP_TIME: Duration = Duration::from_secs(60);
+pub(crate) use self::pool::KEEP_TIME;
+use self::pool::{FreePort, Pool};
+use crate::rtp_socket::RtpSocket;
+
 /// Skipped ports that one call tries again, oldest first, if no other port is free.
 const MAX_RETRIES: usize = 64;
-/// After a search has failed, further calls are rejected without a search for this long, unless a port is released.
-const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 
 /// A range of ports. Each even port is used for RTP, and the odd port above it for RTCP.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -28,31 +31,12 @@ pub struct NoPort;
 #[derive(Clone)]
 pub(crate) struct Ports {
     shared: Arc<Mutex<Pool>>,
-    quarantine: Duration,
-}
-
-struct Pool {
-    /// Each port with the start of its quarantine; `None` if it was never used.
-    free: VecDeque<(u16, Option<Instant>)>,
-    /// Ports that other processes use, with the time when that was noticed, oldest first.
-    taken: VecDeque<(u16, Instant)>,
-    /// When a search last found no free port.
-    exhausted_at: Option<Instant>,
-    in_use: usize,
 }
 
 /// A bound port for a future leg. Dropping it releases the port.
 pub struct Reservation {
-    pub(crate) socket: UdpSocket,
-    pub(crate) lease: Lease,
-    address: SocketAddr,
-}
-
-/// A port in use.
-pub(crate) struct Lease {
-    port: u16,
-    /// Another process uses the port.
-    is_taken: bool,
+    pub(crate) socket: Arc<RtpSocket>,
+    announced: IpAddr,
     ports: Ports,
 }
 
@@ -65,19 +49,19 @@ impl Ports {
         // A stranger who knows the port of one call must not know that of the next one.
         let mut even: Vec<u16> = even.collect();
         even.shuffle(&mut rand::rng());
-        let pool = Pool {
-            free: even.into_iter().map(|port| (port, None)).collect(),
-            taken: VecDeque::new(),
-            exhausted_at: None,
-            in_use: 0,
-        };
+        let limit = getrlimit(Resource::Nofile).current;
+        let limit = limit
+            .and_then(|limit| usize::try_from(limit).ok())
+            .unwrap_or(usize::MAX);
+        grow_descriptor_table((2 * even.len()).min(limit / 2));
+        // Unused sockets must leave descriptors for calls, connections and files.
+        let pool = Pool::new(even, quarantine, limit / 3);
         Self {
             shared: Arc::new(Mutex::new(pool)),
-            quarantine,
         }
     }
 
-    /// Binds a free port. Ports of other processes are skipped and tried again after a minute, so that a call fails
+    /// Takes a free port. Ports of other processes are skipped and tried again after a minute, so that a call fails
     /// only if the whole range is taken.
     pub(crate) fn reserve(&self, bind: IpAddr, announced: IpAddr) -> Result<Reservation, NoPort> {
         self.reserve_at(bind, announced, Instant::now())
@@ -89,70 +73,53 @@ impl Ports {
         announced: IpAddr,
         now: Instant,
     ) -> Result<Reservation, NoPort> {
-        let fresh = std::iter::from_fn(|| self.lease(now));
-        let retried = std::iter::from_fn(|| self.lease_taken(now)).take(MAX_RETRIES);
-        for mut lease in fresh.chain(retried) {
-            match bound(SocketAddr::new(bind, lease.port)) {
-                Ok(socket) => {
-                    let address = SocketAddr::new(announced, lease.port);
-                    return Ok(Reservation {
-                        socket,
-                        lease,
-                        address,
-                    });
+        let fresh = std::iter::from_fn(|| self.locked().take(now));
+        let retried = std::iter::from_fn(|| self.locked().retry(now)).take(MAX_RETRIES);
+        for free in fresh.chain(retried) {
+            let port = match free {
+                FreePort::Open(socket) if socket.address.ip() == bind => {
+                    return Ok(self.lease(socket, announced));
                 }
+                FreePort::Open(socket) => socket.address.port(),
+                FreePort::Closed(port) => port,
+            };
+            match RtpSocket::bind(SocketAddr::new(bind, port)) {
+                Ok(socket) => return Ok(self.lease(Arc::new(socket), announced)),
                 Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
-                    tracing::debug!(port = lease.port, "another process uses an RTP port");
-                    lease.is_taken = true;
+                    tracing::debug!(port, "another process uses an RTP port");
+                    self.locked().taken.push_back((port, now));
                 }
                 // The port is not the cause, so other ports would fail as well.
                 Err(error) => {
                     tracing::warn!(address = %bind, %error, "RTP ports cannot be bound");
+                    self.locked().release_closed(port, now);
                     return Err(NoPort);
                 }
             }
         }
-        let mut pool = self.locked();
-        pool.exhausted_at = pool
-            .exhausted_at
-            .filter(|at| is_search_paused(*at, now))
-            .or(Some(now));
+        self.locked().pause_search(now);
         Err(NoPort)
     }
 
-    fn lease(&self, now: Instant) -> Option<Lease> {
-        let mut pool = self.locked();
-        let may_be_free = |(_, since): &mut (u16, Instant)| now - *since >= SKIP_TIME;
-        while let Some((port, since)) = pool.taken.pop_front_if(may_be_free) {
-            pool.free.push_back((port, Some(since)));
-        }
-        let is_ready = |(_, freed): &(u16, Option<Instant>)| {
-            freed.is_none_or(|freed| now - freed >= self.quarantine)
-        };
-        let (port, _) = pool.free.pop_front_if(|port| is_ready(port))?;
-        Some(self.leased(port, &mut pool))
-    }
-
-    /// Takes a port that was last used by another process.
-    fn lease_taken(&self, now: Instant) -> Option<Lease> {
-        let mut pool = self.locked();
-        if pool
-            .exhausted_at
-            .is_some_and(|at| is_search_paused(at, now))
-        {
-            return None;
-        }
-        let (port, _) = pool.taken.pop_front()?;
-        Some(self.leased(port, &mut pool))
-    }
-
-    fn leased(&self, port: u16, pool: &mut Pool) -> Lease {
-        pool.in_use += 1;
-        Lease {
-            port,
-            is_taken: false,
+    fn lease(&self, socket: Arc<RtpSocket>, announced: IpAddr) -> Reservation {
+        self.locked().in_use += 1;
+        socket.has_received.store(false, Ordering::Relaxed);
+        Reservation {
+            socket,
+            announced,
             ports: self.clone(),
         }
+    }
+
+    /// Closes one socket that has been free for [`KEEP_TIME`]. Returns whether there was one.
+    pub(crate) fn close_expired(&self, now: Instant) -> bool {
+        let Some((socket, since)) = self.locked().take_expired(now) else {
+            return false;
+        };
+        let port = socket.address.port();
+        drop(socket);
+        self.locked().release_closed(port, since);
+        true
     }
 
     pub(crate) fn in_use(&self) -> usize {
@@ -168,49 +135,78 @@ impl Reservation {
     /// The address to announce in SDP.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
-        self.address
+        SocketAddr::new(self.announced, self.socket.address.port())
     }
 }
 
-impl Lease {
-    /// Binds the port above, for RTCP.
-    pub(crate) fn bind_rtcp(&self, ip: IpAddr) -> io::Result<UdpSocket> {
-        bound(SocketAddr::new(ip, self.port + 1))
-    }
-}
-
-impl Drop for Lease {
+impl Drop for Reservation {
     fn drop(&mut self) {
-        let mut pool = self.ports.locked();
-        pool.in_use -= 1;
-        let now = Instant::now();
-        if self.is_taken {
-            pool.taken.push_back((self.port, now));
-        } else {
-            pool.free.push_back((self.port, Some(now)));
-        }
+        self.ports.locked().release(&self.socket, Instant::now());
     }
 }
 
-/// Whether a search failed so recently that the next one is skipped.
-fn is_search_paused(exhausted_at: Instant, now: Instant) -> bool {
-    now.saturating_duration_since(exhausted_at) < SEARCH_PAUSE
-}
-
-fn bound(address: SocketAddr) -> io::Result<UdpSocket> {
-    let socket = UdpSocket::bind(address)?;
-    socket.set_nonblocking(true)?;
-    Ok(socket)
+/// Makes room for `count` descriptors, at 8 octets each. Linux otherwise doubles the table on demand, and each time
+/// blocks the thread that answers a call for an RCU grace period.
+fn grow_descriptor_table(count: usize) {
+    if let Ok(count) = count.try_into() {
+        // After a failure, the table still grows on demand.
+        let _ = rustix::io::fcntl_dupfd_cloexec(io::stderr(), count);
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::net::UdpSocket;
+
+    use super::pool::{CHOICES, SEARCH_PAUSE, SHORT_QUARANTINE};
     use super::*;
+
+    const HOUR: Duration = Duration::from_secs(3600);
+
+    /// Reserves a port whose socket counts as polled.
+    fn polled(ports: &Ports, now: Instant) -> Result<Reservation, NoPort> {
+        let reservation = ports.reserve_at(own_address(), own_address(), now)?;
+        reservation.socket.last_use().shard = Some(0);
+        Ok(reservation)
+    }
+
+    #[test]
+    fn sockets_are_reused_and_expire() {
+        let ports = Ports::new(&PortRange(22_500..=22_699), Duration::ZERO);
+        for _ in 0..500 {
+            polled(&ports, Instant::now()).expect("a port");
+        }
+        let later = Instant::now() + KEEP_TIME;
+        assert_eq!(
+            (0..).take_while(|_| ports.close_expired(later)).count(),
+            CHOICES
+        );
+    }
+
+    #[test]
+    fn only_a_port_without_packets_leaves_quarantine_early() {
+        let (ports, start) = (
+            Ports::new(&PortRange(22_420..=22_423), HOUR),
+            Instant::now(),
+        );
+        let both = [(); 2].map(|()| polled(&ports, start).expect("a port"));
+        both[0].socket.has_received.store(true, Ordering::Relaxed);
+        let [noisy, silent] = both.map(|port| port.address());
+        assert!(polled(&ports, start).is_err());
+        let soon = Instant::now() + SHORT_QUARANTINE;
+        let early = polled(&ports, soon).expect("a port");
+        assert_eq!(early.address(), silent);
+        assert!(polled(&ports, soon).is_err());
+        assert_eq!(
+            polled(&ports, soon + HOUR).map(|port| port.address()),
+            Ok(noisy)
+        );
+    }
 
     #[test]
     fn ports_are_even_and_quarantined_after_use() {
         let ip = IpAddr::from([127, 0, 0, 1]);
-        let ports = Ports::new(&PortRange(21_901..=21_906), Duration::from_secs(3600));
+        let ports = Ports::new(&PortRange(21_901..=21_906), HOUR);
         let one = ports.reserve(ip, ip).expect("a port");
         let two = ports.reserve(ip, ip).expect("a port");
         let mut numbers = [&one, &two].map(|one| one.address().port());

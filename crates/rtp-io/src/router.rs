@@ -2,9 +2,10 @@ use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use ahash::RandomState;
-use crossbeam_channel::Sender;
 
-use crate::media::{Command, LegId, MixId};
+use crate::command::Command;
+use crate::media::{LegId, MixId};
+use crate::queue::Sender;
 
 /// Sends commands to the shard that has the leg.
 ///
@@ -13,7 +14,7 @@ use crate::media::{Command, LegId, MixId};
 /// arrives. One lock covers all sending, so that the commands of a move reach either both shards or none before
 /// [`Command::Stop`].
 pub(crate) struct Router {
-    shards: Vec<Sender<Command>>,
+    shards: Vec<Sender>,
     legs: Mutex<Legs>,
 }
 
@@ -26,7 +27,7 @@ struct Legs {
 }
 
 impl Router {
-    pub(crate) fn new(shards: Vec<Sender<Command>>) -> Self {
+    pub(crate) fn new(shards: Vec<Sender>) -> Self {
         Self {
             shards,
             legs: Mutex::default(),
@@ -39,7 +40,13 @@ impl Router {
         if legs.has_stopped {
             return;
         }
-        let shard = self.shard_by(leg.0);
+        // A socket that has served an earlier call is still polled by that call's shard.
+        let polling = if let Command::Open(_, open) = &command {
+            open.0.socket.last_use().shard
+        } else {
+            None
+        };
+        let shard = polling.unwrap_or_else(|| self.shard_by(leg.0));
         legs.shard_by_leg.insert(leg, shard);
         self.send(shard, command);
     }
@@ -96,14 +103,18 @@ impl Router {
         }
     }
 
+    /// Whether a shard is too far behind to take new legs.
+    pub(crate) fn is_congested(&self) -> bool {
+        self.shards.iter().any(Sender::is_congested)
+    }
+
     fn shard_by(&self, number: u64) -> usize {
         let shard = number % self.shards.len() as u64;
         usize::try_from(shard).expect("below the number of shards")
     }
 
     fn send(&self, shard: usize, command: Command) {
-        // Fails only if the shard has ended, which closes all its legs.
-        let _ = self.shards[shard].send(command);
+        self.shards[shard].send(command);
     }
 
     fn locked(&self) -> MutexGuard<'_, Legs> {
@@ -111,36 +122,43 @@ impl Router {
     }
 }
 
+impl Drop for Router {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use crossbeam_channel::bounded;
+    use std::iter::from_fn;
 
     use super::*;
+    use crate::queue::bounded;
 
     #[test]
     fn commands_for_closed_legs_are_dropped() {
-        let (sender, inbox) = bounded(8);
+        let (sender, mut inbox) = bounded(8).expect("a queue");
         let router = Router::new(vec![sender; 2]);
         let leg = LegId(3);
         router.open(leg, Command::Start(leg));
         router.close(leg);
-        assert_eq!(inbox.try_iter().count(), 2);
+        assert_eq!(from_fn(|| inbox.try_recv()).count(), 2);
         router.join(leg, MixId(2));
         router.send_to_leg(leg, Command::Leave(leg));
         router.close(leg);
-        assert_eq!(inbox.try_iter().count(), 0);
+        assert_eq!(from_fn(|| inbox.try_recv()).count(), 0);
         assert!(router.locked().shard_by_leg.is_empty());
     }
 
     #[test]
     fn stop_is_the_last_command() {
-        let (sender, inbox) = bounded(8);
+        let (sender, mut inbox) = bounded(8).expect("a queue");
         let router = Router::new(vec![sender; 2]);
         router.open(LegId(1), Command::Start(LegId(1)));
         router.stop();
         router.join(LegId(1), MixId(2));
         router.open(LegId(2), Command::Start(LegId(2)));
-        let last = inbox.try_iter().last();
+        let last = from_fn(|| inbox.try_recv()).last();
         assert!(matches!(last, Some(Command::Stop)));
         assert!(router.locked().shard_by_leg.is_empty());
     }

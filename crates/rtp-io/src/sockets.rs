@@ -1,13 +1,13 @@
-use std::io;
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{SocketAddr, UdpSocket};
+use std::sync::Arc;
 
-use crate::ports::{Lease, Reservation};
+use crate::ports::Reservation;
+use crate::rtp_socket::RtpSocket;
 
 /// The RTP and RTCP ports of a leg.
 pub(crate) struct LegSockets {
-    pub(crate) rtp: UdpSocket,
     rtcp: Rtcp,
-    lease: Lease,
+    reservation: Reservation,
 }
 
 /// The RTCP port, which is opened only for calls with media.
@@ -21,9 +21,8 @@ enum Rtcp {
 impl LegSockets {
     pub(crate) fn new(reservation: Reservation) -> Self {
         Self {
-            rtp: reservation.socket,
             rtcp: Rtcp::NotYet,
-            lease: reservation.lease,
+            reservation,
         }
     }
 
@@ -40,9 +39,17 @@ impl LegSockets {
         match self.rtcp {
             Rtcp::Open(_) | Rtcp::Taken => false,
             Rtcp::NotYet => {
-                self.rtcp = self.bind_rtcp().map_or(Rtcp::Taken, Rtcp::Open);
+                self.rtcp = self.rtp().bind_rtcp().map_or(Rtcp::Taken, Rtcp::Open);
                 self.rtcp().is_some()
             }
+        }
+    }
+
+    /// Reads one packet, and returns its length and source.
+    pub(crate) fn receive(&self, is_rtcp: bool, buffer: &mut [u8]) -> Option<(usize, SocketAddr)> {
+        match is_rtcp {
+            true => self.rtcp()?.recv_from(buffer).ok(),
+            false => self.rtp().receive(buffer),
         }
     }
 
@@ -54,13 +61,7 @@ impl LegSockets {
         }
     }
 
-    /// Releases both ports and returns the RTP socket, to count late packets.
-    pub(crate) fn close(self) -> UdpSocket {
-        self.rtp
-    }
-
-    fn bind_rtcp(&self) -> io::Result<UdpSocket> {
-        let ip: IpAddr = self.rtp.local_addr()?.ip();
-        self.lease.bind_rtcp(ip)
+    pub(crate) fn rtp(&self) -> &Arc<RtpSocket> {
+        &self.reservation.socket
     }
 }

@@ -45,6 +45,23 @@ impl TickClock {
         self.due.saturating_duration_since(now)
     }
 
+    /// Skips up to `most` slots whose time has passed. Returns their number.
+    pub(crate) fn skip(&mut self, most: usize, now: Instant) -> usize {
+        let mut skipped = 0;
+        while skipped < most && self.due < now {
+            self.due += SLOT;
+            skipped += 1;
+        }
+        skipped
+    }
+
+    /// The time until the slot that follows `skipped` others.
+    pub(crate) fn wait_after(&self, skipped: usize, now: Instant) -> Duration {
+        (0..skipped)
+            .fold(self.due, |due, _| due + SLOT)
+            .saturating_duration_since(now)
+    }
+
     /// Takes the next slot, which may be overdue.
     pub(crate) fn tick(&mut self, now: Instant) -> Tick {
         let behind = now.saturating_duration_since(self.due);
@@ -80,6 +97,16 @@ mod tests {
             (start + 5 * MS, false, false)
         );
         assert_eq!(clock.wait(start + 9 * MS), MS);
+    }
+
+    #[test]
+    fn skipping_keeps_the_schedule() {
+        let start = Instant::now();
+        let mut clock = TickClock::new(start);
+        assert_eq!(clock.wait_after(3, start + MS), 14 * MS);
+        assert_eq!(clock.skip(3, start + 6 * MS), 2);
+        assert_eq!(clock.skip(1, start + 40 * MS), 1);
+        assert_eq!(clock.tick(start + 40 * MS).due, start + 15 * MS);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use tandem_audio::{
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
 
-use crate::media::Command;
+use crate::command::Command;
 use crate::relay::{Frame, Kind, MediaFormat, RelayedFrame, RelayedLeg};
 use crate::{LegId, Media, MediaEvent, MediaEvents};
 

@@ -318,3 +318,34 @@ fn packets_after_the_end_are_counted() {
     assert!(packets > 0 && counted == packets, "{packets}, {counted}");
     owner.shutdown();
 }
+
+#[test]
+fn former_peer_does_not_reach_the_next_call_on_its_port() {
+    let (media, owner, events) = engine(23_990..=23_991, |config| {
+        config.quarantine = Duration::from_secs(3600)
+    });
+    let mut former = Phone::call(&media, Codec::Pcmu, 440.0, 1);
+    support::peer::closed(&media, &events, former.leg, 1);
+    let mut port = None;
+    wait_until("the only port is free again", || {
+        port = media.reserve(*HOST, *HOST).ok();
+        port.is_some()
+    });
+    // The same host, from which any other port could lock.
+    let stream = stream(Codec::Pcmu, (*HOST, 9).into());
+    let leg = support::peer::opened(&media, port.expect("a port"), Some(stream), 2);
+    media.start(leg);
+    talk(
+        std::slice::from_mut(&mut former),
+        Duration::from_millis(100),
+    );
+    wait_until("all packets are dropped", || {
+        media
+            .counters()
+            .dropped
+            .count(tandem_rtp_io::DropReason::AfterEnd)
+            == 5
+    });
+    assert_eq!(support::peer::closed(&media, &events, leg, 2).packets_in, 0);
+    owner.shutdown();
+}

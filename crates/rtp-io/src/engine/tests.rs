@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Mutex;
 
-use crossbeam_channel::bounded;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_audio::Prompt;
@@ -13,8 +12,9 @@ use tandem_rtp_proto::sdp::AudioStream;
 
 use super::*;
 use crate::player::Clip;
-use crate::ports::{PortRange, Ports};
+use crate::queue::bounded;
 use crate::router::Router;
+use crate::{LegConfig, PortRange};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const SHARDS: usize = 3;
@@ -37,6 +37,7 @@ impl MediaEvents for Closed {
 /// The shards, and the router that sends them commands.
 struct Shards {
     engines: Vec<Engine>,
+    senders: Vec<Sender>,
     router: Router,
     ports: Ports,
     closed: Arc<Closed>,
@@ -45,7 +46,10 @@ struct Shards {
 
 impl Shards {
     fn new(ports: std::ops::RangeInclusive<u16>) -> Self {
-        let (senders, inboxes): (Vec<_>, Vec<_>) = (0..SHARDS).map(|_| bounded(QUEUE)).unzip();
+        let (senders, inboxes): (Vec<_>, Vec<_>) = (0..SHARDS)
+            .map(|_| bounded(QUEUE).expect("a queue"))
+            .unzip();
+        let ports = Ports::new(&PortRange(ports), Duration::ZERO);
         let (closed, counters) = (Arc::new(Closed::default()), Arc::new(Counters::default()));
         let engine = |inbox| {
             let events: Arc<dyn MediaEvents> = closed.clone();
@@ -54,15 +58,17 @@ impl Shards {
                 config,
                 inbox,
                 senders.clone(),
+                ports.clone(),
                 events,
                 Arc::clone(&counters),
             )
         };
-        let engines = inboxes.into_iter().map(engine);
+        let engines = inboxes.into_iter().enumerate().map(engine);
         Self {
             engines: engines.collect::<io::Result<_>>().expect("epoll"),
-            router: Router::new(senders),
-            ports: Ports::new(&PortRange(ports), Duration::ZERO),
+            router: Router::new(senders.clone()),
+            senders,
+            ports,
             closed,
             counters,
         }
@@ -80,7 +86,7 @@ impl Shards {
             detects_dtmf: false,
             cookie: leg.0,
         };
-        let command = Command::Open(leg, Box::new(reservation), Box::new(config));
+        let command = Command::Open(leg, Box::new((reservation, config)));
         self.router.open(leg, command);
     }
 
@@ -89,8 +95,8 @@ impl Shards {
         let engine = &mut self.engines[shard];
         engine.handover.flush();
         let command = engine.commands.try_recv();
-        let is_command = command.is_ok();
-        if let Ok(command) = command {
+        let is_command = command.is_some();
+        if let Some(command) = command {
             engine.handle(command, Instant::now());
         }
         is_command
@@ -106,7 +112,7 @@ impl Shards {
     /// Runs each shard until its queue has room for the three commands of a move.
     fn make_room(&mut self) {
         for shard in 0..SHARDS {
-            while self.engines[shard].commands.len() + 3 > QUEUE {
+            while self.senders[shard].is_congested() {
                 self.step(shard);
             }
         }

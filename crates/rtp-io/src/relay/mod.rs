@@ -15,8 +15,8 @@ use ahash::RandomState;
 use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto};
 use tandem_rtp_proto::Codec;
 
+use crate::command::Command;
 use crate::engine::raise_priority;
-use crate::media::Command;
 use crate::{LegId, Media, MediaEvents};
 pub(crate) use seal::{Frame, Kind, MediaFormat};
 use seal::{LONGEST, Opener, Sealer, session_of};

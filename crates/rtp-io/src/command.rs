@@ -1,0 +1,82 @@
+use std::sync::{Arc, Weak};
+
+use tandem_audio::Signal;
+use tandem_rtp_proto::sdp::AudioStream;
+use tandem_rtp_proto::{DialString, Signalling};
+
+use crate::leg::Leg;
+use crate::player::{Clip, Music};
+use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
+use crate::{ForkTarget, LegConfig, LegId, MixId, Reservation, Toward, TrackSink, VoiceSink};
+
+/// A message to a media thread.
+pub(crate) enum Command {
+    Open(LegId, Box<(Reservation, LegConfig)>),
+    OpenRelayed(LegId, Box<RelayedLeg>),
+    /// Relay the leg's audio to and from another node.
+    Attach(LegId, Box<RelayEnd>),
+    /// A frame from the other node.
+    Relayed(LegId, Box<RelayedFrame>),
+    Early(LegId),
+    Start(LegId),
+    Update(LegId, Box<AudioStream>),
+    Trust(LegId, Signalling),
+    Join(LegId, MixId),
+    Leave(LegId),
+    Echo(LegId),
+    Play(LegId, Clip),
+    Music(LegId, Option<Music>),
+    Fork(LegId, Box<[Option<ForkTarget>; 2]>),
+    Dial(LegId, Box<DialString>),
+    Signal(LegId, Toward, Option<Signal>),
+    SuppressNoise(LegId),
+    /// Stop or resume the peer's audio.
+    Mute(LegId, bool),
+    /// Stop or resume the mix for the peer.
+    Deafen(LegId, bool),
+    /// Also encode the peer's audio as a track, or stop that.
+    SetTrack(LegId, Option<Arc<dyn TrackSink>>),
+    Record(LegId, Weak<dyn VoiceSink>),
+    Close(LegId),
+    /// The leg is on its way from another shard: keep its commands.
+    Await(LegId),
+    /// Hand the leg over to the shard with this index.
+    Move(LegId, usize),
+    /// An awaited leg has arrived. `None` if it no longer exists.
+    Adopt(LegId, Option<Box<Leg>>),
+    /// Close all legs, including those that are moving, and end the thread.
+    Stop,
+}
+
+impl Command {
+    /// The leg that a command addresses; `None` if the command contains the leg or addresses the shard.
+    pub(crate) fn leg(&self) -> Option<LegId> {
+        match self {
+            Self::Open(leg, ..)
+            | Self::OpenRelayed(leg, _)
+            | Self::Attach(leg, _)
+            | Self::Relayed(leg, _)
+            | Self::Early(leg)
+            | Self::Start(leg)
+            | Self::Update(leg, _)
+            | Self::Trust(leg, _)
+            | Self::Join(leg, _)
+            | Self::Leave(leg)
+            | Self::Echo(leg)
+            | Self::Play(leg, _)
+            | Self::Music(leg, _)
+            | Self::Fork(leg, _)
+            | Self::Dial(leg, _)
+            | Self::Signal(leg, ..)
+            | Self::SuppressNoise(leg)
+            | Self::SetTrack(leg, _)
+            | Self::Mute(leg, _)
+            | Self::Deafen(leg, _)
+            | Self::Record(leg, _)
+            | Self::Close(leg)
+            | Self::Await(leg)
+            | Self::Move(leg, _) => Some(*leg),
+            Self::Adopt(..) | Self::Stop => None,
+        }
+    }
+}

@@ -1,0 +1,122 @@
+use std::net::SocketAddr;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+
+use nix::sys::epoll::{EpollEvent, EpollTimeout};
+use tandem_rtp_proto::RtpPacket;
+
+use super::{ACTIVE_TIME, Engine};
+use crate::dropped::DropReason;
+use crate::leg::{LONGEST_PACKET, Received};
+use crate::media::MediaEvent;
+use crate::port_table::Token;
+
+/// Calls of `epoll_wait` in one slot at most.
+const MAX_POLLS: usize = 4;
+/// Packets discarded from an unused port at once: about as many as the kernel buffers.
+const MAX_DISCARDED: usize = 512;
+
+/// Reading sockets.
+impl Engine {
+    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
+    pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
+        let mut buffer = [0; LONGEST_PACKET];
+        let now = Instant::now();
+        for _ in 0..MAX_POLLS {
+            let Ok(count @ 1..) = self.table.epoll.wait(ready, EpollTimeout::ZERO) else {
+                return;
+            };
+            self.active_until = now + ACTIVE_TIME;
+            // A packet must not overtake the command that opens its leg.
+            self.take_commands(now);
+            for token in ready[..count].iter().map(Token::of) {
+                let Some(index) = self.table.leg(token.port) else {
+                    self.discard(token.port, &mut buffer, now);
+                    continue;
+                };
+                let sockets = self.legs[index]
+                    .as_ref()
+                    .and_then(|leg| leg.sockets.as_ref());
+                let Some((count, source)) =
+                    sockets.and_then(|sockets| sockets.receive(token.is_rtcp, &mut buffer))
+                else {
+                    continue;
+                };
+                match token.is_rtcp {
+                    true => self.receive_rtcp(index, &mut buffer[..count], source, now),
+                    false => {
+                        self.receive_rtp(index, &mut buffer[..count], source, now, is_punctual)
+                    }
+                }
+            }
+        }
+    }
+
+    /// Empties the socket of an ended call, so that the next call finds nothing in it.
+    fn discard(&mut self, port: u16, buffer: &mut [u8], now: Instant) {
+        let Some(socket) = self.table.socket(port) else {
+            return;
+        };
+        for _ in 0..MAX_DISCARDED {
+            let Some((count, source)) = socket.receive(buffer) else {
+                return;
+            };
+            if RtpPacket::parse(&buffer[..count]).is_ok() {
+                self.table.count_late(port, source, now);
+            }
+        }
+    }
+
+    fn receive_rtcp(&mut self, index: usize, octets: &mut [u8], source: SocketAddr, now: Instant) {
+        let Some(leg) = self.legs[index].as_mut() else {
+            return;
+        };
+        leg.receive_rtcp(octets, source, now);
+        if leg.take_return() {
+            self.events.media_event(leg.cookie, MediaEvent::Returned);
+        }
+    }
+
+    fn receive_rtp(
+        &mut self,
+        index: usize,
+        octets: &mut [u8],
+        source: SocketAddr,
+        now: Instant,
+        is_punctual: bool,
+    ) {
+        let Some(leg) = self.legs[index].as_mut() else {
+            return;
+        };
+        let received = leg.receive(octets, source, now, is_punctual);
+        if leg.take_return() {
+            let back = MediaEvent::Returned;
+            self.events.media_event(leg.cookie, back);
+        }
+        match received {
+            Received::KeepAlive => return,
+            Received::Dropped(reason) => return self.counters.drop_one(reason),
+            Received::OtherPayloadType(number) => {
+                let event = MediaEvent::OtherPayloadType(number);
+                self.events.media_event(leg.cookie, event);
+                return self.counters.drop_one(DropReason::PayloadType);
+            }
+            Received::FirstForeign => {
+                let event = MediaEvent::Foreign(source);
+                self.events.media_event(leg.cookie, event);
+                return self.counters.drop_one(DropReason::ForeignSource);
+            }
+            Received::Audio => {}
+            Received::NotReceiving => self.counters.dropped.add(DropReason::NotReceiving, 1),
+            Received::Digit(digit) => self
+                .events
+                .media_event(leg.cookie, MediaEvent::Digit(digit)),
+        }
+        if let Some(source) = leg.take_new_source() {
+            let latched = MediaEvent::Latched(source);
+            self.events.media_event(leg.cookie, latched);
+        }
+        self.counters.packets_in.fetch_add(1, Ordering::Relaxed);
+        self.open_rtcp(index, now);
+    }
+}

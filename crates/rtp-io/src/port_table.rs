@@ -1,0 +1,178 @@
+use std::collections::HashMap;
+use std::io;
+use std::net::{SocketAddr, UdpSocket};
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
+
+use ahash::RandomState;
+use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags};
+
+use crate::rtp_socket::RtpSocket;
+use crate::sockets::LegSockets;
+
+/// Packets that arrive within this time after the end of a call were already on their way.
+const IN_FLIGHT: Duration = Duration::from_millis(500);
+/// Late packets are counted until this time after the end of a call.
+const WATCH_TIME: Duration = Duration::from_millis(1500);
+
+/// The ports that a shard polls. An RTP socket stays here after its call, until the pool closes it.
+pub(crate) struct PortTable {
+    pub(crate) epoll: Epoll,
+    shard: usize,
+    ports: HashMap<u16, Entry, RandomState>,
+    /// Late packets that have not been reported yet, by port.
+    late: HashMap<u16, LatePackets, RandomState>,
+}
+
+struct Entry {
+    socket: Weak<RtpSocket>,
+    user: User,
+}
+
+#[derive(Clone, Copy)]
+enum User {
+    /// An index into the engine's legs.
+    Leg(usize),
+    Ended {
+        cookie: u64,
+        at: Instant,
+    },
+}
+
+/// Packets that arrived after the end of a call.
+pub(crate) struct LatePackets {
+    pub(crate) cookie: u64,
+    pub(crate) source: SocketAddr,
+    pub(crate) packets: u64,
+    report_at: Instant,
+}
+
+/// Identifies a socket in epoll.
+#[derive(Clone, Copy)]
+pub(crate) struct Token {
+    /// The RTP port.
+    pub(crate) port: u16,
+    pub(crate) is_rtcp: bool,
+}
+
+impl Token {
+    pub(crate) fn of(event: &EpollEvent) -> Self {
+        let [high, low, is_rtcp, ..] = event.data().to_be_bytes();
+        Self {
+            port: u16::from_be_bytes([high, low]),
+            is_rtcp: is_rtcp == 1,
+        }
+    }
+
+    fn event(self) -> EpollEvent {
+        let [high, low] = self.port.to_be_bytes();
+        let data = [high, low, self.is_rtcp.into(), 0, 0, 0, 0, 0];
+        EpollEvent::new(EpollFlags::EPOLLIN, u64::from_be_bytes(data))
+    }
+}
+
+impl PortTable {
+    pub(crate) fn new(shard: usize) -> io::Result<Self> {
+        Ok(Self {
+            epoll: Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?,
+            shard,
+            ports: HashMap::default(),
+            late: HashMap::default(),
+        })
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.ports.is_empty() && self.late.is_empty()
+    }
+
+    /// Assigns sockets to the leg at `index`.
+    pub(crate) fn insert(&mut self, sockets: &LegSockets, index: usize) {
+        let rtp = sockets.rtp();
+        let port = rtp.address.port();
+        if rtp.last_use().shard.replace(self.shard).is_none() {
+            self.poll(
+                &rtp.udp,
+                Token {
+                    port,
+                    is_rtcp: false,
+                },
+            );
+        }
+        self.poll_rtcp(sockets);
+        let (socket, user) = (Arc::downgrade(rtp), User::Leg(index));
+        self.ports.insert(port, Entry { socket, user });
+    }
+
+    pub(crate) fn poll_rtcp(&self, sockets: &LegSockets) {
+        if let Some(socket) = sockets.rtcp() {
+            let port = sockets.rtp().address.port();
+            self.poll(
+                socket,
+                Token {
+                    port,
+                    is_rtcp: true,
+                },
+            );
+        }
+    }
+
+    fn poll(&self, socket: &UdpSocket, token: Token) {
+        if let Err(error) = self.epoll.add(socket, token.event()) {
+            tracing::error!(%error, "a media socket cannot be added to epoll");
+        }
+    }
+
+    /// Stops polling the sockets of a leg that moves to another shard.
+    pub(crate) fn remove(&mut self, sockets: &LegSockets) {
+        let rtp = sockets.rtp();
+        self.ports.remove(&rtp.address.port());
+        rtp.last_use().shard = None;
+        for socket in sockets.rtcp().into_iter().chain([&rtp.udp]) {
+            // Fails only if the socket was never registered.
+            let _ = self.epoll.delete(socket);
+        }
+    }
+
+    /// Notes the end of the call on a port.
+    pub(crate) fn end(&mut self, port: u16, cookie: u64, at: Instant) {
+        if let Some(entry) = self.ports.get_mut(&port) {
+            entry.user = User::Ended { cookie, at };
+        }
+    }
+
+    /// The index of the leg on a port.
+    pub(crate) fn leg(&self, port: u16) -> Option<usize> {
+        match self.ports.get(&port)?.user {
+            User::Leg(index) => Some(index),
+            User::Ended { .. } => None,
+        }
+    }
+
+    pub(crate) fn socket(&self, port: u16) -> Option<Arc<RtpSocket>> {
+        self.ports.get(&port)?.socket.upgrade()
+    }
+
+    /// Counts an RTP packet on a port without a leg.
+    pub(crate) fn count_late(&mut self, port: u16, source: SocketAddr, now: Instant) {
+        if let Some(User::Ended { cookie, at }) = self.ports.get(&port).map(|entry| entry.user)
+            && (IN_FLIGHT..WATCH_TIME).contains(&(now - at))
+        {
+            let late = self.late.entry(port).or_insert(LatePackets {
+                cookie,
+                source,
+                packets: 0,
+                report_at: at + WATCH_TIME,
+            });
+            late.source = source;
+            late.packets += 1;
+        }
+    }
+
+    /// Forgets closed sockets, and takes the counts of late packets that are complete.
+    pub(crate) fn sweep(&mut self, now: Instant) -> impl Iterator<Item = LatePackets> {
+        self.ports
+            .retain(|_, entry| entry.socket.strong_count() > 0);
+        let complete = self.late.extract_if(move |_, late| late.report_at <= now);
+        complete.map(|(_, late)| late)
+    }
+}

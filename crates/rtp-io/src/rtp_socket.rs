@@ -1,0 +1,62 @@
+use std::io;
+use std::net::{SocketAddr, UdpSocket};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+/// A bound RTP port, which may serve one call after another.
+pub(crate) struct RtpSocket {
+    pub(crate) udp: UdpSocket,
+    pub(crate) address: SocketAddr,
+    /// Whether any packet has arrived since the port was last reserved.
+    pub(crate) has_received: AtomicBool,
+    last_use: Mutex<LastUse>,
+}
+
+/// The state that a call leaves to the next one on its socket.
+#[derive(Default)]
+pub(crate) struct LastUse {
+    /// The shard that polls the socket.
+    pub(crate) shard: Option<usize>,
+    /// The call's peer, and the end of the quarantine.
+    pub(crate) peer: Option<(SocketAddr, Instant)>,
+}
+
+impl RtpSocket {
+    pub(crate) fn bind(address: SocketAddr) -> io::Result<Self> {
+        Ok(Self {
+            udp: bind_nonblocking(address)?,
+            address,
+            has_received: AtomicBool::new(false),
+            last_use: Mutex::default(),
+        })
+    }
+
+    /// Reads one packet, and returns its length and source.
+    pub(crate) fn receive(&self, buffer: &mut [u8]) -> Option<(usize, SocketAddr)> {
+        let received = self.udp.recv_from(buffer).ok()?;
+        self.has_received.store(true, Ordering::Relaxed);
+        Some(received)
+    }
+
+    /// Binds the port above.
+    pub(crate) fn bind_rtcp(&self) -> io::Result<UdpSocket> {
+        bind_nonblocking(SocketAddr::new(self.address.ip(), self.address.port() + 1))
+    }
+
+    pub(crate) fn last_use(&self) -> MutexGuard<'_, LastUse> {
+        self.last_use.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether `source` was the peer of the previous call, whose quarantine has been cut short.
+    pub(crate) fn is_former_peer(&self, source: SocketAddr, now: Instant) -> bool {
+        let former = self.last_use().peer;
+        former.is_some_and(|(peer, until)| peer == source && now < until)
+    }
+}
+
+fn bind_nonblocking(address: SocketAddr) -> io::Result<UdpSocket> {
+    let socket = UdpSocket::bind(address)?;
+    socket.set_nonblocking(true)?;
+    Ok(socket)
+}
