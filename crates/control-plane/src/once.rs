@@ -1,8 +1,11 @@
 //! Idempotent commands: event ids that a repeated request has again, and the check that it is the same command.
 
+use std::collections::HashMap;
+use std::sync::Arc;
+
 use sha2::{Digest, Sha256};
 use tandem_model::{Auth, EventId, SealedPin, WebhookId, WebhookSpec};
-use tandem_provisioning::{Actor, Catalog, Command, Envelope, Event, Facts, decide};
+use tandem_provisioning::{Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, decide};
 
 use crate::{Vault, clock};
 
@@ -90,6 +93,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
+        Command::Apply(draft) => is_drafted(vault, draft, recorded),
         Command::All(commands) => {
             let first = commands.first();
             first.is_none_or(|command| may_have_led_to(vault, command, recorded))
@@ -101,6 +105,36 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             matches!(event, Event::DispatchRuleDeleted(gone) if gone == id)
         }
     }
+}
+
+/// Whether the draft wants each object as the envelope left it. The draft of a repeated request is made from the catalog
+/// after that envelope, so it has no deletions any more, and may be empty.
+fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
+    let wanted: HashMap<_, _> = draft.put.iter().map(|one| (one.id(), one)).collect();
+    let is_wanted = |event: &Event| {
+        let wanted = event.object_id().and_then(|id| wanted.get(&id).copied());
+        match (wanted.cloned(), event.object()) {
+            (Some(mut wanted), Some(mut recorded)) => {
+                take_secret(vault, &mut wanted) == take_secret(vault, &mut recorded)
+                    && wanted.same_settings(&recorded)
+            }
+            (wanted, recorded) => wanted.is_none() && recorded.is_none(),
+        }
+    };
+    wanted.is_empty() || recorded.events.iter().all(is_wanted)
+}
+
+/// Removes and opens an object's password or PIN.
+fn take_secret(vault: &Vault, object: &mut Object) -> Option<String> {
+    let auth = match object {
+        Object::InboundTrunk(trunk) => &mut Arc::make_mut(trunk).spec.auth,
+        Object::OutboundTrunk(trunk) => &mut Arc::make_mut(trunk).spec.auth,
+        Object::DispatchRule(rule) => {
+            return vault.open_pin(&Arc::make_mut(rule).spec.pin.take()?).ok();
+        }
+        Object::CountryRoute(_) | Object::Webhook(_) => return None,
+    };
+    vault.open(&auth.password.take()?).ok()
 }
 
 /// Searches all events, because the first webhook's event comes after that of its signing key.

@@ -12,6 +12,8 @@ use tandem_model::{
     SealedPin, SipTransport, TrunkId, WebhookId, WebhookKey, WebhookSpec,
 };
 
+use crate::Draft;
+
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Command {
@@ -59,6 +61,8 @@ pub enum Command {
     ReplaceWebhook(WebhookId, Box<WebhookSpec>),
     /// Removes a webhook.
     DeleteWebhook(WebhookId),
+    /// Stores and deletes many objects; refused with the first problem that [`crate::plan`] finds.
+    Apply(Box<Draft>),
     /// Several commands in order: all are accepted, or none.
     All(Vec<Command>),
 }

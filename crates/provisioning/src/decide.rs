@@ -1,6 +1,7 @@
 mod follow;
 mod inbound;
 mod outbound;
+pub(crate) mod plan;
 mod route;
 mod routing;
 mod rule;
@@ -70,6 +71,10 @@ fn all_events_of(
         return Ok(events);
     }
     let mut events = events_of(catalog, command, facts)?;
+    // A draft states its rules completely, so no rule follows a trunk.
+    if matches!(command, Command::Apply(_)) {
+        return Ok(events);
+    }
     let followers = events
         .iter()
         .flat_map(|event| follow::rules(catalog, event, facts.recorded_at));
@@ -123,6 +128,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         }
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
+        Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::All(_) => all_events_of(catalog, command, facts),
     }
 }

@@ -7,6 +7,8 @@ use tandem_model::{
 
 use crate::Actor;
 
+use crate::{Object, ObjectId};
+
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Event {
@@ -45,7 +47,7 @@ pub enum Event {
 }
 
 /// The object that an event creates or changes, in its new state.
-enum Object<'a> {
+enum ObjectRef<'a> {
     InboundTrunk(&'a Arc<InboundTrunk>),
     OutboundTrunk(&'a Arc<OutboundTrunk>),
     DispatchRule(&'a Arc<DispatchRule>),
@@ -57,7 +59,7 @@ impl Event {
     /// The inbound trunk that the event creates or changes.
     #[must_use]
     pub fn inbound_trunk(&self) -> Option<&Arc<InboundTrunk>> {
-        let Object::InboundTrunk(trunk) = self.object()? else {
+        let ObjectRef::InboundTrunk(trunk) = self.object_ref()? else {
             return None;
         };
         Some(trunk)
@@ -66,7 +68,7 @@ impl Event {
     /// The outbound trunk that the event creates or changes.
     #[must_use]
     pub fn outbound_trunk(&self) -> Option<&Arc<OutboundTrunk>> {
-        let Object::OutboundTrunk(trunk) = self.object()? else {
+        let ObjectRef::OutboundTrunk(trunk) = self.object_ref()? else {
             return None;
         };
         Some(trunk)
@@ -75,7 +77,7 @@ impl Event {
     /// The dispatch rule that the event creates or changes.
     #[must_use]
     pub fn dispatch_rule(&self) -> Option<&Arc<DispatchRule>> {
-        let Object::DispatchRule(rule) = self.object()? else {
+        let ObjectRef::DispatchRule(rule) = self.object_ref()? else {
             return None;
         };
         Some(rule)
@@ -84,7 +86,7 @@ impl Event {
     /// The routing table entry that the event creates or changes.
     #[must_use]
     pub fn country_route(&self) -> Option<&Arc<CountryRoute>> {
-        let Object::CountryRoute(route) = self.object()? else {
+        let ObjectRef::CountryRoute(route) = self.object_ref()? else {
             return None;
         };
         Some(route)
@@ -93,26 +95,51 @@ impl Event {
     /// The webhook that the event creates or changes.
     #[must_use]
     pub fn webhook(&self) -> Option<&Arc<Webhook>> {
-        let Object::Webhook(webhook) = self.object()? else {
+        let ObjectRef::Webhook(webhook) = self.object_ref()? else {
             return None;
         };
         Some(webhook)
     }
 
-    fn object(&self) -> Option<Object<'_>> {
+    /// The object that the event creates or changes, in its new state.
+    #[must_use]
+    pub fn object(&self) -> Option<Object> {
+        Some(match self.object_ref()? {
+            ObjectRef::InboundTrunk(trunk) => Object::InboundTrunk(Arc::clone(trunk)),
+            ObjectRef::OutboundTrunk(trunk) => Object::OutboundTrunk(Arc::clone(trunk)),
+            ObjectRef::DispatchRule(rule) => Object::DispatchRule(Arc::clone(rule)),
+            ObjectRef::CountryRoute(route) => Object::CountryRoute(Arc::clone(route)),
+            ObjectRef::Webhook(webhook) => Object::Webhook(Arc::clone(webhook)),
+        })
+    }
+
+    /// The object that the event creates, changes or deletes; `None` for a setting of the whole cluster.
+    #[must_use]
+    pub fn object_id(&self) -> Option<ObjectId> {
+        Some(match (self, self.object()) {
+            (Self::InboundTrunkDeleted(id), _) => ObjectId::InboundTrunk(id.clone()),
+            (Self::OutboundTrunkDeleted(id), _) => ObjectId::OutboundTrunk(id.clone()),
+            (Self::DispatchRuleDeleted(id), _) => ObjectId::DispatchRule(id.clone()),
+            (Self::CountryRouteDeleted(destination), _) => ObjectId::CountryRoute(*destination),
+            (Self::WebhookDeleted(id), _) => ObjectId::Webhook(id.clone()),
+            (_, object) => object?.id(),
+        })
+    }
+
+    fn object_ref(&self) -> Option<ObjectRef<'_>> {
         Some(match self {
             Self::InboundTrunkCreated(trunk) | Self::InboundTrunkUpdated(trunk) => {
-                Object::InboundTrunk(trunk)
+                ObjectRef::InboundTrunk(trunk)
             }
             Self::OutboundTrunkCreated(trunk) | Self::OutboundTrunkUpdated(trunk) => {
-                Object::OutboundTrunk(trunk)
+                ObjectRef::OutboundTrunk(trunk)
             }
             Self::DispatchRuleCreated(rule) | Self::DispatchRuleUpdated(rule) => {
-                Object::DispatchRule(rule)
+                ObjectRef::DispatchRule(rule)
             }
-            Self::CountryRouteSet(route) => Object::CountryRoute(route),
+            Self::CountryRouteSet(route) => ObjectRef::CountryRoute(route),
             Self::WebhookCreated(webhook) | Self::WebhookUpdated(webhook) => {
-                Object::Webhook(webhook)
+                ObjectRef::Webhook(webhook)
             }
             Self::InboundTrunkDeleted(_)
             | Self::OutboundTrunkDeleted(_)

@@ -9,9 +9,11 @@ mod catalog;
 mod claims;
 mod command;
 mod decide;
+mod draft;
 mod event;
 mod merge;
 mod numbers;
+mod object;
 mod refusal;
 pub mod texts;
 mod validate;
@@ -22,7 +24,10 @@ pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate,
     RoutingRuleUpdate, RuleSwitches, TrunkTermsUpdate,
 };
+pub use decide::plan::{Plan, Problem, plan};
 pub use decide::{Facts, decide};
+pub use draft::Draft;
 pub use event::{Envelope, Event};
+pub use object::{Object, ObjectId};
 pub use refusal::Refusal;
 pub use validate::{check_call, check_inline_trunk};

@@ -55,12 +55,19 @@ pub(crate) fn replace_prefix(numbers: &mut [PhoneNumber], prefix: &str) {
 
 /// The international prefix that all these trunks share; empty if they differ.
 pub(crate) fn common_prefix<'a>(catalog: &'a Catalog, trunks: &[TrunkId]) -> &'a str {
-    let mut prefixes = trunks.iter().map(|id| {
-        let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.terms);
-        let outbound = || catalog.outbound_trunk(id).map(|trunk| &trunk.spec.terms);
-        let terms = inbound.or_else(outbound);
-        international_prefix(terms.and_then(|terms| terms.as_deref()))
-    });
+    shared_prefix(trunks.iter().map(|id| trunk_prefix(catalog, id)))
+}
+
+/// The international prefix of a trunk of either direction; empty for a missing trunk.
+pub(crate) fn trunk_prefix<'a>(catalog: &'a Catalog, id: &TrunkId) -> &'a str {
+    let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.terms);
+    let outbound = || catalog.outbound_trunk(id).map(|trunk| &trunk.spec.terms);
+    let terms = inbound.or_else(outbound);
+    international_prefix(terms.and_then(|terms| terms.as_deref()))
+}
+
+/// Empty unless all prefixes are equal.
+pub(crate) fn shared_prefix<'a>(mut prefixes: impl Iterator<Item = &'a str>) -> &'a str {
     let first = prefixes.next().unwrap_or_default();
     match prefixes.all(|prefix| prefix == first) {
         true => first,

@@ -18,12 +18,7 @@ pub(super) fn create(
     random: u128,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
-    check_webhook(spec)?;
-    check_token(spec)?;
-    if catalog.webhooks().len() >= MAX_WEBHOOKS {
-        let text = format!("{MAX_WEBHOOKS} webhooks is the maximum: delete one first");
-        return Err(Refusal::invalid("url", text));
-    }
+    check_new(catalog, spec)?;
     let key = match (catalog.webhook_key(), key) {
         (Some(_), _) => None,
         (None, Some(key)) => Some(Event::WebhookKeySet(Arc::new(key.clone()))),
@@ -38,6 +33,17 @@ pub(super) fn create(
         spec: spec.clone(),
     }));
     Ok(key.into_iter().chain([created]).collect())
+}
+
+/// Checks a webhook that the catalog does not contain.
+pub(super) fn check_new(catalog: &Catalog, spec: &WebhookSpec) -> Result<(), Refusal> {
+    check_webhook(spec)?;
+    check_token(spec)?;
+    if catalog.webhooks().len() >= MAX_WEBHOOKS {
+        let text = format!("{MAX_WEBHOOKS} webhooks is the maximum: delete one first");
+        return Err(Refusal::invalid("url", text));
+    }
+    Ok(())
 }
 
 pub(super) fn replace(

@@ -66,7 +66,11 @@ pub(super) fn check_mappings(rules: &HeaderRules) -> Result<(), Refusal> {
 /// Checks the headers of a routing rule: the fixed ones, and the names of the mapped ones.
 pub(crate) fn check_rule(rules: &HeaderRules) -> Result<(), Refusal> {
     check_literal("headers", &rules.literal)?;
-    for name in rules.to_attributes.keys() {
+    for name in rules
+        .to_attributes
+        .keys()
+        .chain(rules.from_attributes.values())
+    {
         check_name(name).map_err(|fault| {
             Refusal::invalid(
                 "headersToAttributes",

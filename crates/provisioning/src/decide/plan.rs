@@ -1,0 +1,189 @@
+//! Decides many objects at once.
+
+use std::collections::HashSet;
+use std::slice;
+use std::sync::Arc;
+
+use tandem_model::{Timestamp, TrunkId};
+
+use super::{stamps, webhook};
+use crate::validate::{
+    check_auth, check_inbound, check_outbound, check_route, check_rule, check_rule_claims,
+    check_rule_headers, check_trunk_claims, wait_policy,
+};
+use crate::{Catalog, Draft, Event, Object, Refusal, texts};
+
+/// The changes that a [`Draft`] needs.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    /// The deletions, then the created and changed objects in the order of the draft.
+    pub events: Vec<Event>,
+    /// The catalog after the events, still with its former revision.
+    pub catalog: Catalog,
+}
+
+/// An object of a [`Draft`] that cannot be stored.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Problem {
+    /// The position in [`Draft::put`].
+    pub index: usize,
+    /// The object's first mistake. Of two drafted objects in conflict, the later one is refused.
+    pub refusal: Refusal,
+}
+
+/// Finds the events that give the catalog the objects of a draft.
+///
+/// Only the final state must be free of conflicts, so two trunks may swap their numbers. References to trunks are not
+/// checked: stored rules outlive their trunks, and a rollback must be able to restore them.
+///
+/// # Errors
+/// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
+pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
+    let mut plan = Plan {
+        events: Vec::new(),
+        catalog: catalog.clone(),
+    };
+    for id in &draft.delete {
+        if plan.catalog.object(id).is_some() {
+            plan.push(id.clone().deleted());
+        }
+    }
+    let mut problems = Vec::new();
+    let mut changed = Vec::new();
+    let mut seen = HashSet::new();
+    for (index, object) in draft.put.iter().enumerate() {
+        let id = object.id();
+        let stored = plan.catalog.object(&id);
+        if !seen.insert(id.clone()) {
+            let refusal = Refusal::invalid("id", format!("{id} is defined twice: remove one"));
+            problems.push(Problem { index, refusal });
+        } else if !stored.as_ref().is_some_and(|old| old.same_settings(object)) {
+            // All changed objects release their claims before the first one makes its new claims.
+            plan.catalog.apply_events(&[id.deleted()]);
+            changed.push((index, object, stored.map(|old| old.stamps())));
+        }
+    }
+    for (index, object, before) in changed {
+        if let Err(refusal) = check(&plan.catalog, object) {
+            problems.push(Problem { index, refusal });
+            continue;
+        }
+        let object = object.clone().with_stamps(stamps(before, now));
+        plan.push(match before {
+            Some(_) => object.updated(),
+            None => object.created(),
+        });
+    }
+    problems.is_empty().then_some(plan).ok_or(problems)
+}
+
+impl Plan {
+    fn push(&mut self, event: Event) {
+        self.catalog.apply_events(slice::from_ref(&event));
+        self.events.push(event);
+    }
+}
+
+/// The events of [`crate::Command::Apply`].
+pub(super) fn events(
+    catalog: &Catalog,
+    draft: &Draft,
+    now: Timestamp,
+) -> Result<Vec<Event>, Refusal> {
+    if draft.needs_webhook_key(catalog) {
+        return Err(Refusal::invalid("key", texts::WEBHOOK_KEY_MISSING));
+    }
+    let plan = plan(catalog, draft, now).map_err(|mut problems| problems.swap_remove(0).refusal)?;
+    let key = draft.webhook_key.clone();
+    let key = key.filter(|_| catalog.webhook_key().is_none());
+    let key = key.map(|key| Event::WebhookKeySet(Arc::from(key)));
+    Ok(key.into_iter().chain(plan.events).collect())
+}
+
+/// Checks an object against a catalog that does not contain it.
+fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
+    match object {
+        Object::InboundTrunk(trunk) => {
+            check_trunk_id(catalog, &trunk.id)?;
+            check_inbound(&trunk.spec)?;
+            check_auth(&trunk.spec.auth)?;
+            check_trunk_claims(catalog, Some(&trunk.id), &trunk.spec)
+        }
+        Object::OutboundTrunk(trunk) => {
+            check_trunk_id(catalog, &trunk.id)?;
+            check_outbound(&trunk.spec)?;
+            check_auth(&trunk.spec.auth)
+        }
+        Object::DispatchRule(rule) => {
+            check_rule(&rule.spec)?;
+            wait_policy(&rule.spec.attributes)?;
+            if let Some(terms) = &rule.spec.terms {
+                check_rule_headers(&terms.headers)?;
+            }
+            check_rule_claims(catalog, Some(&rule.id), &rule.spec)
+        }
+        Object::CountryRoute(route) => check_route(route.destination, &route.spec),
+        Object::Webhook(one) => webhook::check_new(catalog, &one.spec),
+    }
+}
+
+fn check_trunk_id(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+    if catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none() {
+        return Ok(());
+    }
+    let text = format!("a trunk of the other direction has the id {id}: choose another id");
+    Err(Refusal::invalid("id", text))
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::{InboundTrunk, InboundTrunkSpec, PhoneNumber, Revision, Stamps};
+
+    use super::*;
+
+    fn trunk(id: &str, number: &str) -> Object {
+        Object::InboundTrunk(Arc::new(InboundTrunk {
+            id: TrunkId::try_new(id).unwrap(),
+            stamps: Stamps::default(),
+            spec: InboundTrunkSpec {
+                numbers: vec![PhoneNumber::new(number)],
+                ..InboundTrunkSpec::default()
+            },
+        }))
+    }
+
+    /// Plans against a catalog in which `a` has +1 and `b` has +2.
+    fn planned(put: &[(&str, &str)], delete: &[&str]) -> Result<Plan, Vec<Problem>> {
+        let stored = [trunk("a", "+1"), trunk("b", "+2")].map(Object::created);
+        let draft = Draft {
+            put: put.iter().map(|(id, number)| trunk(id, number)).collect(),
+            delete: delete.iter().map(|id| trunk(id, "").id()).collect(),
+            webhook_key: None,
+        };
+        let catalog = Catalog::restored(Revision(1), stored);
+        plan(&catalog, &draft, Timestamp::default())
+    }
+
+    #[test]
+    fn trunks_swap_numbers() {
+        let plan = planned(&[("a", "+2"), ("b", "+1")], &[]).unwrap();
+        let swapped = [trunk("a", "+2"), trunk("b", "+1")];
+        assert_eq!(plan.events, swapped.map(Object::updated));
+    }
+
+    #[test]
+    fn deleted_trunk_releases_its_number() {
+        let plan = planned(&[("c", "+1"), ("b", "+2")], &["a", "missing"]).unwrap();
+        let expected = [trunk("a", "").id().deleted(), trunk("c", "+1").created()];
+        assert_eq!(plan.events, expected);
+    }
+
+    #[test]
+    fn every_problem_is_reported() {
+        let put = [("c", "+3"), ("c", "+4"), ("d", "+3"), ("e", "+1")];
+        let problems = planned(&put, &[]).unwrap_err();
+        let indexes: Vec<_> = problems.iter().map(|problem| problem.index).collect();
+        assert_eq!(indexes, [1, 2, 3]);
+        assert!(matches!(&problems[2].refusal, Refusal::Conflict { other, .. } if other == "a"));
+    }
+}

@@ -1,0 +1,69 @@
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use tandem_model::{TrunkId, WebhookKey, international_prefix};
+
+use crate::numbers::{replace_prefix, shared_prefix, trunk_prefix};
+use crate::{Catalog, Object, ObjectId};
+
+/// The wanted state of some objects. [`crate::plan`] finds the events that lead there.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Draft {
+    /// Objects to store under their ids, with exactly these settings. Their times are ignored.
+    pub put: Vec<Object>,
+    /// Objects to remove. Deleting a missing object succeeds.
+    pub delete: Vec<ObjectId>,
+    /// The signing keys for the first webhook; ignored if the catalog has some.
+    pub webhook_key: Option<Box<WebhookKey>>,
+}
+
+impl Draft {
+    /// Gives objects that a person wrote the form in which other commands store them: numbers have `+` in place of the
+    /// international prefix, and rules have media options.
+    pub fn normalize(&mut self, catalog: &Catalog) {
+        let trunks = self.put.iter_mut().filter_map(normalize_trunk);
+        let prefixes: HashMap<TrunkId, Box<str>> = trunks.collect();
+        for object in &mut self.put {
+            let Object::DispatchRule(rule) = object else {
+                continue;
+            };
+            let spec = &mut Arc::make_mut(rule).spec;
+            let trunks = spec.scope.trunk_ids.iter();
+            let prefix = shared_prefix(trunks.map(|id| match prefixes.get(id) {
+                Some(drafted) => &**drafted,
+                None => trunk_prefix(catalog, id),
+            }));
+            replace_prefix(&mut spec.scope.numbers, prefix);
+            replace_prefix(&mut spec.scope.inbound_numbers, prefix);
+            spec.media.get_or_insert_default();
+        }
+    }
+
+    /// Whether the draft has the catalog's first webhook, and still lacks [`Self::webhook_key`].
+    #[must_use]
+    pub fn needs_webhook_key(&self, catalog: &Catalog) -> bool {
+        self.webhook_key.is_none()
+            && catalog.webhook_key().is_none()
+            && self.put.iter().any(|one| matches!(one, Object::Webhook(_)))
+    }
+}
+
+/// Returns the trunk's id and international prefix; `None` for other objects.
+fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
+    match object {
+        Object::InboundTrunk(trunk) => {
+            let trunk = Arc::make_mut(trunk);
+            let prefix = international_prefix(trunk.spec.terms.as_deref());
+            replace_prefix(&mut trunk.spec.numbers, prefix);
+            replace_prefix(&mut trunk.spec.allowed_numbers, prefix);
+            Some((trunk.id.clone(), prefix.into()))
+        }
+        Object::OutboundTrunk(trunk) => {
+            let trunk = Arc::make_mut(trunk);
+            let prefix = international_prefix(trunk.spec.terms.as_deref());
+            replace_prefix(&mut trunk.spec.numbers, prefix);
+            Some((trunk.id.clone(), prefix.into()))
+        }
+        Object::DispatchRule(_) | Object::CountryRoute(_) | Object::Webhook(_) => None,
+    }
+}
