@@ -19,6 +19,7 @@ use crate::auth::Grant;
 use crate::context::Context;
 use crate::egress::Recordings;
 use crate::forward::forwarder::Forwarder;
+use crate::videosdk::SigningKeyGenerator;
 use crate::{ApiError, Code, targets};
 
 /// How long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -33,6 +34,7 @@ pub struct Api {
     pub(crate) recordings: Recordings,
     pub(crate) capture: Capture,
     pub(crate) webhooks: Webhooks,
+    pub(crate) signing_keys: SigningKeyGenerator,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,
     pub(crate) wait_timeout: Duration,

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! servers     http  grpc               Twirp and gRPC call the same methods, by the table in `methods.rs`
-//! protocols   livekit  signal  agents  egress  admin  videosdk  webhooks
+//! protocols   livekit  signal  agents  egress  admin  objects  videosdk  webhooks
 //! cluster     forward                  requests that another node has to serve
 //! shared      api  call  context  auth  error
 //! ```
@@ -25,6 +25,7 @@ mod grpc;
 mod http;
 mod livekit;
 mod methods;
+mod objects;
 mod request;
 mod serve;
 mod signal;

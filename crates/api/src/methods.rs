@@ -182,6 +182,8 @@ methods! {
         AnyNode "ListCalls" => list_calls,
         AnyNode "GetCall" => get_call,
         AnyNode "TraceCall" => trace_call,
+        Leader "Apply" => apply,
+        AnyNode "Export" => export,
         Leader "SetCountryRoute" => set_country_route,
         AnyNode "ListCountryRoutes" => list_country_routes,
         AnyNode "ListTrunkHealth" => list_trunk_health,

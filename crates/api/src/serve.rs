@@ -42,7 +42,7 @@ use crate::methods::Services;
 use crate::request::RequestLimits;
 use crate::signal::{IceServers, Signal};
 use crate::tls::accept_all;
-use crate::videosdk::{VideoSdk, VideoSdkKeys};
+use crate::videosdk::{SigningKeyGenerator, VideoSdk, VideoSdkKeys};
 use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
 
 /// The interval of keep-alive pings on gRPC connections.
@@ -288,6 +288,7 @@ fn new_api(
         capture: config.capture.clone(),
 
         webhooks: notifier.webhooks.clone(),
+        signing_keys: SigningKeyGenerator::default(),
         wait_timeout: options.wait_timeout,
         refused: config
             .refused

@@ -4,7 +4,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
 use tandem_model::SipTransport;
-use tandem_provisioning::{Catalog, Command};
+use tandem_provisioning::{Catalog, Command, Object};
 use tandem_sip_proto::{RefusedNetworks, Transport, Uri};
 
 use crate::ApiError;
@@ -23,6 +23,10 @@ pub(crate) fn check(
             .iter()
             .try_for_each(|one| check(one, catalog, refused));
     }
+    if let Command::Apply(draft) = command {
+        let mut objects = draft.put.iter();
+        return objects.try_for_each(|one| check_object(one, catalog, refused));
+    }
     if let Command::CreateOutboundTrunk(spec) | Command::ReplaceOutboundTrunk(_, spec) = command {
         return check_address(&spec.address, spec.transport, refused);
     }
@@ -37,6 +41,25 @@ pub(crate) fn check(
         });
     }
     Ok(())
+}
+
+/// Refuses an outbound trunk with such an address, unless it is already stored with it.
+///
+/// # Errors
+/// As [`check`].
+pub(crate) fn check_object(
+    object: &Object,
+    catalog: &Catalog,
+    refused: &RefusedNetworks,
+) -> Result<(), ApiError> {
+    let Object::OutboundTrunk(trunk) = object else {
+        return Ok(());
+    };
+    let (address, transport) = (&trunk.spec.address, trunk.spec.transport);
+    match catalog.outbound_trunk(&trunk.id) {
+        Some(old) if old.spec.address == *address && old.spec.transport == transport => Ok(()),
+        Some(_) | None => check_address(address, transport, refused),
+    }
 }
 
 fn check_address(

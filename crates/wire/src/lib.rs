@@ -5,6 +5,7 @@
 //! is in `tandem-consensus`.
 
 mod canonical;
+pub mod document;
 mod dtmf;
 mod json;
 pub mod well_known;

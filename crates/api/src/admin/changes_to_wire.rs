@@ -58,7 +58,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
     }
 }
 
-fn webhook(webhook: &Webhook) -> wire::Webhook {
+pub(crate) fn webhook(webhook: &Webhook) -> wire::Webhook {
     let url = webhook.spec.url.without_tokens();
     let events = webhook.spec.events.iter();
     wire::Webhook {

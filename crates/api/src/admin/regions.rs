@@ -173,7 +173,7 @@ impl Api {
 }
 
 /// A country route in a response.
-pub(super) fn country_route(route: &CountryRoute) -> wire::CountryRoute {
+pub(crate) fn country_route(route: &CountryRoute) -> wire::CountryRoute {
     let regions = route.spec.regions.iter();
     wire::CountryRoute {
         country: route.destination.to_string(),
@@ -188,7 +188,7 @@ fn name(region: Option<&Region>) -> String {
     region.map(ToString::to_string).unwrap_or_default()
 }
 
-fn destination(text: &str) -> Result<Destination, ApiError> {
+pub(crate) fn destination(text: &str) -> Result<Destination, ApiError> {
     Destination::try_new(text).map_err(|_| {
         let text = format!(
             "country: {text:?} is not an ISO 3166-1 alpha-2 code such as \"DE\", or \"default\""
@@ -197,13 +197,13 @@ fn destination(text: &str) -> Result<Destination, ApiError> {
     })
 }
 
-fn regions(texts: &[String]) -> Result<Vec<Region>, ApiError> {
+pub(crate) fn regions(texts: &[String]) -> Result<Vec<Region>, ApiError> {
     let regions = texts.iter().map(|text| Region::try_new(text));
     let regions: Result<_, _> = regions.collect();
     regions.map_err(|error| ApiError::invalid(format!("regions: {error}")).with("field", "regions"))
 }
 
-fn policy(word: &str) -> Result<RoutePolicy, ApiError> {
+pub(crate) fn policy(word: &str) -> Result<RoutePolicy, ApiError> {
     let known = [RoutePolicy::FallBack, RoutePolicy::NeverLeave];
     let named = known.into_iter().find(|policy| policy.as_str() == word);
     let named = named.or_else(|| word.is_empty().then(RoutePolicy::default));

@@ -9,9 +9,17 @@ const MAX_WARNINGS: usize = 4;
 const LONGEST_NAME: usize = 64;
 
 impl Api {
-    /// Lists the agents of a rule that have no worker, and its sounds that this node does not have. Also logs them,
-    /// because LiveKit's SDKs do not show headers.
+    /// Logs and returns the warnings of a rule: LiveKit's SDKs do not show headers.
     pub(crate) fn warn_about(&self, rule: &DispatchRule) -> Vec<String> {
+        let warnings = self.rule_warnings(rule);
+        for warning in &warnings {
+            tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
+        }
+        warnings
+    }
+
+    /// Lists the agents of a rule that have no worker, and its sounds that this node does not have.
+    pub(crate) fn rule_warnings(&self, rule: &DispatchRule) -> Vec<String> {
         let policy = WaitPolicy::of(&rule.spec.attributes)
             .ok()
             .flatten()
@@ -59,15 +67,11 @@ impl Api {
             "recording has no effect while rooms.backend is \"livekit\": use room_config.egress"
                 .to_owned()
         });
-        let warnings: Vec<_> = agents
+        agents
             .chain(sounds)
             .chain(recording)
             .take(MAX_WARNINGS)
-            .collect();
-        for warning in &warnings {
-            tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
-        }
-        warnings
+            .collect()
     }
 }
 

@@ -19,6 +19,8 @@ use crate::error::Applied;
 
 /// The default time limit for finding a node that decides a request.
 pub(crate) const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
+/// More time for each whole KiB of a request, as the leader needs longer for thousands of objects.
+const TIME_PER_KIB: Duration = Duration::from_millis(20);
 /// The pause between two tries, and between two checks whether another node leads.
 const FORWARD_BACKOFF: Duration = Duration::from_millis(50);
 
@@ -62,7 +64,8 @@ impl Forwarder {
         if call.context.is_forwarded {
             return Err(first);
         }
-        retry_until_decided(self.timeout, first, || async {
+        let kib = u32::try_from(call.body.len() >> 10).unwrap_or(u32::MAX);
+        retry_until_decided(self.timeout + TIME_PER_KIB * kib, first, || async {
             match self.plane.leader() {
                 Leader::Nobody => Err(ApiError::not_applied(
                     "the cluster has no leader at the moment",

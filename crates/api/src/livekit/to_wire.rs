@@ -418,7 +418,7 @@ fn transport(transport: SipTransport) -> i32 {
     }
 }
 
-fn include(include: IncludeHeaders) -> i32 {
+pub(crate) fn include(include: IncludeHeaders) -> i32 {
     match include {
         IncludeHeaders::None => wire::SipHeaderOptions::SipNoHeaders.into(),
         IncludeHeaders::X => wire::SipHeaderOptions::SipXHeaders.into(),

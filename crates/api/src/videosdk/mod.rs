@@ -38,3 +38,5 @@ pub(crate) use request::SERVICE;
 pub(crate) use service::VideoSdk;
 pub(crate) use webhooks::payload::call_event;
 pub(crate) use webhooks::receivers::CatalogReceivers;
+pub(crate) use webhooks::signer::SigningKeyGenerator;
+pub(crate) use webhooks::webhook_spec;

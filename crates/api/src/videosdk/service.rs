@@ -1,5 +1,4 @@
 use super::auth::VideoSdkKeys;
-use super::webhooks::signer::SigningKeyGenerator;
 use crate::Api;
 
 /// The state of VideoSDK's API.
@@ -7,16 +6,11 @@ use crate::Api;
 pub(crate) struct VideoSdk {
     pub(crate) api: Api,
     pub(super) keys: VideoSdkKeys,
-    pub(super) signing_keys: SigningKeyGenerator,
 }
 
 impl VideoSdk {
     /// VideoSDK's API for tokens of these keys.
     pub(crate) fn new(api: Api, keys: VideoSdkKeys) -> Self {
-        Self {
-            api,
-            keys,
-            signing_keys: SigningKeyGenerator::default(),
-        }
+        Self { api, keys }
     }
 }

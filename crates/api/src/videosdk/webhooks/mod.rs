@@ -24,7 +24,7 @@ impl VideoSdk {
         let key = match self.api.plane.catalog().webhook_key() {
             Some(_) => None,
             None => Some(Box::new(
-                self.signing_keys.key(self.api.plane.vault()).await?,
+                self.api.signing_keys.key(self.api.plane.vault()).await?,
             )),
         };
         let command = Command::CreateWebhook(spec, key);
@@ -94,14 +94,23 @@ fn spec(vault: &Vault, body: &[u8]) -> Result<WebhookSpec, ApiError> {
     let events = parse_each("events", fields.texts("events")?, WebhookEvent::try_new)?;
     let events =
         events.ok_or_else(|| wrong("events", "is required: send an array of event names"))?;
+    Ok(webhook_spec(vault, &url, events))
+}
+
+/// The settings of a webhook, with the tokens of its URL sealed.
+pub(crate) fn webhook_spec(
+    vault: &Vault,
+    url: &WebhookUrl,
+    events: Vec<WebhookEvent>,
+) -> WebhookSpec {
     let shown = url.without_tokens();
     // A URL copied from a response has no tokens.
-    let has_tokens = shown != url && !url.lacks_token();
-    Ok(WebhookSpec {
+    let has_tokens = shown != *url && !url.lacks_token();
+    WebhookSpec {
         sealed_url: has_tokens.then(|| vault.seal_webhook_url(url.as_str())),
         url: shown,
         events,
-    })
+    }
 }
 
 fn webhook_id(text: &str) -> Result<WebhookId, ApiError> {

@@ -27,7 +27,7 @@ impl SigningKeyGenerator {
     ///
     /// # Errors
     /// `internal` if the system has no randomness.
-    pub(super) async fn key(&self, vault: &Vault) -> Result<WebhookKey, ApiError> {
+    pub(crate) async fn key(&self, vault: &Vault) -> Result<WebhookKey, ApiError> {
         let fault = |text: String| {
             ApiError::new(
                 Code::Internal,

@@ -1,0 +1,159 @@
+//! Declarative changes: many objects in one revision, and the export of all objects.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use tandem_control_plane::Vault;
+use tandem_model::Revision;
+use tandem_provisioning::{Catalog, Command, Draft, Event, Object, Refusal};
+use tandem_wire::admin as wire;
+
+use crate::auth::Grant;
+use crate::context::Context;
+use crate::objects::problems::problem;
+use crate::objects::{change, to_wire};
+use crate::{Answer, Api, ApiError, Code};
+
+/// The most warnings in a response.
+const MAX_WARNINGS: usize = 20;
+
+impl Api {
+    pub(crate) async fn apply(
+        &self,
+        context: &Context,
+        request: wire::ApplyRequest,
+    ) -> Result<Answer<wire::ApplyResponse>, ApiError> {
+        // Also for a dry run, whose plan reveals whether a guessed password is the stored one.
+        context.caller.check(Grant::SipAdmin)?;
+        let mut context = context.with_comment(&request.comment)?;
+        let expected = request.expected_revision.map(Revision);
+        context.expected_revision = expected.or(context.expected_revision);
+        let catalog = self.plane.catalog();
+        self.check_expected(&context, catalog.revision())?;
+        let (base, message) = (Arc::clone(&catalog), request.draft.unwrap_or_default());
+        let planned = self.on_blocking_thread(move |api| api.plan_draft(&base, message));
+        let (mut draft, plan) = planned.await??;
+        let (drafted, warnings) = (draft.put.len(), self.draft_warnings(&draft));
+        let (revision, events) = if request.dry_run {
+            (catalog.revision(), plan.events)
+        } else {
+            check_deletions(&draft, request.max_deletions)?;
+            if draft.needs_webhook_key(&catalog) {
+                let key = self.signing_keys.key(self.plane.vault()).await?;
+                draft.webhook_key = Some(Box::new(key));
+            }
+            let receipt = self
+                .execute(&context, Command::Apply(Box::new(draft)))
+                .await?;
+            (receipt.revision, receipt.envelope.events.clone())
+        };
+        let unchanged = drafted.saturating_sub(events.iter().filter_map(Event::object).count());
+        let changes = self.on_blocking_thread(move |api| {
+            let changes = events
+                .iter()
+                .filter_map(|event| change_of(api.plane.vault(), &catalog, event));
+            changes.collect::<Vec<_>>()
+        });
+        let changes = changes.await?;
+        let message = wire::ApplyResponse {
+            recorded: !request.dry_run && !changes.is_empty(),
+            changes,
+            unchanged: u32::try_from(unchanged).unwrap_or(u32::MAX),
+            revision: revision.0,
+            warnings,
+        };
+        Ok(Answer::at(revision, message))
+    }
+
+    pub(crate) async fn export(
+        &self,
+        context: &Context,
+        _: wire::ExportRequest,
+    ) -> Result<Answer<wire::ExportResponse>, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        self.on_blocking_thread(|api| {
+            let catalog = api.plane.catalog();
+            let objects = catalog
+                .objects()
+                .map(|object| to_wire::object(api.plane.vault(), &object));
+            let message = wire::ExportResponse {
+                objects: objects.collect(),
+                revision: catalog.revision().0,
+            };
+            Answer::at(catalog.revision(), message)
+        })
+        .await
+    }
+
+    /// Runs long work away from the runtime's threads, which also send Raft's heartbeats.
+    pub(crate) async fn on_blocking_thread<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let api = self.clone();
+        let done = tokio::task::spawn_blocking(move || work(&api)).await;
+        done.map_err(|error| ApiError::new(Code::Internal, error.to_string()))
+    }
+
+    /// Refuses to plan against another revision than the expected one. The log checks again when it decides.
+    fn check_expected(&self, context: &Context, actual: Revision) -> Result<(), Refusal> {
+        // A repeated request has advanced the revision itself.
+        let is_repeat = context
+            .event_id
+            .as_ref()
+            .is_some_and(|id| self.plane.has_recorded(id));
+        match context.expected_revision {
+            Some(expected) if expected != actual && !is_repeat => {
+                Err(Refusal::RevisionMismatch { expected, actual })
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Each warning once, for the first rule that has it.
+    fn draft_warnings(&self, draft: &Draft) -> Vec<wire::Problem> {
+        let mut seen = HashSet::new();
+        let mut warnings = Vec::new();
+        for (index, object) in draft.put.iter().enumerate() {
+            if let Object::DispatchRule(rule) = object {
+                let texts = self.rule_warnings(rule).into_iter();
+                let new =
+                    texts.filter(|text| seen.len() < MAX_WARNINGS && seen.insert(text.clone()));
+                warnings.extend(new.map(|text| problem(index, &ApiError::invalid(text))));
+            }
+        }
+        warnings
+    }
+}
+
+fn check_deletions(draft: &Draft, max: u32) -> Result<(), ApiError> {
+    let count = draft.delete.len();
+    if count <= max as usize {
+        return Ok(());
+    }
+    let text = format!(
+        "pruning would delete {count} objects, and max_deletions is {max}: review the plan, then raise the limit"
+    );
+    Err(ApiError::new(Code::FailedPrecondition, text)
+        .with("field", "max_deletions")
+        .with("deletions", count.to_string()))
+}
+
+fn change_of(vault: &Vault, before: &Catalog, event: &Event) -> Option<wire::ObjectChange> {
+    let (id, after) = (event.object_id()?, event.object());
+    change(vault, before.object(&id).as_ref(), after.as_ref()).or_else(|| {
+        // The request is a repeat, so `before` already contains the event, and the former values are gone.
+        let action = match after.clone().map(Object::created) {
+            Some(created) if created == *event => "create",
+            Some(_) => "update",
+            None => "delete",
+        };
+        Some(wire::ObjectChange {
+            action: action.to_owned(),
+            kind: id.kind().to_owned(),
+            id: id.as_str().to_owned(),
+            name: after.as_ref().map_or("", Object::name).to_owned(),
+            fields: Vec::new(),
+        })
+    })
+}

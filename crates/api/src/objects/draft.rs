@@ -1,0 +1,232 @@
+//! Reads a draft: finds the ids of its objects, resolves their references to trunks, and plans the result.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+
+use tandem_control_plane::now;
+use tandem_model::{DispatchRuleId, TrunkId};
+use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
+use tandem_wire::admin as wire;
+use tandem_wire::admin::object::Kind;
+use tandem_wire::document::{Section, child};
+
+use super::names::Names;
+use super::problems::{self, position, problem, refused, wrong};
+use super::{change, from_wire, to_wire};
+use crate::{Api, ApiError, targets};
+
+/// The attribute of a rule that names the trunk for a waiting caller's fallback number.
+const WAIT_TRUNK: &str = "tandem.wait.trunk";
+
+impl Api {
+    /// The catalog as it would be after a draft.
+    ///
+    /// # Errors
+    /// As [`Self::plan_draft`].
+    pub(crate) fn drafted_catalog(
+        &self,
+        catalog: &Catalog,
+        draft: wire::Draft,
+    ) -> Result<Catalog, ApiError> {
+        Ok(self.plan_draft(catalog, draft)?.1.catalog)
+    }
+
+    /// Reads and plans a draft. The time grows with the draft and the catalog, so call it on a blocking thread.
+    ///
+    /// # Errors
+    /// `invalid_argument` with the problems of the draft.
+    pub(crate) fn plan_draft(
+        &self,
+        catalog: &Catalog,
+        message: wire::Draft,
+    ) -> Result<(Draft, Plan), ApiError> {
+        let mut reader = DraftReader {
+            api: self,
+            catalog,
+            positions: HashMap::new(),
+            problems: Vec::new(),
+        };
+        let draft = reader.read(message);
+        match plan(catalog, &draft, now()) {
+            Ok(plan) if reader.problems.is_empty() => return Ok((draft, plan)),
+            Ok(_) => {}
+            Err(problems) => {
+                for Problem { index, refusal } in problems {
+                    reader.refuse(&draft.put[index].id(), refusal);
+                }
+            }
+        }
+        Err(problems::error(reader.problems))
+    }
+}
+
+struct DraftReader<'a> {
+    api: &'a Api,
+    catalog: &'a Catalog,
+    /// The position of each object in the request.
+    positions: HashMap<ObjectId, usize>,
+    problems: Vec<wire::Problem>,
+}
+
+impl DraftReader<'_> {
+    /// Leaves out the objects with problems.
+    fn read(&mut self, message: wire::Draft) -> Draft {
+        let objects = self.identify(message.objects);
+        let others = self.catalog.objects();
+        let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
+        let mut draft = Draft::default();
+        let mut names = Names::default();
+        match message.prune {
+            true => draft.delete = others.map(|stored| stored.id()).collect(),
+            false => names = Names::of(others),
+        }
+        for (id, object) in &objects {
+            match &object.kind {
+                Some(Kind::InboundTrunk(trunk)) => names.insert(id, &trunk.name),
+                Some(Kind::OutboundTrunk(trunk)) => names.insert(id, &trunk.name),
+                Some(_) | None => {}
+            }
+        }
+        for (id, object) in objects {
+            match self.object(&id, object, &names) {
+                Ok(object) => draft.put.push(object),
+                Err(error) => {
+                    self.problems.push(problem(self.positions[&id], &error));
+                    // The draft fails anyway. The old claims of this object must not add false conflicts.
+                    draft.delete.push(id);
+                }
+            }
+        }
+        draft.normalize(self.catalog);
+        // A secret that is sealed again has other bytes, which are not a change.
+        for object in &mut draft.put {
+            if let Some(stored) = self.catalog.object(&object.id())
+                && change(self.api.plane.vault(), Some(&stored), Some(object)).is_none()
+            {
+                *object = stored;
+            }
+        }
+        draft
+    }
+
+    fn identify(&mut self, objects: Vec<wire::Object>) -> Vec<(ObjectId, wire::Object)> {
+        // The command line sends an empty draft to learn the revision, which needs no index.
+        let stored = Names::of(self.catalog.objects().take_while(|_| !objects.is_empty()));
+        let mut identified = Vec::with_capacity(objects.len());
+        for (index, object) in objects.into_iter().enumerate() {
+            let id = match &object.kind {
+                Some(kind) => stored.identify(kind),
+                None => Err(wrong(
+                    "",
+                    "the object is empty: set a trunk, a rule, a route or a webhook",
+                )),
+            };
+            match id.map(|id| self.positions.entry(id)) {
+                Ok(Entry::Vacant(entry)) => {
+                    identified.push((entry.key().clone(), object));
+                    entry.insert(index);
+                }
+                Ok(Entry::Occupied(first)) => {
+                    let text = format!(
+                        "{} is defined twice: remove one, or give each its own id",
+                        first.key()
+                    );
+                    self.problems.push(wire::Problem {
+                        other_index: Some(position(*first.get())),
+                        ..problem(index, &wrong("id", text))
+                    });
+                }
+                Err(error) => self.problems.push(problem(index, &error)),
+            }
+        }
+        identified
+    }
+
+    fn object(
+        &self,
+        id: &ObjectId,
+        mut message: wire::Object,
+        names: &Names,
+    ) -> Result<Object, ApiError> {
+        let vault = self.api.plane.vault();
+        let stored = self.catalog.object(id);
+        for (section, field, text) in references(&mut message) {
+            match names.resolve(section, &field, text) {
+                Ok(id) => *text = id,
+                Err(_) if self.was_dangling(stored.as_ref(), section, text) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        let object = from_wire::object(vault, id.clone(), message, stored.as_ref())?;
+        targets::check_object(&object, self.catalog, &self.api.refused)?;
+        Ok(object)
+    }
+
+    /// Whether the stored object already refers to this missing trunk. Its export must still apply.
+    fn was_dangling(&self, stored: Option<&Object>, section: Section, trunk: &str) -> bool {
+        let (Some(stored), Ok(id)) = (stored, TrunkId::try_new(trunk)) else {
+            return false;
+        };
+        let exists = match section == Section::INBOUND_TRUNKS {
+            true => self.catalog.inbound_trunk(&id).is_some(),
+            false => self.catalog.outbound_trunk(&id).is_some(),
+        };
+        let mut stored = to_wire::object(self.api.plane.vault(), stored);
+        !exists
+            && references(&mut stored)
+                .iter()
+                .any(|(_, _, text)| **text == trunk)
+    }
+
+    fn refuse(&mut self, id: &ObjectId, refusal: Refusal) {
+        let other = match (&refusal, id) {
+            (Refusal::Conflict { other, .. }, ObjectId::DispatchRule(_)) => {
+                DispatchRuleId::try_new(other)
+                    .ok()
+                    .map(ObjectId::DispatchRule)
+            }
+            (Refusal::Conflict { other, .. }, _) => {
+                TrunkId::try_new(other).ok().map(ObjectId::InboundTrunk)
+            }
+            _ => None,
+        };
+        let other = other.and_then(|other| self.positions.get(&other).copied());
+        self.problems.push(wire::Problem {
+            other_index: other.map(position),
+            ..problem(self.positions[id], &refused(id, refusal))
+        });
+    }
+}
+
+/// The fields that refer to trunks: the kind of trunk, the field's path and its value.
+fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> {
+    let mut found = Vec::new();
+    let (field, outbound) = match &mut object.kind {
+        Some(Kind::InboundTrunk(trunk)) => {
+            ("refer_trunk_id".to_owned(), trunk.refer_trunk_id.as_mut())
+        }
+        Some(Kind::OutboundTrunk(trunk)) => {
+            ("refer_trunk_id".to_owned(), trunk.refer_trunk_id.as_mut())
+        }
+        Some(Kind::DispatchRule(rule)) => {
+            let section = match object
+                .rule_terms
+                .as_ref()
+                .is_some_and(|terms| terms.outbound)
+            {
+                true => Section::OUTBOUND_TRUNKS,
+                false => Section::INBOUND_TRUNKS,
+            };
+            let ids = rule.trunk_ids.iter_mut().enumerate();
+            found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
+            (
+                child("attributes", WAIT_TRUNK),
+                rule.attributes.get_mut(WAIT_TRUNK),
+            )
+        }
+        Some(Kind::CountryRoute(_) | Kind::Webhook(_)) | None => return found,
+    };
+    let outbound = outbound.filter(|id| !id.is_empty());
+    found.extend(outbound.map(|id| (Section::OUTBOUND_TRUNKS, field, id)));
+    found
+}

@@ -1,0 +1,92 @@
+//! The mistakes of a draft, collected so that one request reports many.
+
+use std::fmt::Display;
+
+use tandem_provisioning::{ObjectId, Refusal};
+use tandem_wire::admin as wire;
+
+use crate::ApiError;
+
+/// Bytes of the listed problems. A gRPC status carries them twice, and clients accept 8 KiB of headers.
+const LISTED_BYTES: usize = 2_500;
+/// Bytes that a problem takes in JSON besides its field and text.
+const OVERHEAD_BYTES: usize = 50;
+/// Characters kept at each end of a longer text: the cause comes first, the remedy last.
+const TEXT_END: usize = 200;
+
+/// An error about one field of an object.
+pub(super) fn wrong(field: &str, text: impl Display) -> ApiError {
+    ApiError::invalid(text.to_string()).with("field", field)
+}
+
+/// The error of a refused object, with a remedy where LiveKit's text has none.
+pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
+    let Refusal::Conflict { text, .. } = refusal else {
+        return refusal.into();
+    };
+    let remedy = match matches!(id, ObjectId::DispatchRule(_)) {
+        true => "give one of the rules other trunk_ids, numbers, inbound_numbers or another PIN",
+        false => "remove the number from one of the trunks, or give them different allowed_numbers",
+    };
+    wrong("numbers", format!("{text}: {remedy}"))
+}
+
+/// An error as a problem of the draft's object at `index`.
+pub(crate) fn problem(index: usize, error: &ApiError) -> wire::Problem {
+    // Errors name fields as the requests of LiveKit's and VideoSDK's APIs do.
+    let field = match error.meta.get("field").map_or("", String::as_str) {
+        "trunk" => "",
+        "headers" => "terms.headers",
+        "headersToAttributes" => "terms.headers_to_attributes",
+        field => without_request(field),
+    };
+    let text = without_request(&error.message);
+    let rest = text
+        .strip_prefix(field)
+        .and_then(|rest| rest.strip_prefix(": "));
+    wire::Problem {
+        index: position(index),
+        field: field.to_owned(),
+        text: shortened(rest.unwrap_or(text)),
+        other_index: None,
+    }
+}
+
+fn without_request(text: &str) -> &str {
+    text.trim_start_matches("trunk.")
+        .trim_start_matches("dispatch_rule.")
+}
+
+pub(super) fn position(index: usize) -> u32 {
+    u32::try_from(index).unwrap_or(u32::MAX)
+}
+
+fn shortened(text: &str) -> String {
+    let mut letters = text.char_indices();
+    match (letters.nth(TEXT_END), letters.nth_back(TEXT_END)) {
+        (Some((head, _)), Some((tail, _))) => format!("{} ... {}", &text[..head], &text[tail..]),
+        _ => text.to_owned(),
+    }
+}
+
+/// The error for a draft with these problems.
+pub(super) fn error(mut problems: Vec<wire::Problem>) -> ApiError {
+    problems.sort_by_key(|problem| problem.index);
+    let count = problems.len();
+    let wire::Problem {
+        index, field, text, ..
+    } = problems.first().cloned().unwrap_or_default();
+    let mut bytes = 0;
+    problems.retain(|problem| {
+        bytes += problem.field.len() + problem.text.len() + OVERHEAD_BYTES;
+        bytes <= LISTED_BYTES
+    });
+    let field = format!("draft.objects[{index}].{field}");
+    let field = field.trim_end_matches('.');
+    wrong(field, format!("{field}: {text}"))
+        .with(
+            "problems",
+            serde_json::to_string(&problems).unwrap_or_default(),
+        )
+        .with("problem_count", count.to_string())
+}
