@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use tandem_control_plane::now;
+use tandem_control_plane::{Vault, now};
 use tandem_model::{DispatchRuleId, TrunkId};
 use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
+use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::{Section, child};
@@ -40,37 +41,66 @@ impl Api {
         catalog: &Catalog,
         message: wire::Draft,
     ) -> Result<(Draft, Plan), ApiError> {
-        let mut reader = DraftReader {
-            api: self,
-            catalog,
-            positions: HashMap::new(),
-            problems: Vec::new(),
-        };
-        let draft = reader.read(message);
-        match plan(catalog, &draft, now()) {
-            Ok(plan) if reader.problems.is_empty() => return Ok((draft, plan)),
-            Ok(_) => {}
-            Err(problems) => {
-                for Problem { index, refusal } in problems {
-                    reader.refuse(&draft.put[index].id(), refusal);
-                }
-            }
-        }
-        Err(problems::error(reader.problems))
+        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog);
+        reader.plan(message).map_err(problems::error)
     }
 }
 
+/// The problems that an empty cluster would find in these objects, at most one for each.
+#[must_use]
+pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
+    let vault = Vault::from_key(rand::random());
+    let (refused, catalog) = (RefusedNetworks::default(), Catalog::default());
+    let draft = wire::Draft {
+        objects,
+        prune: false,
+    };
+    DraftReader::new(&vault, &refused, &catalog)
+        .plan(draft)
+        .err()
+        .unwrap_or_default()
+}
+
 struct DraftReader<'a> {
-    api: &'a Api,
+    vault: &'a Vault,
+    refused: &'a RefusedNetworks,
     catalog: &'a Catalog,
     /// The position of each object in the request.
     positions: HashMap<ObjectId, usize>,
     problems: Vec<wire::Problem>,
 }
 
-impl DraftReader<'_> {
+impl<'a> DraftReader<'a> {
+    fn new(vault: &'a Vault, refused: &'a RefusedNetworks, catalog: &'a Catalog) -> Self {
+        Self {
+            vault,
+            refused,
+            catalog,
+            positions: HashMap::new(),
+            problems: Vec::new(),
+        }
+    }
+
+    fn plan(mut self, message: wire::Draft) -> Result<(Draft, Plan), Vec<wire::Problem>> {
+        let draft = self.read(message);
+        match plan(self.catalog, &draft, now()) {
+            Ok(plan) if self.problems.is_empty() => return Ok((draft, plan)),
+            Ok(_) => {}
+            Err(problems) => {
+                for Problem { index, refusal } in problems {
+                    self.refuse(&draft.put[index].id(), refusal);
+                }
+            }
+        }
+        Err(self.problems)
+    }
+
     /// Leaves out the objects with problems.
     fn read(&mut self, message: wire::Draft) -> Draft {
+        // Clients send an empty draft to learn the leader's revision, which must not cost an index of all names.
+        if message == wire::Draft::default() {
+            return Draft::default();
+        }
         let objects = self.identify(message.objects);
         let others = self.catalog.objects();
         let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
@@ -101,7 +131,7 @@ impl DraftReader<'_> {
         // A secret that is sealed again has other bytes, which are not a change.
         for object in &mut draft.put {
             if let Some(stored) = self.catalog.object(&object.id())
-                && change(self.api.plane.vault(), Some(&stored), Some(object)).is_none()
+                && change(self.vault, Some(&stored), Some(object)).is_none()
             {
                 *object = stored;
             }
@@ -110,8 +140,7 @@ impl DraftReader<'_> {
     }
 
     fn identify(&mut self, objects: Vec<wire::Object>) -> Vec<(ObjectId, wire::Object)> {
-        // The command line sends an empty draft to learn the revision, which needs no index.
-        let stored = Names::of(self.catalog.objects().take_while(|_| !objects.is_empty()));
+        let stored = Names::of(self.catalog.objects());
         let mut identified = Vec::with_capacity(objects.len());
         for (index, object) in objects.into_iter().enumerate() {
             let id = match &object.kind {
@@ -148,7 +177,6 @@ impl DraftReader<'_> {
         mut message: wire::Object,
         names: &Names,
     ) -> Result<Object, ApiError> {
-        let vault = self.api.plane.vault();
         let stored = self.catalog.object(id);
         for (section, field, text) in references(&mut message) {
             match names.resolve(section, &field, text) {
@@ -157,8 +185,8 @@ impl DraftReader<'_> {
                 Err(error) => return Err(error),
             }
         }
-        let object = from_wire::object(vault, id.clone(), message, stored.as_ref())?;
-        targets::check_object(&object, self.catalog, &self.api.refused)?;
+        let object = from_wire::object(self.vault, id.clone(), message, stored.as_ref())?;
+        targets::check_object(&object, self.catalog, self.refused)?;
         Ok(object)
     }
 
@@ -171,7 +199,7 @@ impl DraftReader<'_> {
             true => self.catalog.inbound_trunk(&id).is_some(),
             false => self.catalog.outbound_trunk(&id).is_some(),
         };
-        let mut stored = to_wire::object(self.api.plane.vault(), stored);
+        let mut stored = to_wire::object(self.vault, stored);
         !exists
             && references(&mut stored)
                 .iter()

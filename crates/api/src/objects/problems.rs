@@ -21,14 +21,37 @@ pub(super) fn wrong(field: &str, text: impl Display) -> ApiError {
 
 /// The error of a refused object, with a remedy where LiveKit's text has none.
 pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
-    let Refusal::Conflict { text, .. } = refusal else {
-        return refusal.into();
+    let (field, remedy) = match &refusal {
+        Refusal::Conflict { .. } if matches!(id, ObjectId::DispatchRule(_)) => (
+            "numbers",
+            "give one of the rules other trunk_ids, numbers, inbound_numbers or another PIN",
+        ),
+        Refusal::Conflict { .. } => (
+            "numbers",
+            "remove the number from one of the trunks, or give them different allowed_numbers",
+        ),
+        Refusal::Invalid { field, text } => match missing_remedy(without_request(field), text) {
+            Some(remedy) => (*field, remedy),
+            None => return refusal.into(),
+        },
+        Refusal::NotFound { .. } | Refusal::RevisionMismatch { .. } => return refusal.into(),
     };
-    let remedy = match matches!(id, ObjectId::DispatchRule(_)) {
-        true => "give one of the rules other trunk_ids, numbers, inbound_numbers or another PIN",
-        false => "remove the number from one of the trunks, or give them different allowed_numbers",
-    };
-    wrong("numbers", format!("{text}: {remedy}"))
+    wrong(field, format!("{refusal}: {remedy}"))
+}
+
+fn missing_remedy(field: &str, text: &str) -> Option<&'static str> {
+    Some(match field {
+        "trunk" => "add numbers, allowed_addresses, or auth_username with auth_password",
+        "numbers" if !text.contains(": ") => "list the numbers that calls may come from",
+        "address" | "from_host" | "registration.registrar" => {
+            "write a host such as sip.example.com or 192.0.2.7:5060"
+        }
+        "media" => "name codecs as in SDP, such as PCMU, and keep media_timeout within 10m",
+        _ if field.contains("headers") => {
+            "use a header of your own, such as X-Account, with a value of one line"
+        }
+        _ => return None,
+    })
 }
 
 /// An error as a problem of the draft's object at `index`.
