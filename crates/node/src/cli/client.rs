@@ -32,7 +32,7 @@ const MAX_REFUSAL_BYTES: usize = 1 << 20;
 /// An API client for one node.
 pub struct Client {
     base: String,
-    token: String,
+    authorization: String,
     /// Further headers of each Twirp request.
     headers: Vec<(&'static str, String)>,
     http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
@@ -139,8 +139,17 @@ impl Client {
     /// As [`Self::new`].
     pub fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
         let connection = connection.resolve()?;
-        let base = base_url(&connection.url)?;
         let token = sign(&connection.api_key, &connection.api_secret, room);
+        let token = token.map_err(|error| ClientError::Connection(error.to_string()))?;
+        Self::with_authorization(&connection.url, format!("Bearer {token}"))
+    }
+
+    /// Like [`Self::new`], with the whole value of the Authorization header.
+    pub(super) fn with_authorization(
+        url: &str,
+        authorization: String,
+    ) -> Result<Self, ClientError> {
+        let base = base_url(url)?;
         let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
         let (builder, provider) = (
             HttpsConnectorBuilder::new(),
@@ -166,7 +175,7 @@ impl Client {
         Ok(Self {
             base,
             headers: Vec::new(),
-            token: token.map_err(|error| unusable(&error))?,
+            authorization,
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
                 .enable_all()
@@ -244,7 +253,7 @@ impl Client {
             };
             let request = Request::builder()
                 .uri(&url)
-                .header("authorization", format!("Bearer {}", self.token))
+                .header("authorization", &self.authorization)
                 .body(Full::default())
                 .map_err(|error| silent(error.to_string()))?;
             let sending = async {
@@ -294,7 +303,7 @@ impl Client {
             .method(Method::POST)
             .uri(url)
             .header("content-type", "application/json")
-            .header("authorization", format!("Bearer {}", self.token))
+            .header("authorization", &self.authorization)
             .body(Full::from(body.to_string()))
             .map_err(|error| error.to_string())?;
         let response = self.http.request(request).await;

@@ -5,6 +5,7 @@
 
 mod age;
 mod agent;
+mod apply;
 mod args;
 mod backup;
 mod call;
@@ -17,11 +18,15 @@ mod context;
 mod contexts;
 mod document;
 mod explain;
+mod export;
 mod fault;
+mod files;
 mod help;
+mod import;
 mod input;
 mod invocation;
 mod output;
+mod plan;
 mod progress;
 mod recording;
 mod region;
@@ -114,6 +119,12 @@ pub enum ClientCommand {
     /// Set the regions that calls to a country leave from
     #[command(subcommand)]
     Region(args::RegionCommand),
+    /// Give the cluster the trunks, rules, routes and webhooks of some files, in one revision
+    Apply(apply::ApplyArgs),
+    /// Write all trunks, rules, routes and webhooks as files for `apply`, without secrets
+    Export(export::ExportArgs),
+    /// Read the trunks and rules of a LiveKit server or VideoSDK account into files for `apply`
+    Import(import::ImportArgs),
     /// Back up everything that a running cluster has recorded
     Backup(args::BackupArgs),
     /// Verify that a backup is complete and that this release can restore it
@@ -135,6 +146,9 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Webhook(command) => webhook::run(&command, out),
         ClientCommand::Region(command) => region::run(&command, out),
+        ClientCommand::Apply(args) => apply::run(&args, out),
+        ClientCommand::Export(args) => export::run(&args, out),
+        ClientCommand::Import(args) => import::run(&args, out),
         ClientCommand::Backup(args) => backup::run_backup(&args, out),
         ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
         ClientCommand::Restore(args) => backup::run_restore(&args, out),

@@ -14,6 +14,8 @@ use super::document::{child, snake};
 
 /// The Jaro-Winkler similarity below which a suggestion would mislead.
 const MIN_SIMILARITY: f64 = 0.7;
+/// The problem of a field that [`conform`] removes.
+pub(super) const UNKNOWN_FIELD: &str = "unknown field";
 const OBJECT: &str = "an object, such as {key: value}";
 
 static POOL: LazyLock<DescriptorPool> = LazyLock::new(|| {
@@ -92,7 +94,7 @@ impl Checker {
                     FieldDescriptor::json_name
                 };
                 let known: Vec<_> = known.iter().map(spelling).collect();
-                self.add(&pointer, "unknown field", suggest(&key, &known));
+                self.add(&pointer, UNKNOWN_FIELD, suggest(&key, &known));
                 continue;
             };
             if value.is_null() {

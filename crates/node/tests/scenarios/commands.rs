@@ -14,24 +14,24 @@ use tandem_sip_proto::Message;
 use crate::support::{Node, Phone, TANDEM, refusing_callee, until};
 
 /// A user with a working directory, and with the environment variables that `tandem dev` prints.
-struct User {
-    folder: tempfile::TempDir,
-    node: Node,
+pub(crate) struct User {
+    pub(crate) folder: tempfile::TempDir,
+    pub(crate) node: Node,
 }
 
 impl User {
-    fn new(rtp: &str) -> Self {
+    pub(crate) fn new(rtp: &str) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let data = folder.path().join("data");
         let node = Node::start(&data, rtp, &["--answer", "at-once"]);
         Self { folder, node }
     }
 
-    fn write(&self, name: &str, content: &Value) {
+    pub(crate) fn write(&self, name: &str, content: &Value) {
         fs::write(self.folder.path().join(name), content.to_string()).expect("written");
     }
 
-    fn command(&self, line: &str) -> Command {
+    pub(crate) fn command(&self, line: &str) -> Command {
         let mut command = Command::new(TANDEM);
         command
             .args(line.split(' '))
@@ -45,17 +45,17 @@ impl User {
         command
     }
 
-    fn start(&self, line: &str) -> Child {
+    pub(crate) fn start(&self, line: &str) -> Child {
         self.command(line).spawn().expect("it runs")
     }
 
     /// Runs a command that must succeed, and returns its output.
-    fn run(&self, line: &str) -> String {
+    pub(crate) fn run(&self, line: &str) -> String {
         succeeded(line, &self.command(line).output().expect("it runs"))
     }
 
     /// The same with `--json`.
-    fn run_json(&self, line: &str) -> Value {
+    pub(crate) fn run_json(&self, line: &str) -> Value {
         let printed = self.run(&format!("{line} --json"));
         serde_json::from_str(&printed).unwrap_or_else(|_| panic!("{line}: {printed}"))
     }

@@ -4,6 +4,7 @@
 
 mod addresses;
 mod agents;
+mod apply;
 mod backup;
 mod baresip;
 mod cluster;
