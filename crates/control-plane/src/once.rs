@@ -94,6 +94,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
         Command::Apply(draft) => is_drafted(vault, draft, recorded),
+        Command::Rollback(rollback) => rollback.may_have_led_to(&recorded.events),
         Command::All(commands) => {
             let first = commands.first();
             first.is_none_or(|command| may_have_led_to(vault, command, recorded))

@@ -8,7 +8,7 @@ use tandem_model::{
 
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::numbers::{NumberIndex, contains_number};
-use crate::{Envelope, Event};
+use crate::{Change, Envelope, Event};
 
 /// All trunks, rules, country routes and webhooks at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
@@ -164,6 +164,17 @@ impl Catalog {
         let mut catalog = Self::default();
         for object in objects {
             catalog.fold(&object);
+        }
+        catalog.revision = revision;
+        catalog
+    }
+
+    /// A copy with the objects of another revision, to which `changes` lead. Other settings stay as they are.
+    #[must_use]
+    pub fn rewound(&self, revision: Revision, changes: &[Change]) -> Self {
+        let mut catalog = self.clone();
+        for change in changes {
+            catalog.fold(&change.event());
         }
         catalog.revision = revision;
         catalog

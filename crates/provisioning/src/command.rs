@@ -12,7 +12,7 @@ use tandem_model::{
     SealedPin, SipTransport, TrunkId, WebhookId, WebhookKey, WebhookSpec,
 };
 
-use crate::Draft;
+use crate::{Draft, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -63,6 +63,8 @@ pub enum Command {
     DeleteWebhook(WebhookId),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan`] finds.
     Apply(Box<Draft>),
+    /// Restores earlier states of objects.
+    Rollback(Rollback),
     /// Several commands in order: all are accepted, or none.
     All(Vec<Command>),
 }

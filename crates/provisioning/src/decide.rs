@@ -2,6 +2,7 @@ mod follow;
 mod inbound;
 mod outbound;
 pub(crate) mod plan;
+pub(crate) mod rollback;
 mod route;
 mod routing;
 mod rule;
@@ -129,6 +130,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
+        Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),
     }
 }

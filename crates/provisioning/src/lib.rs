@@ -6,6 +6,7 @@
 
 mod actor;
 mod catalog;
+mod change;
 mod claims;
 mod command;
 mod decide;
@@ -20,11 +21,13 @@ mod validate;
 
 pub use actor::{Actor, Origin};
 pub use catalog::Catalog;
+pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate,
     RoutingRuleUpdate, RuleSwitches, TrunkTermsUpdate,
 };
 pub use decide::plan::{Plan, Problem, plan};
+pub use decide::rollback::Rollback;
 pub use decide::{Facts, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event};

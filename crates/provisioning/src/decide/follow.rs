@@ -65,7 +65,7 @@ fn add_trunk_to_rules(
 }
 
 /// Whether the rule was created as a routing rule: only these have an API key.
-fn is_routing_rule(rule: &DispatchRule) -> bool {
+pub(super) fn is_routing_rule(rule: &DispatchRule) -> bool {
     let terms = rule.spec.terms.as_ref();
     terms.is_some_and(|terms| !terms.api_key.is_empty())
 }

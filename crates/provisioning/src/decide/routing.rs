@@ -284,7 +284,8 @@ fn set_trunks(
         }
     }
     if direction == RuleDirection::Inbound {
-        check_is_free(catalog, stored, numbers)?;
+        let kept = stored.map_or(&[][..], |rule| &rule.spec.scope.numbers);
+        check_is_free(catalog, stored.map(|rule| &rule.id), kept, numbers)?;
     }
     spec.scope.trunk_ids = trunk_ids;
     Ok(())
@@ -321,15 +322,15 @@ fn check_list(numbers: &[PhoneNumber]) -> Result<(), Refusal> {
     }
 }
 
-/// Refuses a number that another inbound rule has.
-fn check_is_free(
+/// Refuses a number that another inbound rule has, unless the rule already had it: `kept` are its stored numbers.
+pub(super) fn check_is_free(
     catalog: &Catalog,
-    own: Option<&DispatchRule>,
+    own_id: Option<&DispatchRuleId>,
+    kept: &[PhoneNumber],
     numbers: &[PhoneNumber],
 ) -> Result<(), Refusal> {
     for number in numbers {
-        let own_id = own.map(|rule| &rule.id);
-        let had = own.is_some_and(|rule| contains_number(&rule.spec.scope.numbers, number));
+        let had = contains_number(kept, number);
         let mut others = catalog
             .rules_of_number(number)
             .filter(|rule| rule.direction() == RuleDirection::Inbound && Some(&rule.id) != own_id);

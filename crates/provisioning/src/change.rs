@@ -1,0 +1,31 @@
+use crate::{Event, Object, ObjectId};
+
+/// Two states of one object.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Change {
+    /// The object's kind and id.
+    pub id: ObjectId,
+    /// `None` if the change creates the object.
+    pub before: Option<Object>,
+    /// `None` if the change deletes the object.
+    pub after: Option<Object>,
+}
+
+impl Change {
+    /// `None` if the object exists in neither state.
+    #[must_use]
+    pub fn new(before: Option<Object>, after: Option<Object>) -> Option<Self> {
+        let id = before.as_ref().or(after.as_ref())?.id();
+        Some(Self { id, before, after })
+    }
+
+    /// The event that leads to [`Self::after`].
+    #[must_use]
+    pub fn event(&self) -> Event {
+        match (&self.before, self.after.clone()) {
+            (None, Some(after)) => after.created(),
+            (Some(_), Some(after)) => after.updated(),
+            (_, None) => self.id.clone().deleted(),
+        }
+    }
+}

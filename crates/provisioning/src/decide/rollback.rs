@@ -1,0 +1,184 @@
+//! Restores earlier states of objects, as new events.
+
+use std::collections::{HashMap, HashSet};
+
+use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
+
+use super::{follow, routing, stamps};
+use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
+
+/// The most numbers that a refusal lists.
+const MAX_LISTED_NUMBERS: usize = 10;
+
+/// Earlier states to restore.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Rollback {
+    /// All objects of a revision, by ascending id. Others are deleted, even if they were created after the request.
+    Everything(Vec<Object>),
+    /// Some objects, which must fit the present state of all others.
+    Objects {
+        /// From the state that the requester wants to undo to the earlier one.
+        changes: Vec<Change>,
+        /// Discards later changes of these objects, and deletes trunks that are in use.
+        force: bool,
+    },
+}
+
+impl Rollback {
+    /// Finds the events of the rollback. Restored objects keep their id, their secrets and their time of creation.
+    ///
+    /// # Errors
+    /// [`Refusal::Conflict`] with the object whose claim, change or trunk would be lost; [`Refusal::Invalid`] for an object
+    /// that this release no longer accepts.
+    pub fn plan(&self, catalog: &Catalog, now: Timestamp) -> Result<Plan, Refusal> {
+        let draft = match self {
+            Self::Everything(objects) => complete_draft(catalog, objects),
+            Self::Objects { changes, force } => partial_draft(catalog, changes, *force)?,
+        };
+        let mut plan = plan(catalog, &draft, now).map_err(|mut problems| {
+            let problem = problems.swap_remove(0);
+            not_restored(&draft.put[problem.index], problem.refusal)
+        })?;
+        if let Self::Objects { force, .. } = self {
+            check_routed_numbers(catalog, &plan.catalog, &draft)?;
+            if !force {
+                check_trunks(&plan.catalog, &draft)?;
+            }
+        }
+        let earlier = draft.put.iter().map(|one| (one.id(), one.stamps()));
+        let earlier: HashMap<_, _> = earlier.collect();
+        for event in &mut plan.events {
+            if let Some(object) = event.object()
+                && catalog.object(&object.id()).is_none()
+            {
+                let stamps = stamps(earlier.get(&object.id()).copied(), now);
+                *event = object.with_stamps(stamps).created();
+            }
+        }
+        Ok(plan)
+    }
+
+    /// Whether the events of an earlier request may be those of this rollback. Only objects are compared, because a
+    /// repeated request is resolved against a history that contains the first.
+    #[must_use]
+    pub fn may_have_led_to(&self, events: &[Event]) -> bool {
+        let Self::Objects { changes, .. } = self else {
+            return true;
+        };
+        let ids: HashSet<_> = changes.iter().map(|change| &change.id).collect();
+        let mut changed = events.iter().filter_map(Event::object_id);
+        ids.is_empty() || changed.any(|id| ids.contains(&id))
+    }
+}
+
+/// Compares both sorted lists in one pass. Unchanged objects share their memory, so that only pointers are compared.
+fn complete_draft(catalog: &Catalog, wanted: &[Object]) -> Draft {
+    let mut draft = Draft::default();
+    let mut wanted = wanted.iter().peekable();
+    for stored in catalog.objects() {
+        let id = stored.id();
+        while let Some(missing) = wanted.next_if(|one| one.id() < id) {
+            draft.put.push(missing.clone());
+        }
+        match wanted.next_if(|one| one.id() == id) {
+            Some(earlier) if *earlier == stored => {}
+            Some(earlier) => draft.put.push(earlier.clone()),
+            None => draft.delete.push(id),
+        }
+    }
+    draft.put.extend(wanted.cloned());
+    draft
+}
+
+fn partial_draft(catalog: &Catalog, changes: &[Change], force: bool) -> Result<Draft, Refusal> {
+    let mut draft = Draft::default();
+    for Change { id, before, after } in changes {
+        let stored = catalog.object(id);
+        let is_stored = |state: &Option<Object>| match (state, &stored) {
+            (Some(state), Some(stored)) => state.same_settings(stored),
+            (state, stored) => state.is_none() && stored.is_none(),
+        };
+        if is_stored(after) {
+            continue;
+        }
+        if !force && !is_stored(before) {
+            let text = format!("{id} has changed again: force the rollback to discard that change");
+            return Err(conflict(id, text));
+        }
+        match after {
+            Some(earlier) => draft.put.push(earlier.clone()),
+            None => draft.delete.push(id.clone()),
+        }
+    }
+    Ok(draft)
+}
+
+/// An inbound routing rule cannot get back a number that another rule has taken.
+fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
+    for object in &draft.put {
+        if let Object::DispatchRule(rule) = object
+            && follow::is_routing_rule(rule)
+            && rule.direction() == RuleDirection::Inbound
+        {
+            let stored = before.dispatch_rule(&rule.id);
+            let kept = stored.map_or(&[][..], |stored| &stored.spec.scope.numbers);
+            routing::check_is_free(after, Some(&rule.id), kept, &rule.spec.scope.numbers)
+                .map_err(|refusal| not_restored(object, refusal))?;
+        }
+    }
+    Ok(())
+}
+
+/// Refuses to delete a trunk that a remaining object uses.
+fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
+    let trunk = |id: &ObjectId| match id {
+        ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) => Some(id.clone()),
+        ObjectId::DispatchRule(_) | ObjectId::CountryRoute(_) | ObjectId::Webhook(_) => None,
+    };
+    let deleted: HashSet<_> = draft.delete.iter().filter_map(trunk).collect();
+    if deleted.is_empty() {
+        return Ok(());
+    }
+    for user in after.objects() {
+        if let Some(trunk) = used_trunks(&user).iter().find(|id| deleted.contains(*id)) {
+            let user = user.id();
+            let text = format!(
+                "{user} uses trunk {trunk}, which would be deleted: force the rollback to delete it anyway"
+            );
+            return Err(conflict(&user, text));
+        }
+    }
+    Ok(())
+}
+
+fn used_trunks(object: &Object) -> &[TrunkId] {
+    let terms = match object {
+        Object::DispatchRule(rule) => return &rule.spec.scope.trunk_ids,
+        Object::InboundTrunk(trunk) => trunk.spec.terms.as_deref(),
+        Object::OutboundTrunk(trunk) => trunk.spec.terms.as_deref(),
+        Object::CountryRoute(_) | Object::Webhook(_) => None,
+    };
+    terms.map_or(&[], |terms| terms.refer_trunk.as_slice())
+}
+
+fn conflict(other: &ObjectId, text: String) -> Refusal {
+    let other = other.as_str().to_owned();
+    Refusal::Conflict { other, text }
+}
+
+/// Names the restored object in a refusal.
+fn not_restored(object: &Object, mut refusal: Refusal) -> Refusal {
+    let mut subject = object.id().to_string();
+    // The conflicts of trunks name the numbers themselves, those of rules do not.
+    if let Object::DispatchRule(rule) = object
+        && !rule.spec.scope.numbers.is_empty()
+    {
+        let numbers = rule.spec.scope.numbers.iter().take(MAX_LISTED_NUMBERS);
+        let numbers: Vec<_> = numbers.map(PhoneNumber::as_str).collect();
+        subject = format!("{subject} for calls to {}", numbers.join(", "));
+    }
+    if let Refusal::Conflict { text, .. } | Refusal::Invalid { text, .. } = &mut refusal {
+        *text = format!("{subject} cannot be restored: {text}");
+    }
+    refusal
+}
