@@ -26,6 +26,7 @@ use crate::changes::{ChangeReader, Changes};
 use crate::codec;
 use crate::config::{ConsensusConfig, OpenError, Start};
 use crate::decider::{Decider, Raft, SUBMISSION_QUEUE, recorded};
+use crate::history::{History, Index};
 use crate::member::Member;
 use crate::network::Network;
 use crate::open::{check_journal, disk, lead, open_log, raft_config, raft_error};
@@ -69,12 +70,20 @@ pub enum JournalError {
     },
 }
 
+impl JournalError {
+    /// Adds the revision to an error of the codec.
+    pub(crate) fn at(revision: Revision) -> impl Fn(codec::DecodeError) -> Self + Copy {
+        move |source| Self::Decode { revision, source }
+    }
+}
+
 /// A handle to the replicated log. Clones share the same log.
 #[derive(Clone)]
 pub struct Consensus {
     submissions: mpsc::Sender<Box<dyn Proposal>>,
     published: Arc<Published>,
     context: Arc<NodeContext>,
+    index: Arc<Index>,
 }
 
 /// Owns the log's tasks and threads.
@@ -82,8 +91,8 @@ pub struct Consensus {
 pub struct ConsensusOwner {
     raft: Raft,
     published: Arc<Published>,
-    /// The decider, and the task that fetches missing journal revisions.
-    tasks: [JoinHandle<()>; 2],
+    /// The decider, and the tasks that fetch missing revisions and index the journal.
+    tasks: [JoinHandle<()>; 3],
     writer: WriterHandle,
     /// Closes when Raft has stopped.
     raft_stopped: watch::Receiver<()>,
@@ -143,12 +152,14 @@ impl Consensus {
             Arc::clone(&published),
             QUORUM_TIMEOUT_ELECTIONS * config.timing.election_max,
         );
+        let index = Arc::new(Index::default());
         let owner = ConsensusOwner {
             raft: context.raft.clone(),
             published: Arc::clone(&published),
             tasks: [
                 tokio::spawn(decider.run()),
                 tokio::spawn(backfill::run(Arc::clone(&context), network)),
+                tokio::spawn(Arc::clone(&index).maintain(Arc::clone(&context.journal))),
             ],
             writer,
             raft_stopped,
@@ -158,6 +169,7 @@ impl Consensus {
             submissions,
             published,
             context,
+            index,
         };
         Ok((consensus, owner))
     }
@@ -400,6 +412,14 @@ impl Consensus {
         envelopes.map(decode).collect()
     }
 
+    /// The history up to the applied revision. Reads the disk.
+    ///
+    /// # Errors
+    /// [`JournalError`] when the disk fails, and while revisions are still being fetched from another node.
+    pub fn history(&self) -> Result<History, JournalError> {
+        self.index.history(&self.context.journal, self.catalog())
+    }
+
     /// Starts a backup of the applied revision. Later writes are not part of it.
     ///
     /// # Errors
@@ -483,7 +503,7 @@ struct Started {
     raft_stopped: watch::Receiver<()>,
 }
 
-fn missing(gap: Gap) -> JournalError {
+pub(crate) fn missing(gap: Gap) -> JournalError {
     JournalError::Missing {
         first: Revision(gap.first),
         last: Revision(gap.last),

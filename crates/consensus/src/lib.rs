@@ -12,6 +12,7 @@ mod config;
 mod consensus;
 mod decider;
 mod generated;
+pub mod history;
 mod member;
 mod membership;
 mod network;

@@ -16,6 +16,7 @@ use tokio::sync::mpsc;
 use super::read::Reader;
 use super::{BackupError, PART_BYTES, PART_ENVELOPES, Summary, verify};
 use crate::codec;
+use crate::history::Index;
 use crate::member::Member;
 use crate::recent::EventIds;
 use crate::snapshot::SnapshotDir;
@@ -208,6 +209,7 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
     }
     journal.append(journal.last().next(), &part)?;
     journal.sync()?;
+    Index::build(&journal).map_err(io::Error::other)?;
     Ok((reader.finish()?, catalog, event_ids))
 }
 

@@ -1,6 +1,7 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read, and the messages between nodes.
 
 mod from_wire;
+mod outline;
 mod policy_tests;
 pub(crate) mod raft;
 mod to_wire;
@@ -10,6 +11,7 @@ use prost::Message;
 use tandem_model::OutboundTrunkSpec;
 use tandem_provisioning::{Envelope, Event};
 
+pub(crate) use self::outline::Outline;
 use crate::generated::events as wire;
 
 /// The version of the schema that this release writes, and the highest that it reads.

@@ -9,7 +9,7 @@
 //! restores that part. A sled database may fail to open after a power cut between two syncs.
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufReader, Read, Write};
+use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -17,7 +17,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use tandem_model::Revision;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 
 use super::cursor::Cursor;
 use super::gaps::{Gap, Gaps};
@@ -53,6 +53,7 @@ pub(crate) struct Journal {
     is_broken: AtomicBool,
     /// Revisions that are still to be fetched.
     gaps: watch::Sender<Gaps>,
+    file_finished: Notify,
     /// Dropped last, to signal that the journal is closed.
     _open: OpenGuard,
 }
@@ -105,6 +106,7 @@ impl Journal {
             pending: Mutex::default(),
             last: AtomicU64::new(last),
             is_broken: AtomicBool::new(false),
+            file_finished: Notify::new(),
             _open: open,
         })
     }
@@ -153,7 +155,11 @@ impl Journal {
         if pending.bytes.is_empty() {
             return Ok(());
         }
+        let is_full = current.bytes >= FILE_BYTES;
         let written = current.add(&self.dir, &pending);
+        if is_full {
+            self.file_finished.notify_one();
+        }
         self.is_broken.store(written.is_err(), Ordering::Release);
         written
     }
@@ -208,7 +214,13 @@ impl Journal {
         let gaps = remaining()?;
         gaps.write(&self.dir)?;
         self.gaps.send_replace(gaps);
+        self.file_finished.notify_one();
         Ok(())
+    }
+
+    /// Waits until a file has been finished or fetched since the last call. For one task only.
+    pub(crate) async fn file_finished(&self) {
+        self.file_finished.notified().await;
     }
 
     /// Watches the revisions that are still to be fetched.
@@ -226,7 +238,7 @@ impl Journal {
         self.gaps.borrow().at(revision).is_some()
     }
 
-    pub(super) fn dir(&self) -> &Path {
+    pub(crate) fn dir(&self) -> &Path {
         &self.dir
     }
 
@@ -286,7 +298,7 @@ impl CurrentFile {
 }
 
 /// The first revision of each file, in ascending order.
-pub(super) fn files_of(dir: &Path) -> io::Result<Vec<u64>> {
+pub(crate) fn files_of(dir: &Path) -> io::Result<Vec<u64>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();
@@ -303,7 +315,7 @@ pub(super) fn files_of(dir: &Path) -> io::Result<Vec<u64>> {
     Ok(files)
 }
 
-fn path_of(dir: &Path, first: u64) -> PathBuf {
+pub(crate) fn path_of(dir: &Path, first: u64) -> PathBuf {
     dir.join(format!("{first:020}.{EXTENSION}"))
 }
 
@@ -323,8 +335,8 @@ fn checksum(revision: &[u8], envelope: &[u8]) -> u32 {
     hasher.finalize()
 }
 
-/// Reads the records of one file from its start.
-pub(super) struct Records {
+/// Reads the records of one file in order.
+pub(crate) struct Records {
     file: BufReader<File>,
     /// The end of the last complete record.
     offset: u64,
@@ -332,15 +344,24 @@ pub(super) struct Records {
 
 impl Records {
     pub(super) fn open(dir: &Path, first: u64) -> io::Result<Self> {
-        let file = File::open(path_of(dir, first))?;
+        Self::open_at(&path_of(dir, first), 0)
+    }
+
+    pub(crate) fn open_at(path: &Path, offset: u64) -> io::Result<Self> {
+        let mut file = File::open(path)?;
+        file.seek(SeekFrom::Start(offset))?;
         Ok(Self {
             file: BufReader::with_capacity(1 << 18, file),
-            offset: 0,
+            offset,
         })
     }
 
+    pub(crate) fn offset(&self) -> u64 {
+        self.offset
+    }
+
     /// The next record; `None` at the end, an error if the record is incomplete or corrupt.
-    pub(super) fn next(&mut self) -> io::Result<Option<(u64, Bytes)>> {
+    pub(crate) fn next(&mut self) -> io::Result<Option<(u64, Bytes)>> {
         let mut head = [0; HEAD_BYTES];
         match self.file.read(&mut head[..1])? {
             0 => return Ok(None),
@@ -367,7 +388,7 @@ fn number(bytes: &[u8]) -> u64 {
     bytes.fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
-fn broken() -> io::Error {
+pub(crate) fn broken() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "the journal is corrupt")
 }
 

@@ -3,7 +3,7 @@
 //! ```text
 //! <dir>/identity          node id and cluster name; written when the node first becomes part of a cluster
 //! <dir>/log/              sled: the Raft log, the vote, the committed and the purged log id
-//! <dir>/journal/          all envelopes by revision, never deleted
+//! <dir>/journal/          all envelopes by revision, never deleted, and their index
 //! <dir>/snapshot/catalog  the catalog at one log id, with a checksum
 //! ```
 
@@ -12,7 +12,7 @@ mod durable;
 pub(crate) mod entry;
 mod gaps;
 mod identity;
-mod journal;
+pub(crate) mod journal;
 mod log;
 #[cfg(test)]
 mod log_tests;

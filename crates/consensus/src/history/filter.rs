@@ -1,0 +1,71 @@
+use std::ops::RangeInclusive;
+
+use super::ObjectKey;
+
+/// The kinds of objects. The index stores these numbers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ObjectKind {
+    /// A trunk for inbound calls.
+    InboundTrunk = 0,
+    /// A trunk for outbound calls.
+    OutboundTrunk = 1,
+    /// A dispatch rule.
+    DispatchRule = 2,
+    /// A country route; its id is the country's code, or `default`.
+    CountryRoute = 3,
+    /// A webhook.
+    Webhook = 4,
+}
+
+impl ObjectKind {
+    const ALL: [Self; 5] = [
+        Self::InboundTrunk,
+        Self::OutboundTrunk,
+        Self::DispatchRule,
+        Self::CountryRoute,
+        Self::Webhook,
+    ];
+
+    pub(super) fn bit(self) -> u8 {
+        1 << self as u8
+    }
+}
+
+/// Selects objects. The default selects all.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Filter {
+    /// Empty for all kinds.
+    pub kinds: &'static [ObjectKind],
+    /// `None` for all ids.
+    pub id: Option<String>,
+}
+
+impl Filter {
+    /// Whether the filter excludes nothing.
+    #[must_use]
+    pub fn selects_all(&self) -> bool {
+        self.kinds.is_empty() && self.id.is_none()
+    }
+
+    pub(super) fn selects(&self, kind: ObjectKind, id: &[u8]) -> bool {
+        self.selects_kinds(kind.bit()) && self.id.as_ref().is_none_or(|own| own.as_bytes() == id)
+    }
+
+    /// Whether one of the kinds in a set of [`ObjectKind::bit`] is selected.
+    pub(super) fn selects_kinds(&self, bits: u8) -> bool {
+        self.kinds.is_empty() || self.kinds.iter().any(|kind| bits & kind.bit() != 0)
+    }
+
+    /// The keys of the selected objects.
+    pub(super) fn keys(&self) -> impl Iterator<Item = RangeInclusive<ObjectKey>> {
+        let kinds = ObjectKind::ALL.into_iter();
+        let kinds = kinds.filter(|kind| self.selects_kinds(kind.bit()));
+        kinds.map(|kind| match &self.id {
+            Some(id) => {
+                let key = ObjectKey::new(kind, id.as_bytes());
+                key..=key
+            }
+            None => ObjectKey::all_of(kind),
+        })
+    }
+}

@@ -1,0 +1,59 @@
+use std::fmt;
+use std::ops::RangeInclusive;
+
+use bytes::{Buf as _, BufMut as _};
+use sha2::{Digest as _, Sha256};
+
+use super::ObjectKind;
+
+/// The position of an object in lists: by kind, then by id. The default is before all objects.
+///
+/// Keys have a fixed size. An id of more than 31 bytes is shortened to its beginning and 128 bits of its hash.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct ObjectKey(u128, u128);
+
+impl ObjectKey {
+    pub(super) const BYTES: usize = 32;
+
+    pub(super) fn new(kind: ObjectKind, id: &[u8]) -> Self {
+        let mut key = [0; Self::BYTES];
+        key[0] = kind as u8;
+        let kept = id.len().min(Self::BYTES - 1);
+        key[1..=kept].copy_from_slice(&id[..kept]);
+        // A final zero could not be distinguished from the padding.
+        if kept < id.len() || id.ends_with(&[0]) {
+            // UTF-8 does not have this byte, so that no short id gives the same key.
+            key[15] = 0xff;
+            key[16..].copy_from_slice(&Sha256::digest(id)[..16]);
+        }
+        Self::read(&mut &key[..])
+    }
+
+    pub(super) fn all_of(kind: ObjectKind) -> RangeInclusive<Self> {
+        let first = Self::new(kind, b"");
+        first..=Self(first.0 | (u128::MAX >> 8), u128::MAX)
+    }
+
+    /// Reads the output of `Display`.
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Self> {
+        let (high, low) = text.split_once('-')?;
+        let number = |digits| u128::from_str_radix(digits, 16).ok();
+        Some(Self(number(high)?, number(low)?))
+    }
+
+    pub(super) fn read(bytes: &mut &[u8]) -> Self {
+        Self(bytes.get_u128(), bytes.get_u128())
+    }
+
+    pub(super) fn write(self, bytes: &mut Vec<u8>) {
+        bytes.put_u128(self.0);
+        bytes.put_u128(self.1);
+    }
+}
+
+impl fmt::Display for ObjectKey {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{:x}-{:x}", self.0, self.1)
+    }
+}

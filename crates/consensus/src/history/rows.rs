@@ -1,0 +1,106 @@
+//! The rows of the index. A change of their form needs a new `MAGIC` in `table.rs`.
+
+use bytes::{Buf as _, BufMut as _};
+
+use super::ObjectKey;
+use super::table::Row;
+
+/// One envelope.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RevisionRow {
+    pub(super) revision: u64,
+    /// The latest time in the segment so far, in Unix nanoseconds. Unlike the clocks of leaders, it never decreases.
+    pub(super) time: u64,
+    /// The kinds of the changed objects, a bit for each.
+    pub(super) kinds: u8,
+    pub(super) envelope: Extent,
+}
+
+/// The last event of one object in one envelope.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Version {
+    pub(super) key: ObjectKey,
+    pub(super) revision: u64,
+    pub(super) is_deletion: bool,
+    pub(super) event: Extent,
+}
+
+/// Bytes in a file of the journal. They have their own checksum, so that an event can be read without its envelope.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Extent {
+    pub(super) offset: u64,
+    pub(super) length: u32,
+    checksum: u32,
+}
+
+impl Extent {
+    pub(super) fn new(offset: u64, bytes: &[u8]) -> Self {
+        Self {
+            offset,
+            length: u32::try_from(bytes.len()).expect("the journal has no record of 4 GiB"),
+            checksum: crc32fast::hash(bytes),
+        }
+    }
+
+    pub(super) fn end(self) -> u64 {
+        self.offset + u64::from(self.length)
+    }
+}
+
+impl Row for Extent {
+    const BYTES: usize = 8 + 4 + 4;
+
+    fn read(bytes: &mut &[u8]) -> Self {
+        Self {
+            offset: bytes.get_u64(),
+            length: bytes.get_u32(),
+            checksum: bytes.get_u32(),
+        }
+    }
+
+    fn write(&self, bytes: &mut Vec<u8>) {
+        bytes.put_u64(self.offset);
+        bytes.put_u32(self.length);
+        bytes.put_u32(self.checksum);
+    }
+}
+
+impl Row for RevisionRow {
+    const BYTES: usize = 8 + 8 + 1 + Extent::BYTES;
+
+    fn read(bytes: &mut &[u8]) -> Self {
+        Self {
+            revision: bytes.get_u64(),
+            time: bytes.get_u64(),
+            kinds: bytes.get_u8(),
+            envelope: Extent::read(bytes),
+        }
+    }
+
+    fn write(&self, bytes: &mut Vec<u8>) {
+        bytes.put_u64(self.revision);
+        bytes.put_u64(self.time);
+        bytes.put_u8(self.kinds);
+        self.envelope.write(bytes);
+    }
+}
+
+impl Row for Version {
+    const BYTES: usize = ObjectKey::BYTES + 8 + 1 + Extent::BYTES;
+
+    fn read(bytes: &mut &[u8]) -> Self {
+        Self {
+            key: ObjectKey::read(bytes),
+            revision: bytes.get_u64(),
+            is_deletion: bytes.get_u8() != 0,
+            event: Extent::read(bytes),
+        }
+    }
+
+    fn write(&self, bytes: &mut Vec<u8>) {
+        self.key.write(bytes);
+        bytes.put_u64(self.revision);
+        bytes.put_u8(self.is_deletion.into());
+        self.event.write(bytes);
+    }
+}
