@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use serde_json::{Value, json};
-use tandem_control_plane::{ExecuteError, MembershipError, NotApplied};
+use tandem_control_plane::{ExecuteError, JournalError, MembershipError, NotApplied};
 use tandem_provisioning::Refusal;
 
 /// An error response, the same in Twirp and gRPC.
@@ -181,6 +181,20 @@ impl From<ExecuteError> for ApiError {
                 NotApplied::NotLeader { .. } | NotApplied::NoQuorum | NotApplied::Stopped,
             ) => Self::not_applied(error.to_string()),
             ExecuteError::Unknown(_) => Self::unknown(error.to_string()),
+        }
+    }
+}
+
+impl From<JournalError> for ApiError {
+    fn from(error: JournalError) -> Self {
+        let text = error.to_string();
+        match error {
+            JournalError::Missing { .. } => Self::new(
+                Code::Unavailable,
+                format!("{text}: try another node, or try again later"),
+            )
+            .with("reason", "journal-incomplete"),
+            JournalError::Disk(_) | JournalError::Decode { .. } => Self::new(Code::Internal, text),
         }
     }
 }

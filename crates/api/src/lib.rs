@@ -22,6 +22,7 @@ mod egress;
 mod error;
 mod forward;
 mod grpc;
+mod history;
 mod http;
 mod livekit;
 mod methods;

@@ -91,7 +91,7 @@ impl Watchers {
 
     /// Follows recorded changes, beginning with this revision.
     pub(crate) fn watch(&self, context: &Context, from: u64) -> Result<Watch, ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let slot = self.take_slot()?;
         Ok(Watch {
             watchers: self.clone(),

@@ -11,14 +11,14 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
-use tandem_control_plane::{Backup, JournalError};
+use tandem_control_plane::Backup;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio_stream::Stream;
 
 use super::state::Http;
+use crate::ApiError;
 use crate::auth::Grant;
 use crate::request::{access_token, header};
-use crate::{ApiError, Code};
 
 const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
 
@@ -39,7 +39,7 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
     }
     match http.api.plane.backup() {
         Ok(backup) => file(backup),
-        Err(error) => refusal(&error).into_response(),
+        Err(error) => ApiError::from(error).into_response(),
     }
 }
 
@@ -54,18 +54,6 @@ fn file(backup: Backup) -> Response {
     ];
     let parts = Parts::Ready(Box::new(backup));
     (headers, Body::from_stream(parts)).into_response()
-}
-
-fn refusal(error: &JournalError) -> ApiError {
-    let text = error.to_string();
-    match error {
-        JournalError::Missing { .. } => ApiError::new(
-            Code::Unavailable,
-            format!("{text}: try another node, or try again later"),
-        )
-        .with("reason", "journal-incomplete"),
-        JournalError::Disk(_) | JournalError::Decode { .. } => ApiError::new(Code::Internal, text),
-    }
 }
 
 /// The parts of a backup, each read when the connection has room for it.
