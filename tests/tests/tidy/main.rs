@@ -1,6 +1,7 @@
 //! Checks rules of this workspace that the compiler and clippy do not cover.
 
 mod comments;
+mod observability;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,0 +1,59 @@
+# For `promtool test rules`: a cluster is healthy for 30 minutes, and then has every fault.
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="tandem",instance="a"}', values: 1x30 0x30}
+      - {series: 'tandem_is_leader{job="tandem",instance="a"}', values: 1x30 0x30}
+      - {series: 'tandem_log_stopped{job="tandem",instance="a"}', values: 0x30 1x30}
+      - {series: 'tandem_staleness_seconds{job="tandem",instance="a"}', values: 0.05x30 60+60x30}
+      - {series: 'tandem_revision{job="tandem",instance="a"}', values: 0+1x30 30x30}
+      - {series: 'tandem_revision{job="tandem",instance="b"}', values: 0+1x61}
+      - {series: 'tandem_term{job="tandem",instance="a"}', values: 1x30 2+1x30}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.05"}', values: 0+10x30 300x30}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.5"}', values: 0+10x61}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="+Inf"}', values: 0+10x61}
+      - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="caller-hangup"}', values: 0+100x61}
+      - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="no-rule"}', values: 0+1x30 30+50x30}
+      - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="no-port"}', values: _x55 1x5}
+      - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="room-lost"}', values: 1x55 2x5}
+      - {series: 'tandem_sip_messages_total{job="tandem",instance="a",kind="overloaded"}', values: 0x30 0+9x30}
+      - {series: 'tandem_placements_total{job="tandem",instance="a",outcome="none"}', values: _x55 1x5}
+      - {series: 'tandem_trunk_targets{job="tandem",instance="a",health="down"}', values: 0x30 1x30}
+      - {series: 'tandem_trunk_registrations{job="tandem",instance="a",stage="failed"}', values: 0x30 1x30}
+      - {series: 'tandem_call_mos_bucket{job="tandem",instance="a",le="3.6"}', values: 0+1x30 30+50x30}
+      - {series: 'tandem_call_mos_count{job="tandem",instance="a"}', values: 0+100x61}
+      - {series: 'tandem_rtp_stalls_total{job="tandem",instance="a"}', values: 0+1x30 30+60x30}
+      - {series: 'tandem_agent_jobs{job="tandem",instance="a",state="waiting"}', values: 0x30 2x30}
+      - {series: 'tandem_webhook_delay_seconds{job="tandem",instance="a"}', values: 1x30 60+60x30}
+      - {series: 'tandem_webhook_deliveries_total{job="tandem",instance="a",outcome="failed"}', values: _x55 1x5}
+      - {series: 'tandem_webhook_storage_failed{job="tandem",instance="a"}', values: 0x30 1x30}
+      - {series: 'tandem_recording_faults_total{job="tandem",instance="a",step="upload"}', values: _x55 1x5}
+      - {series: 'tandem_hep_dropped_total{job="tandem",instance="a"}', values: 0x30 0+9x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="TandemNodeDown"}', value: 1}
+          - {labels: '{alertname="TandemNoLeader"}', value: 1}
+          - {labels: '{alertname="TandemLogStopped"}', value: 1}
+          - {labels: '{alertname="TandemNodeCutOff"}', value: 1}
+          - {labels: '{alertname="TandemNodeBehind"}', value: 1}
+          - {labels: '{alertname="TandemFrequentElections"}', value: 1}
+          - {labels: '{alertname="TandemSlowCommits"}', value: 1}
+          - {labels: '{alertname="TandemCallsUnmatched"}', value: 1}
+          - {labels: '{alertname="TandemOverloaded"}', value: 1}
+          - {labels: '{alertname="TandemSipOverloaded"}', value: 1}
+          - {labels: '{alertname="TandemNoGateway"}', value: 1}
+          - {labels: '{alertname="TandemRoomsLost"}', value: 1}
+          - {labels: '{alertname="TandemTrunkDown"}', value: 1}
+          - {labels: '{alertname="TandemRegistrationFailed"}', value: 1}
+          - {labels: '{alertname="TandemPoorAudio"}', value: 1}
+          - {labels: '{alertname="TandemMediaStalls"}', value: 1}
+          - {labels: '{alertname="TandemCallersWaitForAgents"}', value: 1}
+          - {labels: '{alertname="TandemWebhooksDelayed"}', value: 1}
+          - {labels: '{alertname="TandemWebhooksUndelivered"}', value: 1}
+          - {labels: '{alertname="TandemWebhookStorageFailed"}', value: 1}
+          - {labels: '{alertname="TandemRecordingsFail"}', value: 1}
+          - {labels: '{alertname="TandemHomerDropsMessages"}', value: 1}

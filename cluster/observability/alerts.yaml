@@ -1,0 +1,186 @@
+# Alert rules for Prometheus. Each cluster is one scrape job with "tandem" in its name.
+#
+# A counter with labels appears with its first event, which `increase` does not see. Rules for rare events therefore
+# also select new series, with `unless`.
+groups:
+  - name: tandem-cluster
+    rules:
+      - alert: TandemNodeDown
+        expr: up{job=~".*tandem.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} does not answer.
+          description: Check its process and its network. `tandem cluster status` shows the remaining voters.
+      - alert: TandemNoLeader
+        expr: max by (job) (tandem_is_leader) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster {{ $labels.job }} has no leader.
+          description: Calls continue, and changes are refused. Start or reconnect a majority of the voters.
+      - alert: TandemLogStopped
+        expr: tandem_log_stopped == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} is full or has failed.
+          description: Free space or replace the disk, then restart the node.
+      - alert: TandemNodeCutOff
+        expr: tandem_staleness_seconds > 5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has no contact with the leader.
+          description: The node routes calls by an old revision. Check its connection to the voters.
+      - alert: TandemNodeBehind
+        expr: tandem_revision < on (job) group_left () max by (job) (tandem_revision offset 2m)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} lacks changes that are minutes old.
+          description: Check its disk and processor. `tandem cluster status` shows its lag.
+      - alert: TandemFrequentElections
+        expr: max by (job) (changes(tandem_term[15m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.job }} keeps electing leaders.
+          description: Check the disks of the voters and the network between them.
+      - alert: TandemSlowCommits
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(tandem_commit_seconds_bucket[5m]))) > 0.05
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Changes in {{ $labels.job }} take longer than 50 ms.
+          description: Check the disks of the voters. Raise the threshold if the voters are far apart.
+  - name: tandem-calls
+    rules:
+      - alert: TandemCallsUnmatched
+        expr: |
+          sum by (job) (rate(tandem_calls_ended_total{reason=~"no-rule|auth-failed"}[10m]))
+          / sum by (job) (rate(tandem_calls_ended_total[10m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 10 % of the calls in {{ $labels.job }} reach a trunk, but have no rule or wrong credentials.
+          description: "`tandem explain --call ID` names the cause, and `tandem history` the last changes."
+      - alert: TandemOverloaded
+        expr: |
+          sum by (job, instance) (
+            (tandem_calls_ended_total{reason=~"overloaded|no-port"}
+              unless last_over_time(tandem_calls_ended_total{reason=~"overloaded|no-port"}[1h] offset 10m))
+            or increase(tandem_calls_ended_total{reason=~"overloaded|no-port"}[10m])
+          ) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} rejects calls because it is full.
+          description: Add a gateway, or raise the limit of calls and widen `rtp.ports`.
+      - alert: TandemSipOverloaded
+        expr: rate(tandem_sip_messages_total{kind="overloaded"}[5m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} receives more SIP requests than it can handle.
+          description: Add a gateway, or block the source of the flood.
+      - alert: TandemNoGateway
+        expr: |
+          sum by (job) (
+            (tandem_placements_total{outcome="none"}
+              unless last_over_time(tandem_placements_total{outcome="none"}[1h] offset 10m))
+            or increase(tandem_placements_total{outcome="none"}[10m])
+          ) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Outbound calls in {{ $labels.job }} find no gateway.
+          description: "`tandem region explain` shows why each gateway was skipped."
+      - alert: TandemRoomsLost
+        expr: |
+          sum by (job) (
+            (tandem_calls_ended_total{reason="room-lost"}
+              unless last_over_time(tandem_calls_ended_total{reason="room-lost"}[1h] offset 10m))
+            or increase(tandem_calls_ended_total{reason="room-lost"}[10m])
+          ) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Calls in {{ $labels.job }} ended because the node of their room failed.
+          description: Find the node with `tandem cluster status`, and read its log.
+      - alert: TandemTrunkDown
+        expr: tandem_trunk_targets{health="down"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A server of an outbound trunk does not answer {{ $labels.instance }}.
+          description: "`tandem trunk health` names the trunk and the server."
+      - alert: TandemRegistrationFailed
+        expr: tandem_trunk_registrations{stage="failed"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A trunk on {{ $labels.instance }} cannot register.
+          description: "`tandem trunk health` shows the registrar's answer."
+      - alert: TandemPoorAudio
+        expr: |
+          sum by (job) (rate(tandem_call_mos_bucket{le="3.6"}[10m]))
+          / sum by (job) (rate(tandem_call_mos_count[10m])) > 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 10 % of the calls in {{ $labels.job }} have a MOS of 3.6 or less.
+          description: "`tandem call trace ID` shows the loss and jitter of a call."
+      - alert: TandemMediaStalls
+        expr: rate(tandem_rtp_stalls_total[5m]) > 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The media threads of {{ $labels.instance }} run late.
+          description: Callers hear gaps. Give the node more processor time, or fewer calls.
+  - name: tandem-integrations
+    rules:
+      - alert: TandemCallersWaitForAgents
+        expr: sum by (job) (tandem_agent_jobs{state="waiting"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Jobs in {{ $labels.job }} wait for an agent worker.
+          description: "`tandem agent jobs` shows why. Start more workers."
+      - alert: TandemWebhooksDelayed
+        expr: tandem_webhook_delay_seconds > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A webhook receiver of {{ $labels.instance }} is unreachable or too slow.
+          description: "`tandem webhook list` shows the last error."
+      - alert: TandemWebhooksUndelivered
+        expr: |
+          sum by (job, instance) (
+            (tandem_webhook_deliveries_total{outcome=~"failed|dropped"}
+              unless last_over_time(tandem_webhook_deliveries_total{outcome=~"failed|dropped"}[1h] offset 10m))
+            or increase(tandem_webhook_deliveries_total{outcome=~"failed|dropped"}[10m])
+          ) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} could not deliver webhook events.
+          description: Repair the receiver, then run `tandem webhook resend --failed`.
+      - alert: TandemWebhookStorageFailed
+        expr: tandem_webhook_storage_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot store webhook events.
+          description: A restart would lose the undelivered ones. Free space on the disk.
+      - alert: TandemRecordingsFail
+        expr: |
+          sum by (job, instance, step) (
+            (tandem_recording_faults_total
+              unless last_over_time(tandem_recording_faults_total[1h] offset 10m))
+            or increase(tandem_recording_faults_total[10m])
+          ) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Recordings on {{ $labels.instance }} fail at the step {{ $labels.step }}.
+          description: Check the disk and the bucket. `tandem recording list` shows the affected recordings.
+      - alert: TandemHomerDropsMessages
+        expr: rate(tandem_hep_dropped_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: SIP messages of {{ $labels.instance }} do not reach Homer.
+          description: Check Homer and the connection to it.
