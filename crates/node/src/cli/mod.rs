@@ -22,6 +22,7 @@ mod export;
 mod fault;
 mod files;
 mod help;
+mod history;
 mod import;
 mod input;
 mod invocation;
@@ -110,6 +111,18 @@ pub enum ClientCommand {
     /// List, start, pause, download and delete recordings
     #[command(subcommand)]
     Recording(recording::RecordingCommand),
+    /// List changes with their author and comment, or export them for an audit
+    History(Box<history::list::HistoryArgs>),
+    /// Show trunks, rules, routes and webhooks, now or in the past
+    Get(history::get::GetArgs),
+    /// Compare two revisions; exit with 2 if they differ
+    Diff(history::diff::DiffArgs),
+    /// Restore one object, undo one revision, or return everything to a revision
+    Rollback(history::rollback::RollbackArgs),
+    /// List the events that changed trunks, rules, routes and webhooks
+    Events(history::events::EventsArgs),
+    /// Follow changes as they are recorded
+    Watch(history::events::EventsArgs),
     /// Save clusters under names, and switch between them
     #[command(subcommand)]
     Context(context::ContextCommand),
@@ -141,6 +154,12 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Explain(args) => explain::run(&args, out),
         ClientCommand::Call(command) => call::run(&command, out),
         ClientCommand::Recording(command) => recording::run(&command, out),
+        ClientCommand::History(args) => history::list::run(&args, out),
+        ClientCommand::Get(args) => history::get::run(&args, out),
+        ClientCommand::Diff(args) => history::diff::run(&args, out),
+        ClientCommand::Rollback(args) => history::rollback::run(&args, out),
+        ClientCommand::Events(args) => history::events::run(&args, out),
+        ClientCommand::Watch(args) => history::events::watch(args, out),
         ClientCommand::Context(command) => context::run(&command, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
         ClientCommand::Agent(command) => agent::run(&command, out),

@@ -13,6 +13,7 @@ mod disk;
 mod examples;
 mod explain;
 mod fields;
+mod history;
 mod hostile;
 mod ipv6;
 mod livekit;
