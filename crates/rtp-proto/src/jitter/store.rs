@@ -1,19 +1,23 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::{CHUNK, CHUNKS, FRAME, HALF, slot};
+use super::{CHUNK, CHUNKS, FRAME, HALF};
 use crate::{Codec, opus_ms};
+
+/// Chunks in a new ring: 80 ms, enough for a stream without jitter.
+const FIRST_CHUNKS: usize = 8;
 
 /// The payload of a stream, by timestamp in ticks of 8 kHz.
 pub(super) enum Store {
     /// G.711 and G.722, where an octet is a tick: 10 ms in each slot.
-    Octets(Box<Ring>),
+    Octets(Ring),
     /// Opus: whole packets, at most as many as there are slots.
     Packets(VecDeque<StoredPacket>),
 }
 
+/// Grows with the delay, by doubling, because a small ring stays in the processor's cache.
 pub(super) struct Ring {
-    chunks: [[u8; CHUNK]; CHUNKS],
+    chunks: Vec<[u8; CHUNK]>,
     frame: [u8; Codec::FRAME_OCTETS],
 }
 
@@ -39,10 +43,10 @@ impl Store {
     pub(super) fn new(codec: Codec) -> Self {
         match codec {
             Codec::Opus => Self::Packets(VecDeque::new()),
-            Codec::G722 | Codec::Pcmu | Codec::Pcma => Self::Octets(Box::new(Ring {
-                chunks: [[0; CHUNK]; CHUNKS],
+            Codec::G722 | Codec::Pcmu | Codec::Pcma => Self::Octets(Ring {
+                chunks: vec![[0; CHUNK]; FIRST_CHUNKS],
                 frame: [0; Codec::FRAME_OCTETS],
-            })),
+            }),
         }
     }
 
@@ -68,7 +72,7 @@ impl Store {
             Self::Octets(ring) => {
                 let chunks = payload.as_chunks::<CHUNK>().0;
                 for (chunk, at) in chunks.iter().zip((at..).step_by(CHUNK)) {
-                    ring.chunks[slot(at)] = *chunk;
+                    ring.put(at, chunk, next);
                 }
                 at + HALF * i64::try_from(chunks.len()).unwrap_or(0)
             }
@@ -89,6 +93,7 @@ impl Store {
     pub(super) fn frame(&mut self, next: i64) -> Option<super::Frame<'_>> {
         match self {
             Self::Octets(ring) => {
+                let slot = |at| slot(at, ring.chunks.len());
                 ring.frame[..CHUNK].copy_from_slice(&ring.chunks[slot(next)]);
                 ring.frame[CHUNK..].copy_from_slice(&ring.chunks[slot(next + HALF)]);
                 Some(super::Frame::Packet(&ring.frame))
@@ -119,6 +124,26 @@ impl Store {
             held.clear();
         }
     }
+}
+
+impl Ring {
+    /// Stores a chunk unless it is before `next`, the next one to play.
+    fn put(&mut self, at: i64, chunk: &[u8; CHUNK], next: i64) {
+        let Ok(ahead) = usize::try_from((at - next).div_euclid(HALF)) else {
+            return;
+        };
+        while self.chunks.len() <= ahead.min(CHUNKS - 1) {
+            // Each chunk is then in both slots that it can have in the doubled ring.
+            self.chunks.extend_from_within(..);
+        }
+        let slot = slot(at, self.chunks.len());
+        self.chunks[slot] = *chunk;
+    }
+}
+
+/// The slot of a timestamp in a ring whose length is a power of two.
+fn slot(timestamp: i64, length: usize) -> usize {
+    super::slot(timestamp) & (length - 1)
 }
 
 fn part(held: &VecDeque<StoredPacket>, at: i64) -> Option<Part> {
