@@ -25,7 +25,7 @@ pub use detect::DtmfDetector;
 pub use level::{LevelMeter, level_below};
 pub use mix::Mix;
 pub use noise::NoiseSuppressor;
-pub use opus::encoder_rate;
+pub use opus::{encoder_rate, is_same_encoding};
 pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
 pub use signal::{Signal, SignalTone};

@@ -2,7 +2,7 @@
 
 use opus_rs::{Application, OpusEncoder};
 
-use super::{COMPLEXITY, EncoderSettings};
+use super::EncoderSettings;
 
 pub(super) struct FrameEncoder(OpusEncoder);
 
@@ -12,7 +12,7 @@ impl FrameEncoder {
         let rate = i32::try_from(settings.sample_rate).ok()?;
         let mut encoder = OpusEncoder::new(rate, 1, Application::Voip).ok()?;
         encoder.bitrate_bps = settings.bits_per_second;
-        encoder.complexity = COMPLEXITY;
+        encoder.complexity = settings.complexity;
         encoder.use_inband_fec = settings.fec_loss_percent.is_some();
         encoder.packet_loss_perc = settings.fec_loss_percent.unwrap_or(0);
         Some(Self(encoder))

@@ -2,7 +2,7 @@
 
 use opus::{Application, Bitrate, Channels, Encoder};
 
-use super::{COMPLEXITY, EncoderSettings};
+use super::EncoderSettings;
 
 pub(super) struct FrameEncoder(Encoder);
 
@@ -12,11 +12,12 @@ impl FrameEncoder {
         let EncoderSettings {
             sample_rate,
             bits_per_second,
+            complexity,
             fec_loss_percent,
         } = settings;
         let mut encoder = Encoder::new(sample_rate, Channels::Mono, Application::Voip).ok()?;
         encoder.set_bitrate(Bitrate::Bits(bits_per_second)).ok()?;
-        encoder.set_complexity(COMPLEXITY).ok()?;
+        encoder.set_complexity(complexity).ok()?;
         encoder.set_inband_fec(fec_loss_percent.is_some()).ok()?;
         encoder
             .set_packet_loss_perc(fec_loss_percent.unwrap_or(0))

@@ -19,8 +19,10 @@ const PART: usize = ROOM_FRAME / 2;
 const MAX_PACKET: usize = 12 * PART;
 /// Samples in a millisecond.
 const SAMPLES_PER_MS: usize = PART / 10;
-/// Encoder complexity, 0 to 10. Higher values cost more CPU than they improve speech.
-const COMPLEXITY: i32 = 5;
+/// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `docs/performance.md`).
+const COMPLEXITY: i32 = 4;
+/// The same at 8 kHz.
+const NARROWBAND_COMPLEXITY: i32 = 0;
 /// Packet loss in percent that the encoder prepares for, if the peer requests forward error correction.
 const EXPECTED_LOSS: i32 = 10;
 /// The lowest bitrate of Opus in bit/s (RFC 7587 §6.1).
@@ -102,6 +104,13 @@ pub fn encoder_rate(codec: Codec, preferences: OpusPreferences) -> u32 {
     }
 }
 
+/// Whether two Opus peers get the same sample rate, bitrate, FEC and frame length.
+#[must_use]
+pub fn is_same_encoding(one: OpusPreferences, other: OpusPreferences) -> bool {
+    EncoderSettings::new(one) == EncoderSettings::new(other)
+        && one.has_short_frames == other.has_short_frames
+}
+
 /// Encodes packets of 20 ms. They contain two frames of 10 ms if the peer's packet time is an odd multiple of 10 ms.
 pub(crate) struct PacketEncoder {
     encoder: FrameEncoder,
@@ -138,10 +147,11 @@ impl PacketEncoder {
 }
 
 /// The settings of a mono encoder, for either library.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 struct EncoderSettings {
     sample_rate: u32,
     bits_per_second: i32,
+    complexity: i32,
     /// The packet loss that in-band FEC prepares for. `None` turns FEC off.
     fec_loss_percent: Option<i32>,
 }
@@ -162,6 +172,10 @@ impl EncoderSettings {
             .map_or(usual, |hundreds| 100 * i32::from(hundreds));
         Self {
             sample_rate,
+            complexity: match sample_rate {
+                8_000 => NARROWBAND_COMPLEXITY,
+                _ => COMPLEXITY,
+            },
             bits_per_second: most.clamp(MIN_BITRATE, usual),
             fec_loss_percent: preferences.has_inband_fec.then_some(EXPECTED_LOSS),
         }
