@@ -52,6 +52,7 @@ impl Services {
             | MediaEvent::Returned
             | MediaEvent::RelayLost
             | MediaEvent::Closed(_)
+            | MediaEvent::Report(_)
             | MediaEvent::AfterEnd { .. } => return,
         };
         self.capture.note(call.sip_call_id(), fact, now);

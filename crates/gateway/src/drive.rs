@@ -290,6 +290,16 @@ impl Gateway {
         }
     }
 
+    /// Shows the audio quality of a live call in its record.
+    pub(crate) fn media_reported(&self, slot: Slot, report: &LegReport) {
+        if let Some(call) = self.calls.get(slot) {
+            let calls = self.services.plane.calls();
+            calls.update(&call.id, |entry| {
+                entry.media = Some(record::media_report(report))
+            });
+        }
+    }
+
     /// RTP still arrived at the port of an ended call.
     pub(crate) fn media_after_end(
         &self,

@@ -363,6 +363,9 @@ impl TransactionUser for Gateway {
             GatewayCommand::Media(cookie, MediaEvent::AfterEnd { source, packets }) => {
                 self.media_after_end(Slot::of(cookie), source, packets, now);
             }
+            GatewayCommand::Media(cookie, MediaEvent::Report(report)) => {
+                self.media_reported(Slot::of(cookie), &report);
+            }
             GatewayCommand::Media(cookie, MediaEvent::Silent(silence)) => {
                 self.media_silent(Slot::of(cookie), silence, endpoint, now);
             }
@@ -489,6 +492,7 @@ fn media_input(event: MediaEvent) -> Option<Input> {
         MediaEvent::Digit(_)
         | MediaEvent::DtmfDetected(_)
         | MediaEvent::Closed(_)
+        | MediaEvent::Report(_)
         | MediaEvent::AfterEnd { .. }
         | MediaEvent::Foreign(_)
         | MediaEvent::OtherPayloadType(_)
@@ -504,6 +508,7 @@ fn key_of_media(event: MediaEvent) -> Option<(DtmfSource, char)> {
         MediaEvent::DtmfDetected(key) => Some((DtmfSource::Tone, key)),
         MediaEvent::Latched(_)
         | MediaEvent::Foreign(_)
+        | MediaEvent::Report(_)
         | MediaEvent::AfterEnd { .. }
         | MediaEvent::PromptDone(_)
         | MediaEvent::Dialled

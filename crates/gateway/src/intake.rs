@@ -262,8 +262,8 @@ impl Gateway {
             .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
             .with_host_name(self.host_name(trunk, intake.flow));
         // Last, so that a refused INVITE takes no port.
-        let (bind, advertised) = self.config.media_ips(intake.flow);
-        let reservation = self.services.media.reserve(bind, advertised);
+        let (ips, host) = (self.config.media_ips(intake.flow), intake.flow.peer.ip());
+        let reservation = self.services.media.reserve_for(ips, stream.as_ref(), host);
         let reservation = reservation.map_err(|_| Refused {
             status: 503,
             reason: ReasonCode::NoPort,

@@ -329,6 +329,7 @@ fn media_config(config: &Config) -> MediaConfig {
     let rtp = &config.rtp;
     MediaConfig {
         ports: PortRange(rtp.ports.first..=rtp.ports.last),
+        shared_port: rtp.shared_port,
         shards: rtp.shards,
         quarantine: rtp.quarantine,
         initial_timeout: rtp.initial_timeout,

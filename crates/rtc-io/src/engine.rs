@@ -4,10 +4,10 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use bytes::Bytes;
-use crossbeam_channel::Receiver;
 use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use rtc::shared::error::Error;
 use tandem_model::{ParticipantSid, TrackId};
+use tandem_rtp_io::queue::Receiver;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::connection::Candidates;
@@ -17,7 +17,6 @@ use crate::peers::Peers;
 use crate::port::Port;
 use crate::rtc_handle::Command;
 use crate::track::{MediaPacket, Track};
-use crate::waker::Waker;
 use crate::{Channel, MAX_PEERS, PeerEvent, PeerEvents, PeerId, Quality, Speaker};
 
 /// With more than this many connections, the thread collects their datagrams for a tick, as waking for each costs more.
@@ -35,7 +34,6 @@ const COMMAND_TIME: Duration = Duration::from_millis(10);
 pub(crate) struct Engine {
     port: Port,
     commands: Receiver<Command>,
-    waker: Arc<Waker>,
     peers: Peers,
     tracks: HashMap<TrackId, Track, RandomState>,
     speakers_due: Instant,
@@ -44,12 +42,11 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    pub(crate) fn new(port: Port, commands: Receiver<Command>, waker: Arc<Waker>) -> Self {
+    pub(crate) fn new(port: Port, commands: Receiver<Command>) -> Self {
         let now = Instant::now();
         Self {
             port,
             commands,
-            waker,
             peers: Peers::default(),
             tracks: HashMap::default(),
             speakers_due: now,
@@ -64,7 +61,7 @@ impl Engine {
             self.wait();
             let begun = Instant::now();
             while begun.elapsed() < COMMAND_TIME
-                && let Ok(command) = self.commands.try_recv()
+                && let Some(command) = self.commands.try_recv()
             {
                 self.handle(command, begun);
             }
@@ -86,9 +83,7 @@ impl Engine {
             .map_or(self.quality_due, |due| due.min(self.speakers_due));
         // A timer that the library leaves in the past must not keep the thread busy.
         let timeout = due.saturating_duration_since(Instant::now()).max(TICK);
-        self.waker.wait(self.port.descriptors(), timeout, || {
-            !self.commands.is_empty()
-        });
+        self.commands.wait(&self.port.descriptors(), Some(timeout));
     }
 
     fn tick(&mut self, now: Instant) {

@@ -26,7 +26,6 @@ mod stun;
 mod subscription;
 mod tcp;
 mod track;
-mod waker;
 
 pub use budget::Budget;
 pub use client::{ClientConnection, ClientEvent, NegotiationError};

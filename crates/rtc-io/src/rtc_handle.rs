@@ -6,15 +6,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread::JoinHandle;
 
 use bytes::Bytes;
-use crossbeam_channel::{Sender, bounded};
 use tandem_model::{ParticipantSid, TrackId};
+use tandem_rtp_io::queue::{Sender, bounded};
 use tandem_rtp_io::{TrackInput, TrackPacket, TrackSink};
 
 use crate::connection::Candidates;
 use crate::engine::Engine;
 use crate::port::Port;
 use crate::tcp::TcpPort;
-use crate::waker::Waker;
 use crate::{Description, Quality};
 
 /// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
@@ -168,7 +167,6 @@ pub struct Rtc {
 }
 
 struct Shared {
-    waker: Arc<Waker>,
     commands: Sender<Command>,
     next_peer: AtomicU64,
     address: SocketAddr,
@@ -190,13 +188,11 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let address = config.udp.local_addr()?;
     let tcp_port = config.tcp.local_addr()?.port();
     let port = Port::new(config.udp, TcpPort::new(config.tcp)?)?;
-    let (commands, inbox) = bounded(COMMAND_BOUND);
-    let waker = Arc::new(Waker::new()?);
-    let engine = Engine::new(port, inbox, Arc::clone(&waker));
+    let (commands, inbox) = bounded(COMMAND_BOUND)?;
+    let engine = Engine::new(port, inbox);
     let thread = std::thread::Builder::new().name("rtc".to_owned());
     let thread = thread.spawn(|| engine.run())?;
     let shared = Shared {
-        waker,
         commands,
         next_peer: AtomicU64::new(1),
         address,
@@ -337,9 +333,7 @@ impl Rtc {
     }
 
     fn send_command(&self, command: Command) {
-        // Fails only after shutdown, when no connection is left.
-        let _ = self.shared.commands.send(command);
-        self.shared.waker.wake();
+        self.shared.commands.send(command);
     }
 }
 
@@ -389,6 +383,5 @@ impl TrackSink for CallerTrack {
             .shared
             .commands
             .try_send(Command::Packet(self.track.clone(), packet));
-        self.shared.waker.wake();
     }
 }

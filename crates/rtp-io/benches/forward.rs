@@ -1,6 +1,6 @@
 //! Measures the cost of forwarding: rooms of two in one engine, compared with a plain UDP echo in the same run.
 //!
-//! `cargo bench -p tandem-rtp-io -- [LEGS] [SECONDS] [pcmu|g722] [srtp]`. Loss and delay follow from timestamps in the
+//! `cargo bench -p tandem-rtp-io -- [LEGS] [SECONDS] [pcmu|g722] [srtp] [shared]`. Loss and delay follow from timestamps in the
 //! packets.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
@@ -79,6 +79,9 @@ fn floor(legs: u16, pattern: Pattern) -> MediaReport {
 fn engine(legs: u16, pattern: Pattern, is_secure: bool) -> MediaReport {
     let config = MediaConfig {
         ports: PortRange(12_000..=21_999),
+        shared_port: std::env::args()
+            .any(|word| word == "shared")
+            .then_some(12_000),
         ..MediaConfig::default()
     };
     let (media, owner) = start(config, Arc::new(IgnoreEvents)).expect("the engine");
@@ -105,7 +108,9 @@ fn engine(legs: u16, pattern: Pattern, is_secure: bool) -> MediaReport {
 fn leg(media: &Media, index: u16, codec: Codec, is_secure: bool) -> Stream {
     let socket = socket();
     let peer = socket.local_addr().expect("bound");
-    let reservation = media.reserve(HOST, HOST).expect("a port");
+    let reservation = media
+        .reserve_for((HOST, HOST), Some(&AudioStream::plain(codec, peer)), HOST)
+        .expect("a port");
     let remote = reservation.address();
     let keys = is_secure.then(|| keys(index));
     let stream = AudioStream {

@@ -7,6 +7,7 @@ use tandem_rtp_proto::{DialString, Signalling};
 use crate::leg::Leg;
 use crate::player::{Clip, Music};
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
+use crate::shared_port::{Datagram, SharedPort};
 use crate::{ForkTarget, LegConfig, LegId, MixId, Reservation, Toward, TrackSink, VoiceSink};
 
 /// A message to a media thread.
@@ -17,6 +18,10 @@ pub(crate) enum Command {
     Attach(LegId, Box<RelayEnd>),
     /// A frame from the other node.
     Relayed(LegId, Box<RelayedFrame>),
+    /// A packet from a shared port.
+    Datagram(LegId, Box<Datagram>),
+    /// Read this shared port from now on.
+    Read(Arc<SharedPort>),
     Early(LegId),
     Start(LegId),
     Update(LegId, Box<AudioStream>),
@@ -56,6 +61,7 @@ impl Command {
             | Self::OpenRelayed(leg, _)
             | Self::Attach(leg, _)
             | Self::Relayed(leg, _)
+            | Self::Datagram(leg, _)
             | Self::Early(leg)
             | Self::Start(leg)
             | Self::Update(leg, _)
@@ -76,7 +82,7 @@ impl Command {
             | Self::Close(leg)
             | Self::Await(leg)
             | Self::Move(leg, _) => Some(*leg),
-            Self::Adopt(..) | Self::Stop => None,
+            Self::Adopt(..) | Self::Read(_) | Self::Stop => None,
         }
     }
 }

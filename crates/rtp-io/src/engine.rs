@@ -2,6 +2,7 @@
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
 
 mod receive;
+mod shared;
 #[cfg(test)]
 mod tests;
 
@@ -15,6 +16,8 @@ use std::time::{Duration, Instant, SystemTime};
 use ahash::RandomState;
 use nix::sys::epoll::EpollEvent;
 
+use crate::audience::MIN_PHONES;
+use crate::batch::{ReceiveBatch, SendBatch};
 use crate::command::Command;
 use crate::dropped::DropReason;
 use crate::handover::Handover;
@@ -27,6 +30,7 @@ use crate::ports::{KEEP_TIME, Ports};
 use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
 use crate::relay_link::RelayLink;
+use crate::shared_port::SharedPort;
 use crate::stats::StatsDelta;
 use crate::tick_clock::{Tick, TickClock};
 
@@ -52,11 +56,15 @@ const NTP_OFFSET_S: u64 = 2_208_988_800;
 /// A media thread, which owns one shard of the legs.
 pub(crate) struct Engine {
     config: Arc<MediaConfig>,
-    commands: Receiver,
+    commands: Receiver<Command>,
     events: Arc<dyn MediaEvents>,
     counters: Arc<Counters>,
     ports: Ports,
     table: PortTable,
+    /// The shared ports that this shard reads.
+    shared_ports: Vec<Arc<SharedPort>>,
+    received: ReceiveBatch,
+    unsent: SendBatch,
     /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
     /// Indexes of the empty entries of `legs`.
@@ -91,8 +99,8 @@ impl Slot {
 impl Engine {
     pub(crate) fn new(
         config: Arc<MediaConfig>,
-        (shard, commands): (usize, Receiver),
-        shards: Vec<Sender>,
+        (shard, commands): (usize, Receiver<Command>),
+        shards: Vec<Sender<Command>>,
         ports: Ports,
         events: Arc<dyn MediaEvents>,
         counters: Arc<Counters>,
@@ -106,6 +114,9 @@ impl Engine {
             table: PortTable::new(shard)?,
             active_until: Instant::now(),
             sweep_at: Instant::now(),
+            shared_ports: Vec::new(),
+            received: ReceiveBatch::default(),
+            unsent: SendBatch::default(),
             legs: Vec::new(),
             free: Vec::new(),
             index_by_leg: HashMap::default(),
@@ -134,6 +145,7 @@ impl Engine {
             }
             self.read(&mut ready, tick.is_punctual);
             self.run_slot(slot, tick.due);
+            self.unsent.flush();
             self.sweep(began);
             self.count(tick, began);
             slot = (slot + 1) % SLOTS;
@@ -146,7 +158,7 @@ impl Engine {
         if now < self.active_until || !self.handover.is_idle() || self.stops_by.is_some() {
             return next;
         }
-        let sockets = self.table.epoll.0.as_fd();
+        let sockets = &[self.table.epoll.0.as_fd()];
         match (0..SLOTS).find(|ahead| !self.slots[(next + ahead) % SLOTS].is_empty()) {
             Some(0) => next,
             Some(empty) => {
@@ -226,10 +238,12 @@ impl Engine {
             Command::Relayed(leg, arrived) => {
                 self.with(leg, |leg| leg.receive_relayed(&arrived, now));
             }
+            Command::Datagram(leg, datagram) => self.receive_datagram(leg, *datagram, now),
+            Command::Read(port) => self.poll_shared(port),
             Command::Early(leg) => self.with(leg, Leg::start_early),
             Command::Start(leg) => self.with(leg, |leg| leg.start(now)),
             Command::Update(leg, stream) => self.with(leg, |leg| leg.update(*stream, now)),
-            Command::Trust(leg, signalling) => self.with(leg, |leg| leg.trust(signalling)),
+            Command::Trust(leg, signalling) => self.with(leg, |leg| leg.trust(signalling, now)),
             Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
             Command::Leave(leg) => self.place(leg, Place::Alone),
             Command::Echo(leg) => self.place(leg, Place::Echo),
@@ -292,13 +306,16 @@ impl Engine {
             return;
         };
         leg.send_bye();
-        self.counters.add(leg.take_stats_delta());
+        self.unreported += leg.take_stats_delta();
+        self.counters.add(std::mem::take(&mut self.unreported));
         let report = leg.summary();
         self.counters.legs.fetch_sub(1, Ordering::Relaxed);
         self.counters.lost.fetch_add(report.lost, Ordering::Relaxed);
         self.counters.dropped.add(DropReason::Late, report.late);
         let (cookie, events) = (leg.cookie, self.events_of(&leg));
-        if let Some(sockets) = &leg.sockets {
+        if let Some(sockets) = &leg.sockets
+            && sockets.claim().is_none()
+        {
             let rtp = sockets.rtp();
             rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
             self.table.end(rtp.address.port(), cookie, now);
@@ -316,12 +333,13 @@ impl Engine {
     }
 
     /// Adds a leg, outside any mix.
-    fn put(&mut self, leg: Box<Leg>) {
+    fn put(&mut self, mut leg: Box<Leg>) {
         let index = self.free.pop().unwrap_or_else(|| {
             self.legs.push(None);
             self.legs.len() - 1
         });
-        if let Some(sockets) = &leg.sockets {
+        if let Some(sockets) = &mut leg.sockets {
+            sockets.batch = Some(self.unsent.clone());
             self.table.insert(sockets, index);
         }
         self.index_by_leg.insert(leg.id, index);
@@ -368,6 +386,9 @@ impl Engine {
                 let mixes = &mut self.slots[slot_of(mix)].mixes;
                 if let Some(members) = mixes.get_mut(&mix) {
                     members.retain(|other| *other != index);
+                    if members.len() < MIN_PHONES {
+                        self.mixer.forget(mix);
+                    }
                     if members.is_empty() {
                         mixes.remove(&mix);
                     }
@@ -444,6 +465,8 @@ impl Engine {
         }
         let inputs: Vec<InputFrame> = legs.iter_mut().map(|leg| leg.next_frame(now)).collect();
         self.mixer.room(&mut legs, &inputs, now);
+        // Mixing takes long, and finished packets must not wait for further rooms.
+        self.unsent.flush();
     }
 
     /// Handles the prompts, timeouts and reports of a leg.
@@ -462,7 +485,10 @@ impl Engine {
                 .unwrap_or(&self.events)
                 .media_event(leg.cookie, MediaEvent::RelayLost);
         }
-        leg.report(ntp, now);
+        if leg.report(ntp, now) {
+            self.events
+                .media_event(leg.cookie, MediaEvent::Report(leg.summary()));
+        }
         leg.forks.tick(now);
         self.unreported += leg.take_stats_delta();
         if leg.dial() {

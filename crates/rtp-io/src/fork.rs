@@ -89,7 +89,8 @@ impl Fork {
     fn send_frame(&mut self, now: Instant) {
         let payload = self.next_payload(now);
         let to = Destination::Peer {
-            socket: &self.target.port.socket.udp,
+            socket: &self.target.port.socket,
+            batch: None,
             peer: self.target.stream.remote,
             protector: self.secure.as_mut().map(|secure| &mut secure.protector),
             fork: None,

@@ -14,7 +14,7 @@ use crate::queue::Sender;
 
 /// Legs that are moving between this shard and others.
 pub(crate) struct Handover {
-    shards: Vec<Sender>,
+    shards: Vec<Sender<Command>>,
     /// Commands for legs that are on their way to this shard.
     awaited: HashMap<LegId, KeptCommands, RandomState>,
     /// Commands for which another shard's queue was full. Waiting for the other shard could cause a deadlock.
@@ -33,7 +33,7 @@ struct KeptCommands {
 }
 
 impl Handover {
-    pub(crate) fn new(shards: Vec<Sender>) -> Self {
+    pub(crate) fn new(shards: Vec<Sender<Command>>) -> Self {
         Self {
             shards,
             awaited: HashMap::default(),
@@ -51,7 +51,7 @@ impl Handover {
         let Some(kept) = command.leg().and_then(|leg| self.awaited.get_mut(&leg)) else {
             return Some(command);
         };
-        if matches!(command, Command::Relayed(..)) {
+        if matches!(command, Command::Relayed(..) | Command::Datagram(..)) {
             // Audio is not kept. The jitter buffer treats it as packet loss.
             return None;
         }
@@ -68,6 +68,11 @@ impl Handover {
     pub(crate) fn hand_over(&mut self, id: LegId, leg: Option<Box<Leg>>, to: usize) {
         self.unsent.push_back((to, Command::Adopt(id, leg)));
         self.flush();
+    }
+
+    /// Sends audio to another shard. A congested shard loses it.
+    pub(crate) fn deliver(&self, to: usize, command: Command) {
+        let _ = self.shards[to].try_send(command);
     }
 
     /// Sends commands until a queue is full.
@@ -180,9 +185,11 @@ impl Kind {
             Command::Open(..)
             | Command::OpenRelayed(..)
             | Command::Relayed(..)
+            | Command::Datagram(..)
             | Command::Close(_)
             | Command::Move(..)
             | Command::Adopt(..)
+            | Command::Read(_)
             | Command::Stop => Self::End,
         }
     }
@@ -226,9 +233,11 @@ mod tests {
             | Command::Deafen(..)
             | Command::Attach(..)
             | Command::Relayed(..)
+            | Command::Datagram(..)
             | Command::Update(..)
             | Command::Echo(_)
             | Command::Adopt(..)
+            | Command::Read(_)
             | Command::Stop => panic!("no test sends this command"),
         };
         kept.commands.iter().map(name).collect()

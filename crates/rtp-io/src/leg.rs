@@ -21,6 +21,7 @@ use crate::reception::{InbandDtmf, Reception};
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::sender::{Destination, RtpSender};
+use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::srtp_context::SrtpContext;
 use crate::stats::{LegStats, StatsDelta};
@@ -286,8 +287,19 @@ impl Leg {
     }
 
     /// Updates what signalling proves about the peer's address.
-    pub(crate) fn trust(&mut self, signalling: Signalling) {
+    pub(crate) fn trust(&mut self, signalling: Signalling, now: Instant) {
         self.latch.trust(signalling);
+        if let Some(claim) = self.claim() {
+            claim
+                .port
+                .directory()
+                .confirm(self.id, signalling.host, now);
+        }
+    }
+
+    /// `None` unless the leg is on a shared port.
+    fn claim(&self) -> Option<&Claim> {
+        self.sockets.as_ref()?.claim()
     }
 
     /// Applies a new session description. If it differs, the source of the media must be verified again.
@@ -296,6 +308,9 @@ impl Leg {
         self.latch.set_encrypted(stream.srtp.is_some());
         if stream != self.stream && !stream.remote.ip().is_unspecified() {
             self.latch.signal(stream.remote);
+            if let Some(claim) = self.claim() {
+                claim.port.directory().signal(self.id, stream.remote, now);
+            }
         }
         if !self.transcoder.is_for(stream.codec, stream.opus) {
             self.transcoder.change(stream.codec, stream.opus);
@@ -357,7 +372,8 @@ impl Leg {
         let Some(sockets) = &self.sockets else { return };
         let before = self.sender.packets;
         let to = Destination::Peer {
-            socket: &sockets.rtp().udp,
+            socket: sockets.rtp(),
+            batch: sockets.batch.as_ref(),
             peer: self.latch.destination().unwrap_or(NOWHERE),
             protector: self.secure.as_mut().map(|secure| &mut secure.protector),
             fork: self.forks.sent.as_deref_mut(),
@@ -401,11 +417,13 @@ impl Leg {
         let now = StatsDelta {
             packets_out: self.sender.packets,
             concealed: self.stats.concealed,
+            ..StatsDelta::default()
         };
         let reported = std::mem::replace(&mut self.stats.reported, now);
         StatsDelta {
             packets_out: now.packets_out - reported.packets_out,
             concealed: now.concealed - reported.concealed,
+            ..StatsDelta::default()
         }
     }
 

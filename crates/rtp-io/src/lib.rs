@@ -4,6 +4,8 @@
 //! packets and processes 20 ms of a quarter of the mixes. `tandem-rooms` decides which call is in which room;
 //! `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`] first.
 
+mod audience;
+mod batch;
 mod command;
 mod dropped;
 mod engine;
@@ -17,13 +19,14 @@ mod mixer;
 mod player;
 mod port_table;
 mod ports;
-mod queue;
+pub mod queue;
 mod reception;
 mod relay;
 mod relay_link;
 mod router;
 mod rtp_socket;
 mod sender;
+mod shared_port;
 mod sockets;
 mod srtp_context;
 mod stats;

@@ -18,6 +18,7 @@ use crate::ports::Ports;
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
+use crate::shared_port::SharedPorts;
 use crate::stats::StatsDelta;
 use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink, VoiceSink};
 
@@ -30,6 +31,8 @@ pub const COMMAND_BOUND: usize = 65_536;
 pub struct MediaConfig {
     /// Ports for RTP and RTCP. Default: 10000 to 20000.
     pub ports: PortRange,
+    /// A port for the calls that [`Media::reserve_for`] can tell apart. RTCP uses the next one. Default: none.
+    pub shared_port: Option<u16>,
     /// The number of media threads. Default: 1. One thread can handle several thousand calls. All legs of a mix are on
     /// the same thread.
     pub shards: usize,
@@ -48,6 +51,7 @@ impl Default for MediaConfig {
     fn default() -> Self {
         Self {
             ports: PortRange(10_000..=20_000),
+            shared_port: None,
             shards: 1,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),
@@ -119,6 +123,8 @@ pub enum MediaEvent {
     Returned,
     /// The other node of a relayed leg no longer sends anything. Reported once.
     RelayLost,
+    /// The statistics so far, about every 5 s.
+    Report(LegReport),
     /// The leg is closed.
     Closed(LegReport),
     /// Packets arrived at the port of a closed leg, more than half a second after [`Self::Closed`].
@@ -210,6 +216,8 @@ impl Counters {
     }
 
     pub(crate) fn add(&self, delta: StatsDelta) {
+        self.packets_in
+            .fetch_add(delta.packets_in, Ordering::Relaxed);
         self.packets_out
             .fetch_add(delta.packets_out, Ordering::Relaxed);
         self.concealed.fetch_add(delta.concealed, Ordering::Relaxed);
@@ -225,6 +233,7 @@ pub struct Media {
 struct Shared {
     router: Arc<Router>,
     ports: Ports,
+    shared_ports: Option<SharedPorts>,
     next_leg: AtomicU64,
     counters: Arc<Counters>,
 }
@@ -245,6 +254,9 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
         .map(|_| bounded(COMMAND_BOUND))
         .collect::<io::Result<_>>()?;
     let ports = Ports::new(&config.ports, config.quarantine);
+    if let Some(port) = config.shared_port {
+        ports.exclude(port);
+    }
     let counters = Arc::new(Counters::default());
     let router = Arc::new(Router::new(senders.clone()));
     let mut owner = MediaOwner {
@@ -277,6 +289,9 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     let shared = Shared {
         router,
         ports,
+        shared_ports: config
+            .shared_port
+            .map(|port| SharedPorts::new(port, config.quarantine, senders[0].clone())),
         next_leg: AtomicU64::new(1),
         counters,
     };
@@ -298,11 +313,36 @@ impl Media {
         self.shared.ports.reserve(bind, announced)
     }
 
+    /// Like [`Self::reserve`], for a peer whose SIP comes from `sip_host`. Reserves the shared port if `offer` shows the
+    /// source of the peer's packets, and no other call has that source.
+    ///
+    /// # Errors
+    /// [`NoPort`].
+    pub fn reserve_for(
+        &self,
+        (bind, announced): (IpAddr, IpAddr),
+        offer: Option<&AudioStream>,
+        sip_host: IpAddr,
+    ) -> Result<Reservation, NoPort> {
+        if let (Some(ports), Some(offer)) = (&self.shared.shared_ports, offer)
+            && offer.has_address
+            && offer.remote.is_ipv4() == bind.is_ipv4()
+            && Signalling::admitted(sip_host).can_see(offer.remote.ip())
+            && !self.shared.router.is_congested()
+            && let Some(claim) = ports.claim(bind, self.next_leg(), offer.remote, sip_host)
+        {
+            return Ok(Reservation::shared(claim, announced));
+        }
+        self.reserve(bind, announced)
+    }
+
     /// Opens a leg. Its audio starts with [`Self::start_early`] or [`Self::start`]. After [`MediaOwner::shutdown`] no
     /// leg is opened.
     #[must_use]
     pub fn open(&self, reservation: Reservation, config: LegConfig) -> LegId {
-        let leg = self.next_leg();
+        let leg = reservation
+            .claim()
+            .map_or_else(|| self.next_leg(), |claim| claim.leg);
         let command = Command::Open(leg, Box::new((reservation, config)));
         self.shared.router.open(leg, command);
         leg

@@ -1,9 +1,12 @@
+use std::collections::HashMap;
 use std::sync::Weak;
 use std::time::Instant;
 
 use tandem_audio::{Mix, ROOM_FRAME};
 use tandem_rtp_proto::Codec;
 
+use crate::MixId;
+use crate::audience::{Audience, MIN_PHONES};
 use crate::forward::{echo, forward};
 use crate::input::InputFrame;
 use crate::leg::{Leg, Place};
@@ -13,6 +16,7 @@ use crate::transcoder::Transcoder;
 #[derive(Default)]
 pub(crate) struct Mixer {
     mix: Mix,
+    audiences: HashMap<MixId, Audience>,
     voices: Vec<Option<[i16; ROOM_FRAME]>>,
 }
 
@@ -78,6 +82,27 @@ impl Mixer {
             }
             self.voices.push(voice);
         }
+        self.send_mix(legs);
+    }
+
+    /// Frees the common encoders of a mix.
+    pub(crate) fn forget(&mut self, mix: MixId) {
+        self.audiences.remove(&mix);
+    }
+
+    fn send_mix(&mut self, legs: &mut [&mut Leg]) {
+        let mut audience = &mut Audience::default();
+        if legs.len() >= MIN_PHONES
+            && let Place::Mix(mix) = legs[0].place
+        {
+            audience = self.audiences.entry(mix).or_default();
+            for (leg, own) in legs.iter_mut().zip(&self.voices) {
+                if leg.hears_mix() {
+                    audience.add(&mut leg.transcoder, own.as_ref());
+                }
+            }
+            audience.encode(&self.mix);
+        }
         for (leg, own) in legs.iter_mut().zip(&self.voices) {
             // The peer hears the prompt instead of the room.
             if leg.transcoder.is_prompting() || !leg.hears_mix() {
@@ -89,9 +114,13 @@ impl Mixer {
                 leg.send_frame(None);
                 continue;
             }
-            let mut hears = [0; ROOM_FRAME];
-            self.mix.minus(own, &mut hears);
-            let payload = leg.transcoder.encode_for_peer(&hears);
+            let payload = audience
+                .payload_for(&mut leg.transcoder)
+                .unwrap_or_else(|| {
+                    let mut hears = [0; ROOM_FRAME];
+                    self.mix.minus(own, &mut hears);
+                    leg.transcoder.encode_for_peer(&hears)
+                });
             leg.send_frame(Some(&payload));
         }
     }

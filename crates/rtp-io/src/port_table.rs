@@ -87,6 +87,9 @@ impl PortTable {
 
     /// Assigns sockets to the leg at `index`.
     pub(crate) fn insert(&mut self, sockets: &LegSockets, index: usize) {
+        if let Some(claim) = sockets.claim() {
+            return claim.port.directory().set_shard(claim.leg, self.shard);
+        }
         let rtp = sockets.rtp();
         let port = rtp.address.port();
         if rtp.last_use().shard.replace(self.shard).is_none() {
@@ -116,7 +119,7 @@ impl PortTable {
         }
     }
 
-    fn poll(&self, socket: &UdpSocket, token: Token) {
+    pub(crate) fn poll(&self, socket: &UdpSocket, token: Token) {
         if let Err(error) = self.epoll.add(socket, token.event()) {
             tracing::error!(%error, "a media socket cannot be added to epoll");
         }
@@ -124,6 +127,9 @@ impl PortTable {
 
     /// Stops polling the sockets of a leg that moves to another shard.
     pub(crate) fn remove(&mut self, sockets: &LegSockets) {
+        if sockets.claim().is_some() {
+            return;
+        }
         let rtp = sockets.rtp();
         self.ports.remove(&rtp.address.port());
         rtp.last_use().shard = None;

@@ -13,6 +13,7 @@ use rustix::process::{Resource, getrlimit};
 pub(crate) use self::pool::KEEP_TIME;
 use self::pool::{FreePort, Pool};
 use crate::rtp_socket::RtpSocket;
+use crate::shared_port::Claim;
 
 /// Skipped ports that one call tries again, oldest first, if no other port is free.
 const MAX_RETRIES: usize = 64;
@@ -37,7 +38,12 @@ pub(crate) struct Ports {
 pub struct Reservation {
     pub(crate) socket: Arc<RtpSocket>,
     announced: IpAddr,
-    ports: Ports,
+    lease: Lease,
+}
+
+enum Lease {
+    Own(Ports),
+    Shared(Claim),
 }
 
 impl Ports {
@@ -59,6 +65,13 @@ impl Ports {
         Self {
             shared: Arc::new(Mutex::new(pool)),
         }
+    }
+
+    /// Removes a port and the next one from the range, before any is reserved.
+    pub(crate) fn exclude(&self, port: u16) {
+        self.locked()
+            .closed
+            .retain(|(other, _)| other.abs_diff(port) > 1);
     }
 
     /// Takes a free port. Ports of other processes are skipped and tried again after a minute, so that a call fails
@@ -107,7 +120,7 @@ impl Ports {
         Reservation {
             socket,
             announced,
-            ports: self.clone(),
+            lease: Lease::Own(self.clone()),
         }
     }
 
@@ -132,6 +145,22 @@ impl Ports {
 }
 
 impl Reservation {
+    pub(crate) fn shared(claim: Claim, announced: IpAddr) -> Self {
+        Self {
+            socket: Arc::clone(&claim.port.rtp),
+            announced,
+            lease: Lease::Shared(claim),
+        }
+    }
+
+    /// `None` unless the port is shared.
+    pub(crate) fn claim(&self) -> Option<&Claim> {
+        match &self.lease {
+            Lease::Own(_) => None,
+            Lease::Shared(claim) => Some(claim),
+        }
+    }
+
     /// The address to announce in SDP.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
@@ -141,7 +170,9 @@ impl Reservation {
 
 impl Drop for Reservation {
     fn drop(&mut self) {
-        self.ports.locked().release(&self.socket, Instant::now());
+        if let Lease::Own(ports) = &self.lease {
+            ports.locked().release(&self.socket, Instant::now());
+        }
     }
 }
 

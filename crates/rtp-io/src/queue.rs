@@ -10,38 +10,41 @@ use std::time::Duration;
 use nix::poll::{PollFd, PollFlags, ppoll};
 use nix::sys::eventfd::{EfdFlags, EventFd};
 
-use crate::command::Command;
-
 /// The sending end. Sending takes a system call only if the receiver is in [`Receiver::wait`].
-#[derive(Clone)]
-pub(crate) struct Sender(Arc<Queue>);
+pub struct Sender<T>(Arc<Queue<T>>);
 
 /// The receiving end. After it is dropped, commands are discarded.
-pub(crate) struct Receiver {
-    queue: Arc<Queue>,
+pub struct Receiver<T> {
+    queue: Arc<Queue<T>>,
     /// Commands are taken all at once, so that senders rarely find the queue locked.
-    taken: VecDeque<Command>,
+    taken: VecDeque<T>,
 }
 
-struct Queue {
+struct Queue<T> {
     bound: usize,
-    state: Mutex<State>,
+    state: Mutex<State<T>>,
     has_room: Condvar,
     waker: EventFd,
 }
 
-#[derive(Default)]
-struct State {
-    commands: VecDeque<Command>,
+struct State<T> {
+    commands: VecDeque<T>,
     needs_waking: bool,
     is_closed: bool,
 }
 
 /// Creates a queue for `bound` commands.
-pub(crate) fn bounded(bound: usize) -> io::Result<(Sender, Receiver)> {
+///
+/// # Errors
+/// The process has no free descriptor.
+pub fn bounded<T>(bound: usize) -> io::Result<(Sender<T>, Receiver<T>)> {
     let queue = Arc::new(Queue {
         bound,
-        state: Mutex::default(),
+        state: Mutex::new(State {
+            commands: VecDeque::new(),
+            needs_waking: false,
+            is_closed: false,
+        }),
         has_room: Condvar::new(),
         waker: EventFd::from_flags(EfdFlags::EFD_CLOEXEC | EfdFlags::EFD_NONBLOCK)?,
     });
@@ -49,16 +52,22 @@ pub(crate) fn bounded(bound: usize) -> io::Result<(Sender, Receiver)> {
     Ok((Sender(Arc::clone(&queue)), Receiver { queue, taken }))
 }
 
-impl Sender {
+impl<T> Clone for Sender<T> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<T> Sender<T> {
     /// Blocks while the queue is full.
-    pub(crate) fn send(&self, command: Command) {
-        let is_full = |state: &mut State| state.commands.len() >= self.0.bound;
+    pub fn send(&self, command: T) {
+        let is_full = |state: &mut State<T>| state.commands.len() >= self.0.bound;
         let state = self.0.has_room.wait_while(self.0.locked(), is_full);
         self.push(state.unwrap_or_else(PoisonError::into_inner), command);
     }
 
     /// Returns the command if the queue is congested, which leaves the remaining room to [`Self::send`].
-    pub(crate) fn try_send(&self, command: Command) -> Result<(), Command> {
+    pub fn try_send(&self, command: T) -> Result<(), T> {
         if self.is_congested() {
             return Err(command);
         }
@@ -67,11 +76,11 @@ impl Sender {
     }
 
     /// Whether the queue is at least half full.
-    pub(crate) fn is_congested(&self) -> bool {
+    pub fn is_congested(&self) -> bool {
         self.0.locked().commands.len() >= self.0.bound / 2
     }
 
-    fn push(&self, mut state: MutexGuard<'_, State>, command: Command) {
+    fn push(&self, mut state: MutexGuard<'_, State<T>>, command: T) {
         if !state.is_closed {
             state.commands.push_back(command);
         }
@@ -84,8 +93,9 @@ impl Sender {
     }
 }
 
-impl Receiver {
-    pub(crate) fn try_recv(&mut self) -> Option<Command> {
+impl<T> Receiver<T> {
+    /// Takes the oldest command without waiting.
+    pub fn try_recv(&mut self) -> Option<T> {
         if self.taken.is_empty() {
             std::mem::swap(&mut self.taken, &mut self.queue.locked().commands);
             if self.taken.len() >= self.queue.bound {
@@ -95,8 +105,8 @@ impl Receiver {
         self.taken.pop_front()
     }
 
-    /// Waits until there is a command, `other` is readable or the timeout has passed. May return earlier.
-    pub(crate) fn wait(&self, other: BorrowedFd<'_>, timeout: Option<Duration>) {
+    /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
+    pub fn wait(&self, sockets: &[BorrowedFd<'_>], timeout: Option<Duration>) {
         let mut state = self.queue.locked();
         if !state.commands.is_empty() || !self.taken.is_empty() {
             return;
@@ -104,8 +114,9 @@ impl Receiver {
         state.needs_waking = true;
         drop(state);
         let waker = &self.queue.waker;
-        let mut both = [waker.as_fd(), other].map(|fd| PollFd::new(fd, PollFlags::POLLIN));
-        if ppoll(&mut both, timeout.map(Into::into), None).is_ok() && both[0].any() == Some(true) {
+        let all = [waker.as_fd()].into_iter().chain(sockets.iter().copied());
+        let mut all: Vec<_> = all.map(|fd| PollFd::new(fd, PollFlags::POLLIN)).collect();
+        if ppoll(&mut all, timeout.map(Into::into), None).is_ok() && all[0].any() == Some(true) {
             // Resets the counter, whose value means nothing.
             let _ = waker.read();
         }
@@ -113,7 +124,7 @@ impl Receiver {
     }
 }
 
-impl Drop for Receiver {
+impl<T> Drop for Receiver<T> {
     fn drop(&mut self) {
         let mut state = self.queue.locked();
         state.is_closed = true;
@@ -122,8 +133,8 @@ impl Drop for Receiver {
     }
 }
 
-impl Queue {
-    fn locked(&self) -> MutexGuard<'_, State> {
+impl<T> Queue<T> {
+    fn locked(&self) -> MutexGuard<'_, State<T>> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -131,28 +142,26 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::LegId;
 
     #[test]
     fn busy_receiver_is_not_woken() {
         let (sender, receiver) = bounded(4).expect("a queue");
-        sender.send(Command::Stop);
+        sender.send(0);
         assert!(receiver.queue.waker.read().is_err());
     }
 
     #[test]
     fn full_queue_and_waiting_receiver_lose_nothing() {
         let (sender, mut receiver) = bounded(2).expect("a queue");
-        let legs = || (0..200).map(LegId);
-        let thread =
-            std::thread::spawn(move || legs().for_each(|leg| sender.send(Command::Start(leg))));
+        let numbers = || 0..200;
+        let thread = std::thread::spawn(move || numbers().for_each(|number| sender.send(number)));
         let never = EventFd::new().expect("a descriptor");
         let mut received = Vec::new();
-        while received.len() < legs().count() {
-            receiver.wait(never.as_fd(), None);
-            received.extend(receiver.try_recv().and_then(|command| command.leg()));
+        while received.len() < numbers().count() {
+            receiver.wait(&[never.as_fd()], None);
+            received.extend(receiver.try_recv());
         }
-        assert!(legs().eq(received));
+        assert!(numbers().eq(received));
         thread.join().expect("no panic");
     }
 }

@@ -14,7 +14,7 @@ use crate::queue::Sender;
 /// arrives. One lock covers all sending, so that the commands of a move reach either both shards or none before
 /// [`Command::Stop`].
 pub(crate) struct Router {
-    shards: Vec<Sender>,
+    shards: Vec<Sender<Command>>,
     legs: Mutex<Legs>,
 }
 
@@ -27,7 +27,7 @@ struct Legs {
 }
 
 impl Router {
-    pub(crate) fn new(shards: Vec<Sender>) -> Self {
+    pub(crate) fn new(shards: Vec<Sender<Command>>) -> Self {
         Self {
             shards,
             legs: Mutex::default(),

@@ -1,8 +1,13 @@
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
+use std::os::fd::AsRawFd;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
+
+use nix::sys::socket::{
+    AddressFamily, SockFlag, SockType, SockaddrStorage, bind, setsockopt, socket, sockopt,
+};
 
 /// A bound RTP port, which may serve one call after another.
 pub(crate) struct RtpSocket {
@@ -41,7 +46,10 @@ impl RtpSocket {
 
     /// Binds the port above.
     pub(crate) fn bind_rtcp(&self) -> io::Result<UdpSocket> {
-        bind_nonblocking(SocketAddr::new(self.address.ip(), self.address.port() + 1))
+        bind_nonblocking(SocketAddr::new(
+            self.address.ip(),
+            self.address.port().saturating_add(1),
+        ))
     }
 
     pub(crate) fn last_use(&self) -> MutexGuard<'_, LastUse> {
@@ -56,7 +64,17 @@ impl RtpSocket {
 }
 
 fn bind_nonblocking(address: SocketAddr) -> io::Result<UdpSocket> {
-    let socket = UdpSocket::bind(address)?;
-    socket.set_nonblocking(true)?;
-    Ok(socket)
+    let family = if address.is_ipv4() {
+        AddressFamily::Inet
+    } else {
+        AddressFamily::Inet6
+    };
+    let flags = SockFlag::SOCK_NONBLOCK | SockFlag::SOCK_CLOEXEC;
+    let socket = socket(family, SockType::Datagram, flags, None)?;
+    if address.is_ipv6() && address.ip().is_unspecified() {
+        // A shared port must remain free for IPv4.
+        setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
+    }
+    bind(socket.as_raw_fd(), &SockaddrStorage::from(address))?;
+    Ok(socket.into())
 }

@@ -1,13 +1,16 @@
-use std::net::{SocketAddr, UdpSocket};
+use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector};
 use tandem_rtp_proto::{Codec, DtmfEvent, OpusFrames, RtpHeader, RtpPacket, opus_ms};
 
+use crate::batch::SendBatch;
 use crate::fork::Fork;
 use crate::relay::MediaFormat;
 use crate::relay_link::RelayLink;
+use crate::rtp_socket::RtpSocket;
 
 /// Octets of the longest payload, 60 ms.
 const LONGEST_PAYLOAD: usize = OpusFrames::longest(3 * Codec::FRAME_OCTETS);
@@ -20,7 +23,9 @@ const UNITS_PER_MS: usize = Codec::FRAME_OCTETS / 20;
 pub(crate) enum Destination<'a> {
     /// The peer, optionally with SRTP.
     Peer {
-        socket: &'a UdpSocket,
+        socket: &'a Arc<RtpSocket>,
+        /// Without a batch, packets are sent at once.
+        batch: Option<&'a SendBatch>,
         peer: SocketAddr,
         protector: Option<&'a mut Protector>,
         /// Receives a copy of the audio.
@@ -267,6 +272,7 @@ impl RtpSender {
             }
             Destination::Peer {
                 socket,
+                batch,
                 peer,
                 protector,
                 fork,
@@ -276,7 +282,7 @@ impl RtpSender {
                     let header = self.header;
                     fork.push(self.codec, &RtpPacket { header, payload }, Instant::now());
                 }
-                self.write_to_peer(socket, *peer, protector.as_deref_mut(), payload)
+                self.write_to_peer(socket, *batch, *peer, protector.as_deref_mut(), payload)
             }
         };
         self.header.marker = false;
@@ -287,10 +293,11 @@ impl RtpSender {
         }
     }
 
-    /// Returns whether the kernel accepted the packet. Others are lost; a peer that is gone times out.
+    /// Returns whether the batch or the kernel accepted the packet. Others are lost; a peer that is gone times out.
     fn write_to_peer(
         &self,
-        socket: &UdpSocket,
+        socket: &Arc<RtpSocket>,
+        batch: Option<&SendBatch>,
         peer: SocketAddr,
         protector: Option<&mut Protector>,
         payload: &[u8],
@@ -307,7 +314,13 @@ impl RtpSender {
         };
         // The address is still unknown. The kernel would send the packet to the loopback interface.
         let length = length.filter(|_| !peer.ip().is_unspecified());
-        length.is_some_and(|length| socket.send_to(&packet[..length], peer).is_ok())
+        length.is_some_and(|length| match batch {
+            Some(batch) => {
+                batch.push(socket, &packet[..length], peer);
+                true
+            }
+            None => socket.udp.send_to(&packet[..length], peer).is_ok(),
+        })
     }
 
     /// Advances by 20 ms without a packet.

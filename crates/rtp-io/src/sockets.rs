@@ -1,11 +1,15 @@
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::Arc;
 
+use crate::batch::SendBatch;
 use crate::ports::Reservation;
 use crate::rtp_socket::RtpSocket;
+use crate::shared_port::Claim;
 
 /// The RTP and RTCP ports of a leg.
 pub(crate) struct LegSockets {
+    /// The batch of the leg's shard. Without one, packets are sent at once.
+    pub(crate) batch: Option<SendBatch>,
     rtcp: Rtcp,
     reservation: Reservation,
 }
@@ -14,19 +18,20 @@ pub(crate) struct LegSockets {
 enum Rtcp {
     NotYet,
     Open(UdpSocket),
-    /// Another process uses the port. The call continues without RTCP.
+    /// The port is shared, or another process uses it. In the latter case, the call continues without RTCP.
     Taken,
 }
 
 impl LegSockets {
     pub(crate) fn new(reservation: Reservation) -> Self {
         Self {
-            rtcp: Rtcp::NotYet,
+            batch: None,
+            rtcp: reservation.claim().map_or(Rtcp::NotYet, |_| Rtcp::Taken),
             reservation,
         }
     }
 
-    /// The RTCP socket, if it is open.
+    /// The leg's own RTCP socket, if it is open.
     pub(crate) fn rtcp(&self) -> Option<&UdpSocket> {
         match &self.rtcp {
             Rtcp::Open(socket) => Some(socket),
@@ -55,10 +60,19 @@ impl LegSockets {
 
     /// Sends an RTCP packet if the port is open and the peer's address is known.
     pub(crate) fn send_rtcp(&self, octets: &[u8], peer: SocketAddr) {
-        if let Some(socket) = self.rtcp().filter(|_| !peer.ip().is_unspecified()) {
+        let shared = self.claim().map(|claim| &claim.port.rtcp);
+        if let Some(socket) = shared
+            .or(self.rtcp())
+            .filter(|_| !peer.ip().is_unspecified())
+        {
             // A lost report is followed by the next one.
             let _ = socket.send_to(octets, peer);
         }
+    }
+
+    /// `None` unless the ports are shared.
+    pub(crate) fn claim(&self) -> Option<&Claim> {
+        self.reservation.claim()
     }
 
     pub(crate) fn rtp(&self) -> &Arc<RtpSocket> {

@@ -29,12 +29,15 @@ pub(crate) struct LegStats {
 /// Changes of a leg's counters since the last report.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct StatsDelta {
+    /// Counted by the engine, not by the leg.
+    pub(crate) packets_in: u64,
     pub(crate) packets_out: u64,
     pub(crate) concealed: u64,
 }
 
 impl AddAssign for StatsDelta {
     fn add_assign(&mut self, other: Self) {
+        self.packets_in += other.packets_in;
         self.packets_out += other.packets_out;
         self.concealed += other.concealed;
     }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use support::{HOST, Phone, TIMEOUT, engine, stream, talk, wait_until};
 use tandem_rtp_io::MediaEvent;
-use tandem_rtp_proto::sdp::Direction;
+use tandem_rtp_proto::sdp::{AudioStream, Direction};
 use tandem_rtp_proto::{Codec, parse_reports, report};
 
 /// A timeout that a phone on a busy machine does not reach by accident.
@@ -347,5 +347,62 @@ fn former_peer_does_not_reach_the_next_call_on_its_port() {
             == 5
     });
     assert_eq!(support::peer::closed(&media, &events, leg, 2).packets_in, 0);
+    owner.shutdown();
+}
+
+#[test]
+fn shared_port_keeps_rooms_apart_across_shards() {
+    let (media, owner, events) = engine(23_980..=23_989, |config| {
+        (config.shared_port, config.shards) = (Some(23_980), 2)
+    });
+    let tones = [440.0, 700.0, 1100.0, 1700.0];
+    let mut phones = [0, 1, 2, 3].map(|n| Phone::call(&media, Codec::Pcmu, tones[n], n as u64));
+    for (phone, mix) in phones.iter().zip([0, 0, 1, 1]) {
+        assert_eq!(phone.engine.port(), 23_980);
+        media.join(phone.leg, tandem_rtp_io::MixId(mix));
+    }
+    support::talk_until("each phone hears only its partner", &mut phones, |phones| {
+        (0..4).all(|n| {
+            [0, 2, 3]
+                .iter()
+                .all(|other| phones[n].louder(tones[n ^ 1], tones[n ^ other]) > 20.0)
+        })
+    });
+    events.wait(|(_, event)| matches!(event, MediaEvent::Report(_)));
+    let claimed = phones[0].socket.local_addr().expect("bound");
+    for peer in [claimed, SocketAddr::from(([192, 168, 1, 2], 4000))] {
+        let port = media.reserve_for((*HOST, *HOST), Some(&stream(Codec::Pcmu, peer)), *HOST);
+        assert_ne!(port.expect("a port").address().port(), 23_980, "{peer}");
+    }
+    owner.shutdown();
+}
+
+#[test]
+fn shared_port_follows_a_nat_and_sends_reports() {
+    let (media, owner, events) =
+        engine(23_970..=23_979, |config| config.shared_port = Some(23_970));
+    let socket = || UdpSocket::bind((*HOST, 0)).expect("a socket");
+    let (signalled, rtcp) = (SocketAddr::new(*HOST, 8), socket());
+    let mut phone = Phone::call_from(&media, Codec::Pcmu, 440.0, 1, socket(), signalled);
+    let remote_rtcp = rtcp.local_addr().expect("bound");
+    media.update(
+        phone.leg,
+        AudioStream {
+            remote_rtcp,
+            ..stream(Codec::Pcmu, signalled)
+        },
+    );
+    for _ in 0..2 {
+        phone.socket = socket();
+        let latched = MediaEvent::Latched(phone.socket.local_addr().expect("bound"));
+        wait_until("the new source locks", || {
+            let packet = phone.packet();
+            phone.send(&packet);
+            events.count(|(_, event)| *event == latched) > 0
+        });
+    }
+    rtcp.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    let (_, source) = rtcp.recv_from(&mut [0; 1500]).expect("a report");
+    assert_eq!(source.port(), 23_971);
     owner.shutdown();
 }

@@ -285,6 +285,9 @@ fn rtp(mut section: Section<'_>) -> Rtp {
     let mut rtp = Rtp::default();
     section.set("ports", &mut rtp.ports, parse_text);
     section.set("advertised_ip", &mut rtp.advertised_ip, advertised_ip);
+    section.set("shared_port", &mut rtp.shared_port, |value| {
+        number(value, 1..=65_534).map(Some)
+    });
     section.set("shards", &mut rtp.shards, |value| number(value, 1..=64));
     section.set("quarantine", &mut rtp.quarantine, |value| {
         duration(value, Duration::ZERO..=MAX_MEDIA_TIMEOUT)

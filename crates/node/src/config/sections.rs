@@ -379,6 +379,9 @@ impl Default for SipLimits {
 pub struct Rtp {
     /// Ports for calls: each takes an even one for RTP and the next one for RTCP.
     pub ports: PortRange,
+    /// A port that inbound calls share, with RTCP on the next one. Calls that cannot share it use `ports`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shared_port: Option<u16>,
     /// Address in session descriptions, if it differs from that of SIP; not used for peers in `sip.networks`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertised_ip: Option<IpAddr>,
@@ -407,6 +410,7 @@ impl Default for Rtp {
                 last: 20_000,
             },
             advertised_ip: None,
+            shared_port: None,
             shards: 1,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),

@@ -96,7 +96,7 @@ impl MediaEvents for EventForwarder {
             MediaEvent::PromptDone(_) | MediaEvent::Dialled => {}
             MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
             MediaEvent::Latched(_) | MediaEvent::Closed(_) => {}
-            MediaEvent::Foreign(_) | MediaEvent::AfterEnd { .. } => {}
+            MediaEvent::Foreign(_) | MediaEvent::Report(_) | MediaEvent::AfterEnd { .. } => {}
         }
     }
 }

@@ -1,5 +1,4 @@
 use std::net::SocketAddr;
-use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use nix::sys::epoll::{EpollEvent, EpollTimeout};
@@ -29,7 +28,13 @@ impl Engine {
             self.active_until = now + ACTIVE_TIME;
             // A packet must not overtake the command that opens its leg.
             self.take_commands(now);
+            let mut has_more = false;
             for token in ready[..count].iter().map(Token::of) {
+                if Some(token.port) == self.config.shared_port {
+                    has_more |= self.read_shared(token.is_rtcp, now, is_punctual);
+                    continue;
+                }
+                has_more = true;
                 let Some(index) = self.table.leg(token.port) else {
                     self.discard(token.port, &mut buffer, now);
                     continue;
@@ -49,6 +54,9 @@ impl Engine {
                     }
                 }
             }
+            if !has_more {
+                return;
+            }
         }
     }
 
@@ -67,7 +75,13 @@ impl Engine {
         }
     }
 
-    fn receive_rtcp(&mut self, index: usize, octets: &mut [u8], source: SocketAddr, now: Instant) {
+    pub(super) fn receive_rtcp(
+        &mut self,
+        index: usize,
+        octets: &mut [u8],
+        source: SocketAddr,
+        now: Instant,
+    ) {
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
@@ -77,7 +91,7 @@ impl Engine {
         }
     }
 
-    fn receive_rtp(
+    pub(super) fn receive_rtp(
         &mut self,
         index: usize,
         octets: &mut [u8],
@@ -116,7 +130,7 @@ impl Engine {
             let latched = MediaEvent::Latched(source);
             self.events.media_event(leg.cookie, latched);
         }
-        self.counters.packets_in.fetch_add(1, Ordering::Relaxed);
+        self.unreported.packets_in += 1;
         self.open_rtcp(index, now);
     }
 }

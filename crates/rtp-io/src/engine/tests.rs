@@ -37,7 +37,7 @@ impl MediaEvents for Closed {
 /// The shards, and the router that sends them commands.
 struct Shards {
     engines: Vec<Engine>,
-    senders: Vec<Sender>,
+    senders: Vec<Sender<Command>>,
     router: Router,
     ports: Ports,
     closed: Arc<Closed>,

@@ -64,6 +64,8 @@ impl Leg {
                 false => Received::Dropped(DropReason::PayloadType),
             };
         };
+        let stream = Some((source, header.ssrc));
+        let is_known = self.latch.locked_stream() == stream;
         let judged = self
             .latch
             .judge_at(source, header.sequence, header.ssrc, now);
@@ -77,6 +79,15 @@ impl Leg {
                     _ => Received::Dropped(DropReason::ForeignSource),
                 };
             }
+        }
+        if !is_known
+            && self.latch.locked_stream() == stream
+            && let Some(claim) = self.claim()
+        {
+            claim
+                .port
+                .directory()
+                .verify(self.id, (source, header.ssrc), now);
         }
         self.clock.mark_received(now);
         let extension = self.stream.level_extension;

@@ -39,10 +39,10 @@ impl Leg {
         is_needed && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
     }
 
-    /// Sends a report if one is due.
-    pub(crate) fn report(&mut self, ntp: u64, now: Instant) {
+    /// Sends a report if one is due, and returns whether it was.
+    pub(crate) fn report(&mut self, ntp: u64, now: Instant) -> bool {
         if now < self.clock.report_at || self.sockets.is_none() {
-            return;
+            return false;
         }
         self.clock.report_at = now + rtcp::interval(rand::random());
         let sender = (self.sender.packets > 0).then(|| SenderReport {
@@ -59,6 +59,7 @@ impl Leg {
             reception,
             &self.cname(),
         ));
+        true
     }
 
     /// Sends a BYE, unless no RTP was sent before (RFC 3550 §6.3.7).

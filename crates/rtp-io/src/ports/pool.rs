@@ -23,7 +23,7 @@ pub(super) struct Pool {
     /// The limit of `open` and `noisy` together.
     max_open: usize,
     /// Ports without a socket, each with the start of its quarantine; `None` if it was never used.
-    closed: VecDeque<(u16, Option<Instant>)>,
+    pub(super) closed: VecDeque<(u16, Option<Instant>)>,
     /// Sockets of ended calls, each with the start of its quarantine.
     open: VecDeque<(Arc<RtpSocket>, Instant)>,
     /// Sockets from `open` that were denied the short quarantine, because they have received packets.

@@ -2,7 +2,7 @@ use std::sync::Weak;
 
 use tandem_audio::{
     Decoder, Downsampler, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, Prompt, ROOM_FRAME,
-    ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, level_below,
+    ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, is_same_encoding, level_below,
 };
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
@@ -51,6 +51,8 @@ pub(crate) struct Transcoder {
     pub(crate) level: LevelMeter,
     /// Forwarded frames until the next measurement of the level.
     unmeasured: u8,
+    /// Mixed frames since the peer was last audible, as counted by an `Audience`.
+    pub(crate) quiet_frames: u8,
 }
 
 /// The last forwarded frames, from which a decoder or encoder can be brought up to date.
@@ -81,6 +83,7 @@ impl Transcoder {
             recorder: None,
             level: LevelMeter::default(),
             unmeasured: 0,
+            quiet_frames: 0,
         }
     }
 
@@ -105,6 +108,23 @@ impl Transcoder {
     /// Whether codec and Opus parameters are unchanged.
     pub(crate) fn is_for(&self, codec: Codec, preferences: OpusPreferences) -> bool {
         (self.codec, self.preferences) == (codec, preferences)
+    }
+
+    /// A new transcoder with the same codec and Opus parameters.
+    pub(crate) fn with_same_format(&self) -> Self {
+        Self::new(self.codec, self.preferences)
+    }
+
+    /// Whether the payloads of either suit the peer of the other.
+    pub(crate) fn encodes_like(&self, other: &Self) -> bool {
+        self.codec == other.codec
+            && (self.codec != Codec::Opus || is_same_encoding(self.preferences, other.preferences))
+    }
+
+    /// Notes that the peer gets a payload of another encoder. Its own would later continue from outdated audio.
+    pub(crate) fn bypass_encoder(&mut self, payload: &Payload) {
+        (self.encoder, self.down) = (None, None);
+        self.record_sent(Some(payload));
     }
 
     /// The sample rate of the audio that is encoded for the peer.

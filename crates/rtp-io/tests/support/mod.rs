@@ -112,9 +112,11 @@ impl Phone {
         socket: UdpSocket,
         remote: SocketAddr,
     ) -> Self {
-        let reservation = media.reserve(*HOST, *HOST).expect("a port");
-        let engine = reservation.address();
         let stream = stream(codec, remote);
+        let reservation = media
+            .reserve_for((*HOST, *HOST), Some(&stream), *HOST)
+            .expect("a port");
+        let engine = reservation.address();
         let leg = media.open(
             reservation,
             LegConfig {

@@ -201,6 +201,12 @@ impl SourceLatch {
         self.lock.map(|lock| lock.source)
     }
 
+    /// The locked source, and the SSRC of its last packet.
+    #[must_use]
+    pub fn locked_stream(&self) -> Option<(SocketAddr, u32)> {
+        self.lock.map(|lock| (lock.source, lock.ssrc))
+    }
+
     /// The source that has sent the peer's media: the locked one, or the one before.
     fn proven(&self) -> Option<SocketAddr> {
         self.locked().or(self.former)

@@ -43,7 +43,8 @@ impl Signalling {
 
     /// Whether media from the signalled host can arrive with that address. A private address is not visible outside its
     /// network, so the public address of a peer behind a NAT and a SIP proxy is unknown.
-    pub(super) fn can_see(&self, signalled: IpAddr) -> bool {
+    #[must_use]
+    pub fn can_see(&self, signalled: IpAddr) -> bool {
         let network = Network::of(signalled);
         network == Network::Public
             || (network != Network::None && network == Network::of(self.host))

@@ -1,0 +1,160 @@
+//! Sends and receives many packets in a row: with one system call if they have the same socket.
+
+use std::io::{IoSlice, IoSliceMut};
+use std::net::{SocketAddr, UdpSocket};
+use std::ops::Range;
+use std::os::fd::AsRawFd;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use nix::sys::socket::{MsgFlags, MultiHeaders, SockaddrStorage, recvmmsg, sendmmsg};
+
+use crate::leg::LONGEST_PACKET;
+use crate::rtp_socket::RtpSocket;
+
+/// Packets in a batch at most.
+pub(crate) const BATCH: usize = 64;
+
+/// The unsent packets of a shard. Each of its legs has a clone; the lock is never contended.
+#[derive(Clone, Default)]
+pub(crate) struct SendBatch(Arc<Mutex<Unsent>>);
+
+#[derive(Default)]
+struct Unsent {
+    octets: Vec<u8>,
+    /// Each packet's part of `octets`, and its destination.
+    packets: Vec<(Range<usize>, SocketAddr)>,
+    /// Consecutive `packets` that have the same socket.
+    runs: Vec<(Arc<RtpSocket>, Range<usize>)>,
+}
+
+impl SendBatch {
+    /// Adds a packet, and sends the batch if it is full.
+    pub(crate) fn push(&self, socket: &Arc<RtpSocket>, packet: &[u8], to: SocketAddr) {
+        let mut unsent = self.locked();
+        let (start, number) = (unsent.octets.len(), unsent.packets.len());
+        unsent.octets.extend_from_slice(packet);
+        unsent.packets.push((start..start + packet.len(), to));
+        match unsent.runs.last_mut() {
+            Some((last, run)) if Arc::ptr_eq(last, socket) => run.end += 1,
+            Some(_) | None => unsent.runs.push((Arc::clone(socket), number..number + 1)),
+        }
+        if unsent.packets.len() == BATCH {
+            unsent.send();
+        }
+    }
+
+    pub(crate) fn flush(&self) {
+        self.locked().send();
+    }
+
+    fn locked(&self) -> MutexGuard<'_, Unsent> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Unsent {
+    /// Packets that the kernel refuses are lost; a peer that is gone times out.
+    fn send(&mut self) {
+        for (socket, run) in self.runs.drain(..) {
+            match &self.packets[run] {
+                [(part, to)] => drop(socket.udp.send_to(&self.octets[part.clone()], to)),
+                packets => send_many(&socket.udp, &self.octets, packets),
+            }
+        }
+        self.octets.clear();
+        self.packets.clear();
+    }
+}
+
+fn send_many(socket: &UdpSocket, octets: &[u8], packets: &[(Range<usize>, SocketAddr)]) {
+    let (slices, addresses): (Vec<_>, Vec<_>) = packets
+        .iter()
+        .map(|(part, to)| {
+            (
+                [IoSlice::new(&octets[part.clone()])],
+                Some(SockaddrStorage::from(*to)),
+            )
+        })
+        .unzip();
+    let mut headers = MultiHeaders::preallocate(packets.len(), None);
+    let mut next = 0;
+    while next < packets.len() {
+        let sent = sendmmsg(
+            socket.as_raw_fd(),
+            &mut headers,
+            &slices[next..],
+            &addresses[next..],
+            [],
+            MsgFlags::empty(),
+        );
+        // The kernel stops at a packet that it refuses, which must not hold up those of other calls.
+        next += sent.map_or(0, Iterator::count).max(1);
+    }
+}
+
+/// Packets from one socket. The buffers are allocated on first use.
+#[derive(Default)]
+pub(crate) struct ReceiveBatch {
+    buffers: Vec<[u8; LONGEST_PACKET]>,
+    /// The length and source of each packet.
+    received: Vec<(usize, Option<SocketAddr>)>,
+}
+
+impl ReceiveBatch {
+    /// Replaces the packets by up to [`BATCH`] new ones. Returns their number.
+    pub(crate) fn receive(&mut self, socket: &UdpSocket) -> usize {
+        self.buffers.resize(BATCH, [0; LONGEST_PACKET]);
+        let buffers = self.buffers.iter_mut();
+        let mut slices: Vec<_> = buffers.map(|buffer| [IoSliceMut::new(buffer)]).collect();
+        let mut headers = MultiHeaders::preallocate(BATCH, None);
+        self.received.clear();
+        if let Ok(packets) = recvmmsg(
+            socket.as_raw_fd(),
+            &mut headers,
+            &mut slices,
+            MsgFlags::empty(),
+            None,
+        ) {
+            self.received.extend(
+                packets.map(|packet| (packet.bytes, packet.address.as_ref().and_then(ip_address))),
+            );
+        }
+        self.received.len()
+    }
+
+    pub(crate) fn packets(&mut self) -> impl Iterator<Item = (&mut [u8], SocketAddr)> {
+        let packets = self.buffers.iter_mut().zip(&self.received);
+        packets.filter_map(|(buffer, &(length, source))| Some((buffer.get_mut(..length)?, source?)))
+    }
+}
+
+fn ip_address(address: &SockaddrStorage) -> Option<SocketAddr> {
+    let v4 = address.as_sockaddr_in().map(|v4| (*v4).into());
+    v4.or_else(|| address.as_sockaddr_in6().map(|v6| (*v6).into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn refused_packet_does_not_stop_the_batch() {
+        let no_port = SocketAddr::from(([127, 0, 0, 1], 0));
+        let socket = Arc::new(RtpSocket::bind(no_port).expect("a socket"));
+        let peer = UdpSocket::bind(no_port).expect("a socket");
+        peer.set_read_timeout(Some(Duration::from_secs(60)))
+            .expect("a socket");
+        let (batch, address) = (SendBatch::default(), peer.local_addr().expect("bound"));
+        for (number, to) in (0..).zip([no_port, address, no_port, address]) {
+            batch.push(&socket, &[number], to);
+        }
+        batch.flush();
+        for number in [1, 3] {
+            let mut packet = [0];
+            peer.recv(&mut packet).expect("a packet");
+            assert_eq!(packet, [number]);
+        }
+    }
+}

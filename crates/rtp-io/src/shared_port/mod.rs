@@ -1,0 +1,132 @@
+//! One RTP port, and the RTCP port above it, for many calls. The first shard reads them, and all shards send.
+
+mod directory;
+#[cfg(test)]
+mod tests;
+
+use std::collections::HashMap;
+use std::io;
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use nix::sys::socket::{setsockopt, sockopt};
+
+use self::directory::Directory;
+use crate::LegId;
+use crate::command::Command;
+use crate::queue::Sender;
+use crate::rtp_socket::RtpSocket;
+
+/// Local addresses with a shared port at most. Calls to further ones get their own ports.
+const MAX_ADDRESSES: usize = 16;
+/// The kernel's buffer for each direction: about 100 ms of 2,000 calls.
+const BUFFER_OCTETS: usize = 4 << 20;
+
+/// Binds the shared port on each local address when the first call arrives there.
+pub(crate) struct SharedPorts {
+    port: u16,
+    quarantine: Duration,
+    /// The queue of the shard that reads the sockets.
+    reader: Sender<Command>,
+    /// `None` if binding has failed.
+    by_address: Mutex<HashMap<IpAddr, Option<Arc<SharedPort>>>>,
+}
+
+/// The shared port on one local address.
+pub(crate) struct SharedPort {
+    pub(crate) rtp: Arc<RtpSocket>,
+    pub(crate) rtcp: UdpSocket,
+    directory: Mutex<Directory>,
+}
+
+/// A leg's entry in the directory of a shared port. Dropping it removes the entry.
+pub(crate) struct Claim {
+    pub(crate) leg: LegId,
+    pub(crate) port: Arc<SharedPort>,
+}
+
+/// A packet for a leg on another shard than the reading one.
+pub(crate) struct Datagram {
+    pub(crate) octets: Vec<u8>,
+    pub(crate) source: SocketAddr,
+    pub(crate) is_rtcp: bool,
+    pub(crate) is_punctual: bool,
+}
+
+impl SharedPorts {
+    pub(crate) fn new(port: u16, quarantine: Duration, reader: Sender<Command>) -> Self {
+        Self {
+            port,
+            quarantine,
+            reader,
+            by_address: Mutex::default(),
+        }
+    }
+
+    /// Assigns the packets from `peer` to a future leg, unless they could be another call's.
+    pub(crate) fn claim(
+        &self,
+        bind: IpAddr,
+        leg: LegId,
+        peer: SocketAddr,
+        sip_host: IpAddr,
+    ) -> Option<Claim> {
+        let port = self.on(bind)?;
+        let is_claimed = port.directory().claim(leg, peer, sip_host, Instant::now());
+        is_claimed.then(|| Claim { leg, port })
+    }
+
+    fn on(&self, ip: IpAddr) -> Option<Arc<SharedPort>> {
+        let mut ports = self
+            .by_address
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        if !ports.contains_key(&ip) && ports.len() < MAX_ADDRESSES {
+            let address = SocketAddr::new(ip, self.port);
+            let port = SharedPort::bind(address, self.quarantine).map(Arc::new);
+            match &port {
+                Ok(port) => self.reader.send(Command::Read(Arc::clone(port))),
+                Err(error) => {
+                    tracing::error!(%address, %error, "rtp.shared_port cannot be bound, so calls use rtp.ports: choose a free port")
+                }
+            }
+            ports.insert(ip, port.ok());
+        }
+        ports.get(&ip)?.clone()
+    }
+}
+
+impl SharedPort {
+    fn bind(address: SocketAddr, quarantine: Duration) -> io::Result<Self> {
+        let rtp = RtpSocket::bind(address)?;
+        let udp = &rtp.udp;
+        // Only a privileged process may exceed the limits of the system.
+        setsockopt(udp, sockopt::RcvBufForce, &BUFFER_OCTETS)
+            .or_else(|_| setsockopt(udp, sockopt::RcvBuf, &BUFFER_OCTETS))?;
+        setsockopt(udp, sockopt::SndBufForce, &BUFFER_OCTETS)
+            .or_else(|_| setsockopt(udp, sockopt::SndBuf, &BUFFER_OCTETS))?;
+        if nix::sys::socket::getsockopt(udp, sockopt::RcvBuf)? < BUFFER_OCTETS {
+            tracing::warn!(
+                "rtp.shared_port may lose packets under load: set net.core.rmem_max and wmem_max to {BUFFER_OCTETS}"
+            );
+        }
+        Ok(Self {
+            rtcp: rtp.bind_rtcp()?,
+            rtp: Arc::new(rtp),
+            directory: Mutex::new(Directory::new(quarantine)),
+        })
+    }
+
+    pub(crate) fn directory(&self) -> MutexGuard<'_, Directory> {
+        self.directory
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.port.directory().remove(self.leg, Instant::now());
+    }
+}
