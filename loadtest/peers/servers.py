@@ -1,0 +1,149 @@
+"""Tandem and its peers. Each is a context manager that starts new processes and yields a `Server`."""
+
+import contextlib
+import dataclasses
+import os
+import re
+import signal
+import socket
+import socketserver
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/interop/peers"))
+from node import Node
+
+HOST = "127.0.0.1"
+START_TIMEOUT_S = 30
+# With its default buffers, SIPp loses messages at high rates.
+SIPP = ["sipp", "-i", HOST, "-nostdin", "-buff_size", "4194304"]
+SIPP_NUMBER = "+1800"
+
+
+@dataclasses.dataclass
+class Server:
+    pid: int
+    sip: str
+
+    def processes(self):
+        children = subprocess.run(["pgrep", "-P", str(self.pid)], capture_output=True, text=True).stdout.split()
+        return [Path(f"/proc/{pid}") for pid in [self.pid, *children]]
+
+    def cpu_us(self):
+        """The processor time of each thread."""
+        return {file: int(file.read_text().split()[0]) / 1000 for one in self.processes() for file in one.glob("task/*/schedstat")}
+
+    def resident_mb(self):
+        """Pages that several processes of a server share count once."""
+        processes = self.processes()
+        field = "Pss" if len(processes) > 1 else "Rss"
+        return sum(int(re.search(rf"{field}: +(\d+)", (one / "smaps_rollup").read_text())[1]) for one in processes) / 1024
+
+
+def free_port():
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.bind((HOST, 0))
+        return probe.getsockname()[1]
+
+
+@contextlib.contextmanager
+def listening(command, port):
+    """Runs a program, and waits until it has bound a UDP port."""
+    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/log", "w") as log:
+        process = subprocess.Popen(map(str, command), cwd=folder, stdout=log, stderr=log, process_group=0)
+        try:
+            deadline = time.monotonic() + START_TIMEOUT_S
+            while f":{port:04X} " not in Path("/proc/net/udp").read_text():
+                if process.poll() is not None or time.monotonic() > deadline:
+                    sys.exit(f"{command[0]} did not start:\n{Path(log.name).read_text()}")
+                time.sleep(0.05)
+            yield Server(process.pid, f"{HOST}:{port}")
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+
+
+@contextlib.contextmanager
+def tandem(threads=1, shares_port=False):
+    """A node with default limits, records, metrics and traces."""
+    with tempfile.TemporaryDirectory() as folder:
+        node = Node(folder, "10000-20000", 15, sections=f'[webrtc]\nlisten = "{HOST}:0"\ntcp_port = 0\n',
+                    rtp="shared_port = 10000\n" if shares_port else "", sip=f"threads = {threads}\n" if threads > 1 else "")
+        try:
+            if not node.sip:
+                sys.exit(f"tandem did not start:\n{Path(folder, 'node.log').read_text()}")
+            node.api("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.0/8"]}})
+            # The media generator's calls share rooms in pairs, and each of SIPp's has its own.
+            for rule in ({"rule": {"dispatchRuleCallee": {"roomPrefix": "r"}}},
+                         {"rule": {"dispatchRuleIndividual": {"roomPrefix": "s"}}, "numbers": [SIPP_NUMBER]}):
+                node.api("CreateSIPDispatchRule", {"dispatch_rule": rule})
+            yield Server(node.process.pid, node.sip["udp"])
+        finally:
+            node.process.kill()
+            node.process.wait()
+
+
+def kamailio(mode="STATEFUL"):
+    port = free_port()
+    # Debian's default allocator has debugging checks, which would make Kamailio several times slower.
+    return listening(["kamailio", "-f", ROOT / "loadtest/peers/kamailio.cfg", "-A", mode, "-l", f"udp:{HOST}:{port}",
+                      "-DD", "-E", "-m", 1024, "-x", "tlsf", "-X", "tlsf", "-Y", "."], port)
+
+
+def sipp_uas():
+    port = free_port()
+    return listening([*SIPP, "-sn", "uas", "-p", port], port)
+
+
+@contextlib.contextmanager
+def rtpengine():
+    """rtpengine in user space with one thread. Its SIP is handled here, and is not measured."""
+    port = free_port()
+    command = ["rtpengine", "--config-file=none", "--foreground", "--log-stderr", "--log-level=3", "--table=-1", "--num-threads=1",
+               f"--interface={HOST}", f"--listen-ng={HOST}:{port}", "--port-min=10000", "--port-max=20000"]
+    with listening(command, port) as engine, Pairing(port) as pairing:
+        thread = threading.Thread(target=pairing.serve_forever, args=[0.05])
+        thread.start()
+        try:
+            yield Server(engine.pid, "%s:%d" % pairing.server_address)
+        finally:
+            pairing.shutdown()
+            thread.join()
+
+
+class Pairing(socketserver.UDPServer):
+    """Connects the two callers of each number through rtpengine."""
+
+    def __init__(self, control_port):
+        super().__init__((HOST, 0), None)
+        self.control_port, self.first_invites = control_port, {}
+
+    def finish_request(self, request, client_address):
+        message = request[0].decode()
+        method, uri = message.split()[:2]
+        if method == "BYE":
+            self.accept(message, client_address)
+        elif method == "INVITE" and (first := self.first_invites.setdefault(uri, message)) != message:
+            self.accept(message, client_address, self.control("offer", uri, first, {}))
+            self.accept(first, client_address, self.control("answer", uri, message, {"to-tag": "b"}))
+
+    def control(self, command, call, invite, tags):
+        """Returns the description for the other caller."""
+        fields = {"command": command, "call-id": call, "from-tag": "a", "ICE": "remove", "sdp": invite.split("\r\n\r\n")[1], **tags}
+        encoded = "".join(f"{len(text)}:{text}" for field in fields.items() for text in field)
+        with socket.socket(type=socket.SOCK_DGRAM) as control:
+            control.settimeout(START_TIMEOUT_S)
+            control.sendto(f"{command}{call} d{encoded}e".encode(), (HOST, self.control_port))
+            length, rest = control.recv(65535).decode().split("3:sdp", 1)[1].split(":", 1)
+        return rest[:int(length)]
+
+    def accept(self, request, client_address, body=""):
+        copied = "".join(re.findall(r"^(?:Via|From|To|Call-ID|CSeq):.*\n", request, re.M))
+        response = f"SIP/2.0 200 OK\r\n{copied}Contact: <sip:{HOST}>\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+        self.socket.sendto(response.encode(), client_address)
