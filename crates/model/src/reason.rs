@@ -205,6 +205,31 @@ impl fmt::Display for ReasonCode {
 mod tests {
     use super::*;
 
+    /// Writes `docs/reasons.md` again if it is outdated, and then fails once.
+    #[test]
+    fn reference_is_current() {
+        let mut page = "# Reason codes\n\n\
+            Each rejected or ended call has one of these codes, in the SIP `Reason` header, API errors, call records and\n\
+            metrics. [`tandem explain --call ID`](explain.md) adds the values of one call.\n\n\
+            <!-- Generated from crates/model/src/reason.rs by its tests. -->\n\n\
+            | Code | Cause | Fix |\n|---|---|---|\n"
+            .to_owned();
+        let mut reasons = ReasonCode::ALL.to_vec();
+        reasons.sort_by_key(|reason| reason.code());
+        for reason in reasons {
+            page += &format!(
+                "| `{reason}` | {} | {} |\n",
+                reason.cause(),
+                reason.remedy()
+            );
+        }
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reasons.md");
+        if std::fs::read_to_string(path).unwrap_or_default() != page {
+            std::fs::write(path, page).expect("docs is writable");
+            panic!("docs/reasons.md was outdated and has been generated again: commit it");
+        }
+    }
+
     #[test]
     fn codes_are_unique_and_explained() {
         let mut codes: Vec<_> = ReasonCode::ALL.iter().map(|reason| reason.code()).collect();
