@@ -157,6 +157,9 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
+Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
+.with("reason", "policy-tests")
+.with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),
             Refusal::RevisionMismatch { actual, .. } => Self::new(Code::Aborted, text)
                 .with("reason", "conflict")
                 .with("revision", actual.to_string()),

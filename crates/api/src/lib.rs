@@ -20,6 +20,7 @@ mod call;
 mod context;
 mod egress;
 mod error;
+mod explain;
 mod forward;
 mod grpc;
 mod history;

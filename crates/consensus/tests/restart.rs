@@ -9,8 +9,9 @@ use std::sync::Arc;
 use support::{RecordingObserver, envelope, open, record};
 use tandem_consensus::{Consensus, ConsensusOwner, OpenError};
 use tandem_model::{
-    CountryRoute, CountryRouteSpec, Destination, Region, Revision, RoutePolicy, Sealed, Stamps,
-    Timestamp, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    CountryRoute, CountryRouteSpec, Destination, Expectation, PhoneNumber, PinInput, PinTag,
+    PolicyTest, Region, Revision, RoutePolicy, Sealed, Stamps, Timestamp, Webhook, WebhookEvent,
+    WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Catalog, Event};
 use tempfile::tempdir;
@@ -142,7 +143,14 @@ async fn snapshot_has_country_routes_and_webhooks() {
         private: Sealed(vec![1].into()),
         created_at: Timestamp { unix_nanos: 1 },
     });
+    let tests = [
+        PinInput::NotAsked,
+        PinInput::Skipped,
+        PinInput::Entered(PinTag([7; 16])),
+    ]
+    .map(policy_test);
     let events = vec![
+        Event::PolicyTestsSet(tests[..].into()),
         Event::CountryRouteSet(Arc::clone(&route)),
         Event::WebhookKeySet(Arc::clone(&key)),
         Event::WebhookCreated(Arc::clone(&webhook)),
@@ -162,8 +170,28 @@ async fn snapshot_has_country_routes_and_webhooks() {
     let catalog = consensus.catalog();
     assert_eq!(catalog.country_route(route.destination), Some(&route));
     assert_eq!(catalog.webhook_key(), Some(&key));
+    assert_eq!(catalog.policy_tests()[..], tests[..]);
     assert_eq!(catalog.webhook(&webhook.id), Some(&webhook));
     close(consensus, owner).await;
+}
+
+fn policy_test(pin: PinInput) -> PolicyTest {
+    PolicyTest {
+        name: "sales".into(),
+        from: PhoneNumber::new("+1"),
+        to: PhoneNumber::new("+2"),
+        source: [192, 0, 2, 1].into(),
+        pin,
+        is_authenticated: true,
+        is_private: false,
+        expect: Expectation {
+            verdict: "enter".into(),
+            status: Some(200),
+            trunk: "carrier".into(),
+            rule: "sales".into(),
+            room: "shop_*".into(),
+        },
+    }
 }
 
 /// Creates a log of 3,050 envelopes. The snapshot contains 3,000 of them, and most of these are purged from the log.

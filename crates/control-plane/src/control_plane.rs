@@ -12,7 +12,7 @@ use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, JournalError, NoPeers, NodeId, NotApplied,
     OpenError, Retention, Start, SubmitError, Timing, Unknown,
 };
-use tandem_dispatch::{CallsWithoutTrunk, Matcher};
+use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing, policy_tests};
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, decide};
 use tokio::time::timeout;
@@ -221,6 +221,12 @@ impl ControlPlane {
         self.inner.view.matcher()
     }
 
+    /// The catalog and the matcher of the last applied revision, for calls that are not live.
+    #[must_use]
+    pub fn routing(&self) -> Routing {
+        self.inner.view.routing()
+    }
+
     /// The vault, which seals and opens secrets.
     #[must_use]
     pub fn vault(&self) -> &Vault {
@@ -298,6 +304,7 @@ impl ControlPlane {
         let decide = {
             let (command, is_decided) = (Arc::clone(&command), Arc::clone(&is_decided));
             let event_id = event_id.clone();
+            let view = Arc::clone(&self.inner.view);
             move |catalog: &Catalog| {
                 is_decided.store(true, Ordering::Relaxed);
                 let facts = Facts {
@@ -308,7 +315,10 @@ impl ControlPlane {
                     comment: request.comment,
                     expected_revision: request.expected_revision,
                 };
-                decide(catalog, &command, facts)
+                let envelope = decide(catalog, &command, facts)?;
+                // Inside the decision, so that two changes that pass alone cannot break a test together.
+                policy_tests::check_change(&view.routing(), catalog, &envelope.events)?;
+                Ok(envelope)
             }
         };
         let recorded = self.inner.consensus.submit_once(event_id, decide).await;

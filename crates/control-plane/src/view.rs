@@ -5,7 +5,7 @@ use std::sync::Arc;
 use arc_swap::{ArcSwap, Guard};
 use tandem_consensus::Observer;
 use tandem_dispatch::placement::{Placed, PlacementReason};
-use tandem_dispatch::{CallsWithoutTrunk, Matcher};
+use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing};
 use tandem_model::Revision;
 use tandem_provisioning::{Catalog, Envelope};
 use tokio::sync::watch;
@@ -58,6 +58,8 @@ impl Metrics for () {
 /// Observes the log, and publishes matcher and revision.
 pub(crate) struct View {
     matcher: ArcSwap<Matcher>,
+    /// The same matcher with its catalog, as one value, so that readers never see two revisions.
+    routing: ArcSwap<Routing>,
     revision: watch::Sender<Revision>,
     metrics: Arc<dyn Metrics>,
     calls: CallLog,
@@ -69,10 +71,11 @@ impl View {
         calls: CallLog,
         calls_without_trunk: CallsWithoutTrunk,
     ) -> Self {
-        let matcher = Matcher::new().with_calls_without_trunk(calls_without_trunk);
+        let matcher = Arc::new(Matcher::new().with_calls_without_trunk(calls_without_trunk));
         Self {
             calls,
-            matcher: ArcSwap::from_pointee(matcher),
+            routing: ArcSwap::from_pointee(Routing::new(Arc::default(), Arc::clone(&matcher))),
+            matcher: ArcSwap::new(matcher),
             revision: watch::Sender::new(Revision::ZERO),
             metrics,
         }
@@ -90,7 +93,15 @@ impl View {
         self.revision.subscribe()
     }
 
-    fn publish_revision(&self, catalog: &Catalog) {
+    pub(crate) fn routing(&self) -> Routing {
+        Routing::clone(&self.routing.load())
+    }
+
+    fn publish(&self, matcher: Matcher, catalog: &Arc<Catalog>) {
+        let matcher = Arc::new(matcher);
+        let routing = Routing::new(Arc::clone(catalog), Arc::clone(&matcher));
+        self.routing.store(Arc::new(routing));
+        self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
         self.calls.set_events_enabled(catalog.webhooks().len() > 0);
         let revision = catalog.revision();
@@ -106,14 +117,12 @@ impl Observer for View {
         for (revision, envelope) in envelopes {
             matcher.apply(*revision, &envelope.events);
         }
-        self.matcher.store(Arc::new(matcher));
-        self.publish_revision(catalog);
+        self.publish(matcher, catalog);
     }
 
     fn installed(&self, catalog: &Arc<Catalog>) {
         let setting = self.matcher.load().calls_without_trunk();
         let matcher = Matcher::from_catalog(catalog).with_calls_without_trunk(setting);
-        self.matcher.store(Arc::new(matcher));
-        self.publish_revision(catalog);
+        self.publish(matcher, catalog);
     }
 }

@@ -4,6 +4,7 @@
 //! The matcher is an index over the catalog: a match looks up hashed keys instead of scanning trunks and rules, and one
 //! event updates the index in place. [`entry`] gives a matched call its room, identity and attributes. [`placement`]
 //! chooses the gateway of an outbound call. `tandem-provisioning` validates trunks and rules before they are stored.
+//! [`Routing`] plays calls that are not live, for [`explain`] and [`policy_tests`].
 //! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
 
 mod attempt;
@@ -11,12 +12,16 @@ mod bucket;
 mod candidate;
 mod considered;
 mod entry;
+pub mod explain;
 mod headers;
 mod key;
 mod map;
 mod matcher;
 pub mod placement;
+pub mod policy_tests;
 mod prefixes;
+mod privacy;
+mod routing;
 mod rule_set;
 mod rules;
 mod sources;
@@ -31,5 +36,7 @@ pub use considered::{Considered, MAX_CONSIDERED, Outcome};
 pub use entry::{Entry, entry, has_unique_room, hashed, merged_media, room_name};
 pub use headers::{header_attributes, header_rules};
 pub use matcher::Matcher;
+pub use privacy::{CALLER_IDENTITY_ATTRIBUTES, asks_for_privacy};
+pub use routing::{Routed, Routing};
 pub use tandem_model::PinInput;
 pub use trunkless::CallsWithoutTrunk;

@@ -185,7 +185,7 @@ impl Matcher {
 
     /// The numbers as the call's trunk compares them: a trunk can name an international prefix, such as `00`, that
     /// counts as `+`.
-    fn expand_prefix<'a>(
+    pub(crate) fn expand_prefix<'a>(
         &self,
         plain: NormalizedNumbers<'a>,
         source: IpAddr,

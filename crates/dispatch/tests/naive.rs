@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Verdict};
+use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleSpec, EventId, InboundTrunk,
     InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, RoomName, RoomOptions, RuleDirection,
@@ -362,6 +362,26 @@ fn naive(catalog: &Catalog, setting: CallsWithoutTrunk, attempt: &Attempt<'_>) -
     }
 }
 
+/// The predicates of an explanation are computed apart from the index, and must agree with it.
+fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
+    let routed = routing.decide(attempt);
+    let explanation = routing.explain(attempt, &routed);
+    let is_challenged = routed.decision.verdict == Verdict::Challenge;
+    for candidate in &explanation.candidates {
+        let agrees = match candidate.outcome {
+            "chosen" => candidate.failed.is_empty(),
+            "not-reached" => is_challenged,
+            _ => !candidate.detail.is_empty(),
+        };
+        assert!(
+            agrees,
+            "{attempt:?}: {} {}",
+            candidate.id, explanation.cause
+        );
+    }
+    assert_eq!(explanation.remedy.is_empty(), routed.status() == 200);
+}
+
 #[test]
 fn index_agrees_with_linear_matcher() {
     let mut calls = 0;
@@ -371,6 +391,7 @@ fn index_agrees_with_linear_matcher() {
         let setting = *dice.pick(&SETTINGS);
         let mut catalog = Catalog::default();
         let mut matcher = Matcher::new().with_calls_without_trunk(setting);
+        let mut routing = Routing::new(Arc::default(), Arc::new(matcher.clone()));
         for _ in 0..60 {
             let facts = Facts {
                 event_id: EventId::from_random(1),
@@ -387,7 +408,8 @@ fn index_agrees_with_linear_matcher() {
             catalog.apply(&envelope);
             matcher.apply(catalog.revision(), &envelope.events);
             let rebuilt = Matcher::from_catalog(&catalog).with_calls_without_trunk(setting);
-            for _ in 0..60 {
+            routing = routing.with_catalog(catalog.clone());
+            for index in 0..60 {
                 let (called, caller) = (*dice.pick(&CALLED), *dice.pick(&CALLERS));
                 let source: IpAddr = dice.pick::<&str>(&SOURCES).parse().expect("an address");
                 let pin = match dice.roll(4) {
@@ -435,6 +457,14 @@ fn index_agrees_with_linear_matcher() {
                     usize::from(takes_rule),
                     "seed {seed}: {attempt:?}"
                 );
+                assert_eq!(
+                    routing.decide(&attempt).decision.verdict,
+                    expected,
+                    "seed {seed}"
+                );
+                if index < 3 {
+                    check_explanation(&routing, &attempt);
+                }
                 *kinds.entry(expected.code()).or_default() += 1;
                 calls += 1;
             }

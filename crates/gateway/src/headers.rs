@@ -1,33 +1,12 @@
 //! Converts header fields to attributes, and attributes to header fields.
 
-use tandem_dispatch::header_attributes;
+use tandem_dispatch::{CALLER_IDENTITY_ATTRIBUTES, header_attributes};
 use tandem_model::{Attributes, CallId, HeaderRules};
 use tandem_sip_proto::{Message, NameAddr, check_header};
 
-/// Attributes of fields that name the caller.
-const CALLER_IDENTITY_ATTRIBUTES: [&str; 7] = [
-    "sip.h.from",
-    "sip.h.f",
-    "sip.h.contact",
-    "sip.h.m",
-    "sip.h.p-asserted-identity",
-    "sip.h.p-preferred-identity",
-    "sip.h.remote-party-id",
-];
-
 /// Whether the caller requests privacy (RFC 3323 §4.2, RFC 3325 §9.3).
 pub(crate) fn asks_for_privacy(invite: &Message) -> bool {
-    let mut lines = invite.all_headers();
-    lines.any(|(name, value)| {
-        let values = || value.split(|octet| matches!(octet, b';' | b','));
-        let mut priv_values = values().map(<[u8]>::trim_ascii);
-        let hides_identity = |priv_value: &[u8]| {
-            [&b"id"[..], b"user", b"header"]
-                .iter()
-                .any(|known| priv_value.eq_ignore_ascii_case(known))
-        };
-        name.eq_ignore_ascii_case(b"Privacy") && priv_values.any(hides_identity)
-    })
+    tandem_dispatch::asks_for_privacy(invite.all_headers())
 }
 
 /// Attributes from the header fields of an INVITE. If the caller requests privacy, fields that name it are left out.

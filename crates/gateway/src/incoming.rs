@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::{Input, PinCheck};
+use tandem_control_plane::calls::VerdictRecord;
 use tandem_dispatch::{Entry, PinInput, Verdict, entry};
 use tandem_model::ReasonCode;
 use tandem_rooms::Cluster;
@@ -153,7 +154,11 @@ impl Gateway {
         let decision = matcher.evaluate(&attempt).cloned();
         note_decision(&matching, &decision);
         self.services.plane.calls().update(&call.id, |record| {
-            record.verdict = Some(record::verdict_record(&decision));
+            record.verdict = Some(VerdictRecord {
+                pin,
+                is_private: attempt.is_private,
+                ..record::verdict_record(&decision)
+            });
         });
         match (decision.verdict, &mut call.side) {
             (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {

@@ -2,7 +2,7 @@ use tandem_control_plane::calls::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
 };
 use tandem_control_plane::outbound::OutboundRequest;
-use tandem_dispatch::{Decision, Verdict};
+use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, PhoneNumber, ReasonCode};
 use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
@@ -26,7 +26,10 @@ pub(crate) fn record(
     };
     CallRecord {
         sip_call_id: String::from_utf8_lossy(sip_call_id).into(),
-        verdict: decision.map(verdict_record),
+        verdict: decision.map(|decision| VerdictRecord {
+            is_private: facts.is_private,
+            ..verdict_record(decision)
+        }),
         ..begun(id, Direction::Inbound, parties)
     }
 }
@@ -46,6 +49,8 @@ pub(crate) fn outbound(request: &OutboundRequest, sip_call_id: &str, flow: Flow)
             trunk: request.dial.trunk_id.clone(),
             rule: request.rule.clone(),
             revision: request.revision,
+            pin: PinInput::NotAsked,
+            is_private: false,
         }),
         ..begun(&request.call, Direction::Outbound, parties)
     }
@@ -108,6 +113,8 @@ pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
         trunk: decision.trunk.as_ref().map(|trunk| trunk.id.clone()),
         rule,
         revision: decision.revision,
+        pin: PinInput::NotAsked,
+        is_private: false,
     }
 }
 

@@ -1,3 +1,5 @@
+mod difference;
+
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -130,6 +132,12 @@ impl Catalog {
     #[must_use]
     pub fn policy_tests(&self) -> &Arc<[PolicyTest]> {
         &self.policy_tests
+    }
+
+    /// The number of inbound trunks and dispatch rules.
+    #[must_use]
+    pub fn inbound_object_count(&self) -> usize {
+        self.inbound_trunks.len() + self.dispatch_rules.len()
     }
 
     /// How many trunks, rules, country routes and webhooks there are.

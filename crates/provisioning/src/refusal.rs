@@ -25,6 +25,14 @@ pub enum Refusal {
         /// The error text for clients.
         text: String,
     },
+    /// The catalog would fail tests that every change must pass.
+    #[error("the change fails {count} of the required policy tests: {text}")]
+    PolicyTests {
+        /// The number of failed tests.
+        count: usize,
+        /// The first of them, with their unmet expectations.
+        text: String,
+    },
     /// The catalog has changed since the requester read it.
     #[error("the catalog is at revision {actual}, not {expected}: read it again, then retry")]
     RevisionMismatch {

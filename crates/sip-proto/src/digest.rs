@@ -140,6 +140,12 @@ impl Credentials {
         })
     }
 
+    /// The username that the client claims; [`Self::prove`] verifies it.
+    #[must_use]
+    pub fn username(&self) -> &[u8] {
+        &self.username
+    }
+
     #[must_use]
     pub fn nonce(&self) -> &[u8] {
         &self.nonce

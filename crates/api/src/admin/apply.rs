@@ -4,12 +4,15 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use tandem_control_plane::Vault;
+use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
 use tandem_provisioning::{Catalog, Command, Draft, Event, Object, Refusal};
 use tandem_wire::admin as wire;
 
 use crate::auth::Grant;
 use crate::context::Context;
+use crate::explain::from_wire::policy_tests;
+use crate::history::to_wire::setting;
 use crate::objects::problems::problem;
 use crate::objects::{change, to_wire};
 use crate::{Answer, Api, ApiError, Code};
@@ -34,17 +37,28 @@ impl Api {
         let planned = self.on_blocking_thread(move |api| api.plan_draft(&base, message));
         let (mut draft, plan) = planned.await??;
         let (drafted, warnings) = (draft.put.len(), self.draft_warnings(&draft));
+        let tests = request
+            .required_tests
+            .map(|file| policy_tests(self.plane.vault(), file.tests))
+            .transpose()?;
         let (revision, events) = if request.dry_run {
-            (catalog.revision(), plan.events)
+            let (base, mut events) = (Arc::clone(&catalog), plan.events);
+            events.extend(tests.map(|tests| Event::PolicyTestsSet(tests.into())));
+            let checked = self.on_blocking_thread(move |api| {
+                check_change(&api.plane.routing(), &base, &events).map(|()| events)
+            });
+            (catalog.revision(), checked.await??)
         } else {
             check_deletions(&draft, request.max_deletions)?;
             if draft.needs_webhook_key(&catalog) {
                 let key = self.signing_keys.key(self.plane.vault()).await?;
                 draft.webhook_key = Some(Box::new(key));
             }
-            let receipt = self
-                .execute(&context, Command::Apply(Box::new(draft)))
-                .await?;
+            let mut command = Command::Apply(Box::new(draft));
+            if let Some(tests) = tests {
+                command = Command::All(vec![command, Command::SetPolicyTests(tests)]);
+            }
+            let receipt = self.execute(&context, command).await?;
             (receipt.revision, receipt.envelope.events.clone())
         };
         let unchanged = drafted.saturating_sub(events.iter().filter_map(Event::object).count());
@@ -140,6 +154,9 @@ fn check_deletions(draft: &Draft, max: u32) -> Result<(), ApiError> {
 }
 
 fn change_of(vault: &Vault, before: &Catalog, event: &Event) -> Option<wire::ObjectChange> {
+    if let Event::PolicyTestsSet(tests) = event {
+        return setting(event).filter(|_| before.policy_tests() != tests);
+    }
     let (id, after) = (event.object_id()?, event.object());
     change(vault, before.object(&id).as_ref(), after.as_ref()).or_else(|| {
         // The request is a repeat, so `before` already contains the event, and the former values are gone.

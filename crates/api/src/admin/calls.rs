@@ -1,13 +1,7 @@
-use std::collections::BTreeMap;
-use std::net::IpAddr;
-
 use tandem_control_plane::CallRecord;
 use tandem_control_plane::calls::{CallFilter, CallState, Direction, KeyExchange, MediaReport};
-use tandem_dispatch::{
-    Attempt, Decision, Outcome as Considered, PinInput, Verdict, entry, header_attributes,
-    header_rules,
-};
-use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, Timestamp};
+use tandem_dispatch::Outcome as Considered;
+use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
 use tandem_wire::admin as wire;
 use tandem_wire::well_known::Timestamp as WireTimestamp;
 
@@ -28,59 +22,6 @@ const MOST_CALLS: usize = 10_000;
 pub(crate) const SERVICE: &str = "tandem.admin.v1.Admin";
 
 impl Api {
-    /// Dry run: returns the matcher's decision for an inbound call.
-    pub(crate) async fn explain(
-        &self,
-        context: &Context,
-        request: wire::ExplainRequest,
-    ) -> Outcome<wire::ExplainResponse> {
-        context.caller.check(Grant::SipAdmin)?;
-        let source: IpAddr = request.source.parse().map_err(|_| {
-            ApiError::invalid(format!(
-                "source: {:?} is not an IP address: write the source address of the call",
-                request.source
-            ))
-            .with("field", "source")
-        })?;
-        check_number("to", &request.to)?;
-        check_number("from", &request.from)?;
-        let mut attempt = Attempt {
-            called: &request.to,
-            caller: &request.from,
-            source,
-            pin: PinInput::NotAsked,
-            authenticated: None,
-            is_private: false,
-        };
-        let matcher = self.plane.matcher();
-        let (mut decision, mut considered) = matcher.explain(&attempt);
-        if matches!(decision.verdict, Verdict::Challenge) && request.authenticated {
-            attempt.authenticated = decision.trunk.map(|trunk| &trunk.id);
-            (decision, considered) = matcher.explain(&attempt);
-        }
-        if let (Some(pin), Verdict::AskPin(_)) = (&request.pin, &decision.verdict) {
-            attempt.pin = match pin.as_str() {
-                "" => PinInput::Skipped,
-                pin => PinInput::Entered(self.plane.vault().pin_tag(pin)),
-            };
-            (decision, considered) = matcher.explain(&attempt);
-        }
-        let trunks = considered
-            .trunks
-            .iter()
-            .map(|(id, outcome)| candidate("trunk", id.as_str(), *outcome));
-        let rules = considered
-            .rules
-            .iter()
-            .map(|(id, outcome)| candidate("rule", id.as_str(), *outcome));
-        let considered = trunks.chain(rules).collect();
-        Ok(wire::ExplainResponse {
-            considered,
-            ..explained(&attempt, &decision.cloned(), &request.headers)
-        }
-        .into())
-    }
-
     pub(crate) async fn list_calls(
         &self,
         context: &Context,
@@ -123,7 +64,7 @@ impl Api {
         let id = CallId::try_new(&request.call_id)
             .map_err(|error| ApiError::invalid(format!("call_id: {error}")))?;
         if let Some(record) = self.plane.calls().get(&id) {
-            return Ok(call(&record).into());
+            return Ok(self.explained_call(record).await?.into());
         }
         let asked = Call::protobuf(context, &request);
         let mut replies = self
@@ -135,73 +76,9 @@ impl Api {
     }
 }
 
-/// Refuses text that cannot be a number. An empty text is valid, as a call may have no number.
-fn check_number(field: &'static str, text: &str) -> Result<(), ApiError> {
-    if text.is_empty() {
-        return Ok(());
-    }
-    let checked = PhoneNumber::new(text).check();
-    checked.map_err(|fault| ApiError::invalid(format!("{field}: {fault}")).with("field", field))
-}
-
 /// The error when no node has the call.
 pub(crate) fn unknown() -> ApiError {
     unknown_call("requested call does not exist")
-}
-
-fn explained(
-    attempt: &Attempt<'_>,
-    decision: &Decision,
-    headers: &BTreeMap<String, String>,
-) -> wire::ExplainResponse {
-    let mut answer = wire::ExplainResponse {
-        verdict: decision.verdict.code().to_owned(),
-        trunk_id: decision
-            .trunk
-            .as_ref()
-            .map(|trunk| trunk.id.to_string())
-            .unwrap_or_default(),
-        revision: decision.revision.0,
-        ..wire::ExplainResponse::default()
-    };
-    match &decision.verdict {
-        Verdict::Challenge => answer.status = 407,
-        Verdict::AskPin(rule) => {
-            answer.status = 200;
-            answer.rule_id = rule.id.to_string();
-        }
-        Verdict::Refuse(refusal) => {
-            answer.status = refusal.status().into();
-            answer.cause = refusal.reason().cause().to_owned();
-            answer.remedy = refusal.reason().remedy().to_owned();
-        }
-        Verdict::Enter(rule) => {
-            answer.status = 200;
-            answer.rule_id = rule.id.to_string();
-            let (id, suffix) = (
-                CallId::from_random(rand::random()),
-                IdSuffix::from_random(rand::random()),
-            );
-            if let Ok(entry) = entry(rule, decision.trunk.as_deref(), attempt, "", &id, suffix) {
-                answer.room_name = entry.room.as_str().to_owned();
-                answer.participant_identity = entry.identity.to_string();
-                let rules = header_rules(decision.trunk.as_deref(), rule);
-                let fields = || {
-                    headers
-                        .iter()
-                        .map(|(name, value)| (name.as_bytes(), value.as_bytes()))
-                };
-                let from_headers = header_attributes(fields, rules.as_deref());
-                answer.attributes = entry
-                    .attributes
-                    .iter()
-                    .chain(&from_headers)
-                    .map(|(name, value)| (name.to_string(), value.to_string()))
-                    .collect();
-            }
-        }
-    }
-    answer
 }
 
 fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {

@@ -10,7 +10,7 @@ use tandem_sip_trace::{
 };
 use tandem_wire::admin as wire;
 
-use super::calls::{SERVICE, call, rfc3339, unknown};
+use super::calls::{SERVICE, rfc3339, unknown};
 use crate::auth::Grant;
 use crate::call::Call;
 use crate::context::Context;
@@ -27,7 +27,7 @@ impl Api {
             let text = "call is empty: send the call's id, its Call-ID, or the identity of its participant";
             return Err(ApiError::invalid(text).with("field", "call"));
         }
-        let here = self.trace_here(&request);
+        let here = self.trace_here(&request).await;
         let here = match here {
             Some(trace) if is_live(&trace) || is_named_by_id(&trace, &request.call) => {
                 return Ok(trace.into());
@@ -48,7 +48,7 @@ impl Api {
         latest.map(Into::into).ok_or_else(unknown)
     }
 
-    fn trace_here(&self, request: &wire::TraceCallRequest) -> Option<wire::CallTrace> {
+    async fn trace_here(&self, request: &wire::TraceCallRequest) -> Option<wire::CallTrace> {
         let record = self.record_of(request);
         let read = |id: &str| self.capture.read(id.as_bytes());
         let (sip_call_id, captured) = match &record {
@@ -58,9 +58,13 @@ impl Api {
             }
             None => (request.call.as_str(), read(&request.call)?),
         };
+        let call = match record.clone() {
+            Some(record) => self.explained_call(record).await.ok(),
+            None => None,
+        };
         Some(wire::CallTrace {
             sip_call_id: sip_call_id.to_owned(),
-            call: record.as_ref().map(call),
+            call,
             node_id: self.plane.node_id(),
             entries: captured.entries.into_iter().map(entry).collect(),
             left_out: captured.left_out,

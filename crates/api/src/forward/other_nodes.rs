@@ -16,6 +16,9 @@ use crate::{ApiError, Code};
 /// How long to wait for the answer of one node.
 const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// How long to wait for a node that must plan a draft or read a past revision first.
+const LONG_WORK_TIMEOUT: Duration = Duration::from_secs(8);
+
 /// The `reason` in the error of a node that does not have the call.
 pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
 
@@ -34,6 +37,19 @@ impl Forwarder {
         let members = self.plane.status().members;
         let other_nodes = members.into_iter().filter(|(node, _)| *node != own);
         other_nodes.map(|(_, other)| other.member.address).collect()
+    }
+
+    /// Asks all other nodes at once, for work that can take seconds. A node that fails or is late gives `None`.
+    pub(crate) async fn ask_all_nodes(
+        &self,
+        method: MethodName<'_>,
+        call: &Call,
+    ) -> Vec<Option<Reply>> {
+        let ask = |address: String| async move {
+            let asked = self.to_node(&address, method, call);
+            timeout(LONG_WORK_TIMEOUT, asked).await.ok()?.ok()
+        };
+        futures::future::join_all(self.other_nodes(&call.context).into_iter().map(ask)).await
     }
 
     /// Returns the answer of the node that has the call.

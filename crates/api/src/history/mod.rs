@@ -3,4 +3,4 @@
 mod from_wire;
 mod rollback;
 mod service;
-mod to_wire;
+pub(crate) mod to_wire;

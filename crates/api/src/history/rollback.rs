@@ -2,6 +2,7 @@
 
 use tandem_control_plane::Vault;
 use tandem_control_plane::history::{Filter, History, ObjectKey};
+use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
 use tandem_provisioning::{Command, Refusal, Rollback};
 use tandem_wire::admin as wire;
@@ -54,6 +55,7 @@ impl Api {
             return Err(Refusal::RevisionMismatch { expected, actual }.into());
         }
         let plan = rollback.plan(&catalog, tandem_control_plane::now())?;
+        check_change(&self.plane.routing(), &catalog, &plan.events)?;
         let changes = plan.events.iter().filter_map(|event| {
             let before = catalog.object(&event.object_id()?);
             change(self.plane.vault(), before.as_ref(), event.object().as_ref())

@@ -44,7 +44,7 @@ fn rewritten(change: &Change) -> wire::ObjectChange {
 }
 
 /// A setting of the whole cluster. The key for webhooks is omitted, because no user sets it.
-fn setting(event: &Event) -> Option<wire::ObjectChange> {
+pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     let Event::PolicyTestsSet(tests) = event else {
         return None;
     };

@@ -34,7 +34,9 @@ pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
             Some(remedy) => (*field, remedy),
             None => return refusal.into(),
         },
-        Refusal::NotFound { .. } | Refusal::RevisionMismatch { .. } => return refusal.into(),
+        Refusal::NotFound { .. }
+        | Refusal::PolicyTests { .. }
+        | Refusal::RevisionMismatch { .. } => return refusal.into(),
     };
     wrong(field, format!("{refusal}: {remedy}"))
 }

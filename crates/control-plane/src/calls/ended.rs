@@ -1,6 +1,6 @@
 use std::net::SocketAddr;
 
-use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName};
+use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
 
 use super::texts::{TextRange, Texts};
 use super::{
@@ -98,6 +98,10 @@ impl CompactRecord {
         }
     }
 
+    pub(super) fn ended(&self) -> Option<Timestamp> {
+        self.times.ended
+    }
+
     /// The position in [`Texts`], if the texts are stored there.
     pub(super) fn range(&self) -> Option<TextRange> {
         match self.text {
@@ -193,6 +197,8 @@ mod tests {
                 trunk: Some(TrunkId::from_random(1)),
                 rule: Some(DispatchRuleId::from_random(2)),
                 revision: Revision(7),
+                pin: tandem_model::PinInput::Skipped,
+                is_private: true,
             }),
             room: RoomName::try_new("call_é_1").ok(),
             identity: Some("sip_+1".into()),

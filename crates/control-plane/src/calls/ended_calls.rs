@@ -1,4 +1,4 @@
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, Timestamp};
 
 use super::CallRecord;
 use super::ended::{CompactRecord, Ended};
@@ -15,6 +15,7 @@ pub(super) struct EndedCalls {
     /// The ring. The latest call is before `next`.
     calls: Box<[Option<CompactRecord>]>,
     next: usize,
+    len: usize,
     texts: Texts,
 }
 
@@ -24,6 +25,7 @@ impl EndedCalls {
         Self {
             calls: std::iter::repeat_with(|| None).take(most).collect(),
             next: 0,
+            len: 0,
             texts: Texts::new(most * TEXT_OCTETS_PER_CALL),
         }
     }
@@ -37,7 +39,29 @@ impl EndedCalls {
         }
         *slot = Some(CompactRecord::new(record, &mut self.texts));
         self.next = (self.next + 1) % self.calls.len();
+        self.len += usize::from(forgotten.is_none());
         forgotten
+    }
+
+    /// Removes the oldest call, if it ended before `limit`.
+    pub(super) fn pop_ended_before(&mut self, limit: Timestamp) -> Option<CompactRecord> {
+        let oldest = (self.next + self.calls.len() - self.len).checked_rem(self.calls.len())?;
+        let expired = self.calls[oldest].take_if(|call| call.ended() < Some(limit))?;
+        if let Some(range) = expired.range() {
+            self.texts.take(range);
+        }
+        self.len -= 1;
+        Some(expired)
+    }
+
+    /// The calls in one of the ring's parts of `size` slots; `None` beyond the last part.
+    pub(super) fn batch(&self, index: usize, size: usize) -> Option<Vec<CallRecord>> {
+        let calls = self.calls.chunks(size).nth(index)?.iter().flatten();
+        Some(
+            calls
+                .map(|compact| Ended::new(compact, &self.texts).to_record())
+                .collect(),
+        )
     }
 
     /// Sets the number of packets that arrived after the end of a call, and returns the `Call-ID`.

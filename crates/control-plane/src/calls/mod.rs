@@ -3,6 +3,7 @@
 mod ended;
 mod ended_calls;
 mod events;
+mod retention;
 mod texts;
 
 use std::collections::HashMap;
@@ -11,7 +12,8 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tandem_model::{
-    CallId, DispatchRuleId, PhoneNumber, ReasonCode, Revision, RoomName, Timestamp, TrunkId,
+    CallId, DispatchRuleId, PhoneNumber, PinInput, ReasonCode, Revision, RoomName, Timestamp,
+    TrunkId,
 };
 
 use ended_calls::EndedCalls;
@@ -169,6 +171,10 @@ pub struct VerdictRecord {
     pub rule: Option<DispatchRuleId>,
     /// The catalog revision of the decision.
     pub revision: Revision,
+    /// The keyed hash of the dialled PIN, to repeat the decision. Never leaves the node.
+    pub pin: PinInput,
+    /// Whether the caller requested privacy, which changes the names of individual rooms.
+    pub is_private: bool,
 }
 
 /// Media statistics of a call.

@@ -10,13 +10,18 @@ use crate::support::{ADMIT_CALLS_WITHOUT_TRUNK, Node, write_node_config};
 /// Called users that no trunk has: a number and a name.
 const OF_NO_TRUNK: [&str; 2] = ["+15559999999", "x"];
 
-/// Starts a node with this setting, a trunk that admits only 127.0.0.77, and a rule for all trunks.
-fn serve(folder: &std::path::Path, rtp: &str, setting: &str) -> Node {
+/// Starts a node with this setting for calls without a trunk.
+pub(crate) fn serve_with(folder: &std::path::Path, rtp: &str, setting: &str) -> Node {
     let file = write_node_config(folder, rtp, "", "");
     let text = fs::read_to_string(&file).expect("written");
     assert!(text.contains(ADMIT_CALLS_WITHOUT_TRUNK));
     fs::write(&file, text.replace(ADMIT_CALLS_WITHOUT_TRUNK, setting)).expect("written");
-    let node = Node::serve(&file);
+    Node::serve(&file)
+}
+
+/// Starts a node with this setting, a trunk that admits only 127.0.0.77, and a rule for all trunks.
+fn serve(folder: &std::path::Path, rtp: &str, setting: &str) -> Node {
+    let node = serve_with(folder, rtp, setting);
     let trunk = json!({"numbers": ["+15550002001"], "allowed_addresses": ["127.0.0.77"]});
     node.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
     let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
@@ -38,7 +43,7 @@ fn stranger_refused_by_default() {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 404);
         let explained = explain(&node, to, "127.0.0.9");
         assert_eq!(explained["verdict"], "no-trunk", "{explained}");
-        assert_eq!(explained["considered"][0]["outcome"], "trunk-required");
+        assert_eq!(explained["considered"][1]["outcome"], "trunk-required");
         let remedy = explained["remedy"].as_str().expect("a remedy");
         assert!(remedy.contains("sip.calls_without_trunk"), "{remedy}");
     }

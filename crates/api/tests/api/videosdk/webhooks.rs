@@ -111,6 +111,8 @@ fn record(servers: &Servers, number: u128) -> CallRecord {
         reason: None,
         peer_reason: None,
         verdict: Some(VerdictRecord {
+            pin: tandem_model::PinInput::NotAsked,
+            is_private: false,
             code: "enter",
             trunk: Some(TrunkId::from_random(1)),
             rule: None,

@@ -1,0 +1,90 @@
+//! Explains an inbound call that has not been made.
+
+use tandem_dispatch::{
+    Attempt, CALLER_IDENTITY_ATTRIBUTES, Routed, Routing, asks_for_privacy, entry,
+    header_attributes, header_rules,
+};
+use tandem_model::{CallId, IdSuffix, Revision};
+use tandem_wire::admin as wire;
+
+use super::{from_wire, to_wire};
+use crate::auth::Grant;
+use crate::context::Context;
+use crate::{Answer, Api, ApiError};
+
+impl Api {
+    pub(crate) async fn explain(
+        &self,
+        context: &Context,
+        mut request: wire::ExplainRequest,
+    ) -> Result<Answer<wire::ExplainResponse>, ApiError> {
+        // With a PIN or a draft, a reader could guess secrets.
+        let tests_secrets = request.pin.is_some() || request.draft.is_some();
+        context.caller.check(if tests_secrets {
+            Grant::SipAdmin
+        } else {
+            Grant::SipRead
+        })?;
+        if !request.call_id.is_empty() {
+            return Ok(self.explain_call(context, &request).await?.into());
+        }
+        let routing = self.routing_at(request.revision.map(Revision)).await?;
+        self.on_blocking_thread(move |api| {
+            let routing = api.drafted(&routing, request.draft.take())?;
+            Ok(api.dry_run(&routing, &request)?.into())
+        })
+        .await?
+    }
+
+    pub(super) fn dry_run(
+        &self,
+        routing: &Routing,
+        request: &wire::ExplainRequest,
+    ) -> Result<wire::ExplainResponse, ApiError> {
+        let call = Attempt {
+            called: &request.to,
+            caller: &request.from,
+            source: from_wire::source("source", &request.source)?,
+            pin: from_wire::pin(self.plane.vault(), request.pin.as_deref()),
+            authenticated: None,
+            is_private: asks_for_privacy(fields(request)),
+        };
+        from_wire::number("to", call.called)?;
+        from_wire::number("from", call.caller)?;
+        let routed = routing.route(&call, |_| request.authenticated);
+        let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
+        add_participant(&mut answer, &routed, &call, request);
+        Ok(answer)
+    }
+}
+
+fn fields(request: &wire::ExplainRequest) -> impl Iterator<Item = (&[u8], &[u8])> {
+    let headers = request.headers.iter();
+    headers.map(|(name, value)| (name.as_bytes(), value.as_bytes()))
+}
+
+fn add_participant(
+    answer: &mut wire::ExplainResponse,
+    routed: &Routed,
+    call: &Attempt<'_>,
+    request: &wire::ExplainRequest,
+) {
+    let id = CallId::from_random(rand::random());
+    let suffix = IdSuffix::from_random(rand::random());
+    let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
+        return;
+    };
+    let Ok(entry) = entry(rule, routed.trunk(), call, "", &id, suffix) else {
+        return;
+    };
+    let rules = header_rules(routed.trunk(), rule);
+    let mut from_headers = header_attributes(|| fields(request), rules.as_deref());
+    from_headers
+        .retain(|name, _| !(call.is_private && CALLER_IDENTITY_ATTRIBUTES.contains(&&**name)));
+    let attributes = entry.attributes.into_iter().chain(from_headers);
+    answer.attributes = attributes
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect();
+    answer.room_name = entry.room.as_str().to_owned();
+    answer.participant_identity = entry.identity.into();
+}

@@ -1,0 +1,89 @@
+use tandem_control_plane::CallRecord;
+use tandem_model::{CodecChoice, MediaConfig, MediaEncryption, ReasonCode};
+use tandem_rtp_proto::Codec;
+
+/// Static payload types that offers may list without `a=rtpmap` (RFC 3551 §6).
+const STATIC_TYPES: [(&str, &str); 6] = [
+    ("0", "PCMU"),
+    ("3", "GSM"),
+    ("4", "G723"),
+    ("8", "PCMA"),
+    ("9", "G722"),
+    ("18", "G729"),
+];
+
+/// The codecs and encryption in the audio sections of a past SDP offer.
+///
+/// The real negotiation cannot be repeated, because traces mask the keys.
+#[derive(Default)]
+pub(super) struct Offer {
+    pub(super) codecs: Vec<String>,
+    pub(super) has_plain_profile: bool,
+    pub(super) has_keys: bool,
+}
+
+impl Offer {
+    pub(super) fn read(sdp: &str) -> Self {
+        let mut offer = Self::default();
+        for section in sdp
+            .split("\nm=")
+            .filter(|section| section.starts_with("audio "))
+        {
+            let mut words = section
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .split_whitespace()
+                .skip(2);
+            offer.has_plain_profile |= words
+                .next()
+                .is_some_and(|profile| profile.starts_with("RTP/AVP"));
+            offer.has_keys |= section.contains("\na=crypto:");
+            let rtpmaps = section
+                .lines()
+                .filter_map(|line| line.strip_prefix("a=rtpmap:")?.split_once(' '));
+            let names: std::collections::HashMap<_, _> =
+                STATIC_TYPES.into_iter().chain(rtpmaps).collect();
+            let codecs =
+                words.filter_map(|payload_type| names.get(payload_type)?.split('/').next());
+            let codecs = codecs.filter(|name| !name.eq_ignore_ascii_case("telephone-event"));
+            offer.codecs.extend(codecs.map(str::to_owned));
+        }
+        offer
+    }
+
+    /// The part of an offer that a call has used, for calls without a trace.
+    pub(super) fn of_record(record: &CallRecord) -> Option<Self> {
+        Some(Self {
+            codecs: vec![record.codec?.to_owned()],
+            has_plain_profile: record.media_encryption.is_none(),
+            has_keys: record.media_encryption.is_some(),
+        })
+    }
+
+    /// The offered codecs that Tandem has.
+    pub(super) fn supported(&self) -> impl Iterator<Item = Codec> {
+        self.codecs.iter().filter_map(|name| Codec::by_name(name))
+    }
+
+    /// The reason for which these media options reject the offer.
+    pub(super) fn rejection(&self, media: &MediaConfig) -> Option<ReasonCode> {
+        let has_encryption = match media.encryption.unwrap_or_default() {
+            MediaEncryption::Disable => self.has_plain_profile,
+            MediaEncryption::Allow => self.has_plain_profile || self.has_keys,
+            MediaEncryption::Require => self.has_keys,
+        };
+        if !has_encryption {
+            return Some(ReasonCode::NoCommonCrypto);
+        }
+        (!self.supported().any(|codec| allows(media, codec))).then_some(ReasonCode::NoCommonCodec)
+    }
+}
+
+pub(super) fn allows(media: &MediaConfig, codec: Codec) -> bool {
+    let names_it = |choice: &CodecChoice| {
+        Codec::by_name(&choice.name) == Some(codec) && [0, codec.clock()].contains(&choice.rate)
+    };
+    media.codecs.iter().any(names_it)
+        || (!media.only_listed_codecs && Codec::USUAL.contains(&codec))
+}

@@ -1,0 +1,78 @@
+use tandem_model::DispatchRule;
+
+use super::predicate::{Comparison, FailedPredicate};
+use super::subject::Subject;
+use crate::Routed;
+
+/// A trunk or rule, and why it takes a call or does not.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Candidate {
+    /// `trunk` or `rule`.
+    pub kind: &'static str,
+    /// The id of the trunk or rule.
+    pub id: String,
+    /// Empty if the object has no name.
+    pub name: String,
+    /// `chosen`, `outranked`, `not-reached`, or the code of the first failed predicate.
+    pub outcome: &'static str,
+    /// Every predicate that the call fails.
+    pub failed: Vec<FailedPredicate>,
+    /// The outcome in words; empty for the chosen candidate.
+    pub detail: String,
+}
+
+impl Candidate {
+    pub(super) fn new(compared: &Comparison<'_>, routed: &Routed) -> Self {
+        let subject = compared.subject;
+        let failed: Vec<_> = compared.failed().collect();
+        let chosen = match subject {
+            Subject::Trunk(_) => routed.trunk().map(Subject::Trunk),
+            Subject::Rule(_) => routed.rule().map(Subject::Rule),
+        };
+        let (outcome, detail) = match (failed.first(), chosen) {
+            (_, Some(chosen)) if chosen.id() == subject.id() => ("chosen", String::new()),
+            (Some(first), _) => (first.code, compared.text()),
+            (None, Some(chosen)) => (
+                "outranked",
+                format!("it matches, but {chosen} {}", advantage(chosen, subject)),
+            ),
+            (None, None) => (
+                "not-reached",
+                "it matches, but a trunk stops the call first".to_owned(),
+            ),
+        };
+        Self {
+            kind: subject.kind(),
+            id: subject.id().to_owned(),
+            name: subject.name().to_owned(),
+            outcome,
+            failed,
+            detail,
+        }
+    }
+}
+
+/// The first criterion of the matcher's order in which the chosen candidate is better.
+fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
+    let names_numbers = match other.numbers().is_empty() && !chosen.numbers().is_empty() {
+        true => "names the called number",
+        false => "names the caller",
+    };
+    let (Subject::Rule(rule), Subject::Rule(other_rule)) = (chosen, other) else {
+        return names_numbers;
+    };
+    let wildcards =
+        |one: Subject<'_>| u8::from(one.numbers().is_empty()) + u8::from(one.callers().is_empty());
+    let priority = |rule: &DispatchRule| rule.spec.terms.as_ref().map_or(0, |terms| terms.priority);
+    if chosen.trunk_ids().is_empty() != other.trunk_ids().is_empty() {
+        "names the trunk"
+    } else if wildcards(chosen) != wildcards(other) {
+        names_numbers
+    } else if rule.spec.pin.is_some() != other_rule.spec.pin.is_some() {
+        "has a PIN"
+    } else if priority(rule) != priority(other_rule) {
+        "has a higher priority"
+    } else {
+        "comes first by kind (direct, individual, callee), room and id"
+    }
+}
