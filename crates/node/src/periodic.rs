@@ -1,4 +1,4 @@
-//! Work that is due once a second: metrics, expired rooms and changed certificates.
+//! Work that is due once a second: metrics, expired rooms and call records, and changed certificates.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -24,12 +24,13 @@ pub(crate) struct NodeParts {
     pub(crate) rooms: Rooms,
     pub(crate) media: Media,
     pub(crate) plane: ControlPlane,
+    pub(crate) call_retention: Duration,
     pub(crate) capture: Capture,
     pub(crate) reloader: Option<Reloader>,
     pub(crate) turn: Option<Turn>,
 }
 
-/// Updates metrics, removes expired rooms and reloads changed certificates, until aborted.
+/// Updates metrics, removes expired rooms and call records, and reloads changed certificates, until aborted.
 pub(crate) async fn run_periodic_tasks(
     parts: NodeParts,
     sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync,
@@ -39,6 +40,7 @@ pub(crate) async fn run_periodic_tasks(
         rooms,
         media,
         plane,
+        call_retention,
         capture,
         mut reloader,
         turn,
@@ -54,6 +56,9 @@ pub(crate) async fn run_periodic_tasks(
             reloader.check();
         }
         rooms.reap(Instant::now());
+        plane
+            .calls()
+            .expire(tandem_control_plane::now(), call_retention);
         let (count, people) = rooms.counts();
         instruments::rooms(count, people);
         let counters = media.counters();

@@ -180,6 +180,7 @@ async fn build(config: &Config) -> Result<Node> {
     let trunk_monitor = start_calling(config, &plane, &rooms, resolver, sip.command_sender());
     plane.nodes().set_ready();
     let parts = NodeParts {
+        call_retention: config.limits.call_retention,
         metrics,
         rooms: rooms_here,
         media: media.clone(),

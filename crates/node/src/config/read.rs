@@ -326,6 +326,9 @@ fn limits(mut section: Section<'_>, ports: PortRange) -> Limits {
     let records = |value: &DeValue<'_>| number(value, 0..=10_000_000);
     section.set("ended_calls", &mut limits.ended_calls, records);
     section.set("refused_calls", &mut limits.refused_calls, records);
+    section.set("call_retention", &mut limits.call_retention, |value| {
+        duration(value, SECOND..=365 * DAY)
+    });
     section.finish();
     limits
 }

@@ -460,6 +460,9 @@ pub struct Limits {
     /// Number of records kept of refused calls, with as much memory each. The separate limit keeps a network scan from
     /// displacing the records of ended calls.
     pub refused_calls: usize,
+    /// Time from the end of a call until its record is dropped. 7 days by default.
+    #[serde(serialize_with = "serialize_duration")]
+    pub call_retention: Duration,
 }
 
 impl Default for Limits {
@@ -468,6 +471,7 @@ impl Default for Limits {
             calls: Rtp::default().ports.pairs(),
             ended_calls: calls::ENDED_CALLS,
             refused_calls: calls::REFUSED_CALLS,
+            call_retention: Duration::from_secs(7 * 24 * 60 * 60),
         }
     }
 }
