@@ -12,6 +12,7 @@ use super::args::Common;
 use super::files::{self, Loaded};
 use super::progress::Progress;
 use super::style::Style;
+use super::test_files::TestFiles;
 use super::{Client, ClientError, Fault, plan, show};
 
 /// Arguments of `apply`.
@@ -41,6 +42,9 @@ pub struct ApplyArgs {
     /// Confirm up to this many deletions
     #[arg(long, value_name = "COUNT", requires = "prune")]
     max_deletions: Option<u32>,
+    /// Replace the policy tests that the cluster requires by the *.test.yaml files, in the same revision
+    #[arg(long)]
+    require_tests: bool,
     #[command(flatten)]
     common: Common,
 }
@@ -75,9 +79,16 @@ pub(super) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
         "max_deletions": args.max_deletions.or(confirmed),
     });
     request["draft"] = loaded.draft(args.prune);
+    let mut tests = TestFiles::default();
+    if args.require_tests {
+        let mut found = files::find(&args.files)?;
+        found.retain(|file| files::is_test(file));
+        tests = TestFiles::load(&found)?;
+        request["required_tests"] = json!({"tests": tests.tests()?});
+    }
     let label = format!("comparing {} objects", loaded.len());
     let answer = Progress::during(label, || client.admin("Apply", &request));
-    let answer = answer.map_err(|error| explained(error, &loaded))?;
+    let answer = answer.map_err(|error| tests.locate(explained(error, &loaded)))?;
     let response: ApplyResponse = decoded(&answer)?;
     show(&args.common.output, &answer, out, |_| {
         for warning in response

@@ -261,32 +261,6 @@ pub struct DeleteArgs {
     pub common: Common,
 }
 
-/// A hypothetical inbound call.
-#[derive(Clone, Debug, Args)]
-pub struct ExplainArgs {
-    /// Calling number: the user part of From
-    #[arg(long, value_name = "NUMBER")]
-    pub from: String,
-    /// Called number: the user part of To
-    #[arg(long, value_name = "NUMBER")]
-    pub to: String,
-    /// Source address of the call
-    #[arg(long, value_name = "IP")]
-    pub source: IpAddr,
-    /// Header of the INVITE; repeat for several
-    #[arg(long, value_name = "NAME: VALUE")]
-    pub header: Vec<String>,
-    /// PIN that the caller enters
-    #[arg(long)]
-    pub pin: Option<String>,
-    /// Assume that the caller has sent the trunk's credentials
-    #[arg(long)]
-    pub authenticated: bool,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
 /// Commands for calls.
 #[derive(Debug, Subcommand)]
 pub enum CallCommand {

@@ -17,6 +17,7 @@ mod connection;
 mod context;
 mod contexts;
 mod document;
+mod draft_args;
 mod explain;
 mod export;
 mod fault;
@@ -28,6 +29,7 @@ mod input;
 mod invocation;
 mod output;
 mod plan;
+mod policy_test;
 mod progress;
 mod recording;
 mod region;
@@ -35,10 +37,12 @@ mod rule;
 mod schema;
 mod style;
 mod table;
+mod test_files;
 mod token;
 mod trace;
 mod trunk;
 mod webhook;
+mod what_if;
 mod yaml;
 
 use std::io::{self, Write};
@@ -100,8 +104,13 @@ pub enum ClientCommand {
     /// Create, list, show, change and delete dispatch rules
     #[command(subcommand)]
     Rule(args::RuleCommand),
-    /// Show which trunk and rule a call would match, without placing it
-    Explain(args::ExplainArgs),
+    /// Explain why a call was routed or rejected, or how it would be
+    Explain(explain::ExplainArgs),
+    /// Replay past calls against files, and list those that would change (exit code 2)
+    #[command(alias = "whatif")]
+    WhatIf(what_if::WhatIfArgs),
+    /// Check the routing with *.test.yaml files (exit code 2 if one fails), or require them on every change
+    Test(policy_test::TestArgs),
     /// List, show, place, transfer and end calls
     #[command(subcommand)]
     Call(args::CallCommand),
@@ -152,6 +161,8 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Trunk(command) => trunk::run(command, out),
         ClientCommand::Rule(command) => rule::run(command, out),
         ClientCommand::Explain(args) => explain::run(&args, out),
+        ClientCommand::WhatIf(args) => what_if::run(&args, out),
+        ClientCommand::Test(args) => policy_test::run(&args, out),
         ClientCommand::Call(command) => call::run(&command, out),
         ClientCommand::Recording(command) => recording::run(&command, out),
         ClientCommand::History(args) => history::list::run(&args, out),

@@ -439,7 +439,7 @@ fn explain_request() {
     for line in [
         "rule_id   SDR_1",
         "verdict   enter",
-        "CONSIDERED  ID    OUTCOME",
+        "CONSIDERED  ID    OUTCOME  NAME",
         "trunk       ST_1  matched",
     ] {
         assert!(

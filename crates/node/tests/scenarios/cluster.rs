@@ -180,7 +180,7 @@ impl Cluster {
         String::from_utf8_lossy(&ran.stdout).into_owned()
     }
 
-    fn try_tandem(&self, node: usize, arguments: &[&str]) -> Output {
+    pub(crate) fn try_tandem(&self, node: usize, arguments: &[&str]) -> Output {
         let ran = Command::new(TANDEM)
             .args(arguments)
             .env("LIVEKIT_URL", self.url(node))

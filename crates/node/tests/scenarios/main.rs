@@ -26,6 +26,7 @@ mod providers;
 mod receiver;
 mod recordings;
 mod refused_networks;
+mod rejections;
 mod secure;
 mod silence;
 mod siprec;
@@ -42,6 +43,7 @@ mod videosdk_cluster;
 mod waiting;
 mod web_clients;
 mod webhooks;
+mod what_if;
 
 use std::net::SocketAddr;
 use std::path::Path;

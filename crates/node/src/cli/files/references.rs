@@ -65,7 +65,12 @@ pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> S
     });
 }
 
-fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<String, Failure> {
+/// Replaces the references in one text. A secret must have one.
+pub(in crate::cli) fn expand(
+    text: &str,
+    is_secret: bool,
+    folder: &Path,
+) -> Result<String, Failure> {
     if text.is_empty() || (is_secret && text == STORED) {
         return Ok(text.to_owned());
     }
