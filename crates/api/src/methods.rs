@@ -176,6 +176,7 @@ methods! {
     }
     "tandem.admin.v1.Admin" {
         AnyNode "ListAgents" => list_agents,
+        Leader "DeleteWebhook" => delete_webhook,
         AnyNode "ListWebhookEvents" => list_webhook_events,
         AnyNode "ResendWebhookEvents" => resend_webhook_events,
         AnyNode "Explain" => explain,
@@ -184,6 +185,7 @@ methods! {
         Leader "RequirePolicyTests" => require_policy_tests,
         AnyNode "ListCalls" => list_calls,
         AnyNode "GetCall" => get_call,
+        AnyNode "HangUpCall" => hang_up_call,
         AnyNode "TraceCall" => trace_call,
         Leader "Apply" => apply,
         AnyNode "Export" => export,

@@ -103,6 +103,8 @@ pub enum GatewayCommand {
     PeerAddresses(u64, Vec<IpAddr>),
     /// The requester of this call no longer waits for the answer.
     Abandoned(CallId),
+    /// End a call at an operator's request.
+    HangUp(CallId),
     /// Move the participant of a call to another room.
     Move(Box<MoveOrder>),
     /// Transfer the peer of a call.
@@ -402,6 +404,7 @@ impl TransactionUser for Gateway {
             }
             GatewayCommand::Recorder(id, found) => self.invite_recorder(&id, found, endpoint, now),
             GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
+            GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
             GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),

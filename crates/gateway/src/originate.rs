@@ -3,8 +3,8 @@
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_control_plane::outbound::{
-    Begun, CallFailed, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest, PlacedCall,
-    TransferError, TransferRequest, Transferred,
+    Begun, CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest,
+    PlacedCall, TransferError, TransferRequest, Transferred,
 };
 use tandem_model::{CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
@@ -128,6 +128,13 @@ impl Originate for Originator {
             outcome.await.unwrap_or(Err(MoveError::CallGone))
         }
         .boxed()
+    }
+
+    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
+        let posted = self
+            .command_sender
+            .post(GatewayCommand::HangUp(call.clone()));
+        posted.map_err(|_| GatewayBusy)
     }
 
     fn abandon(&self, call: &CallId) {

@@ -335,6 +335,18 @@ impl Gateway {
         slot
     }
 
+    /// Ends a call as if its participant had been removed, even if it has none yet.
+    pub(crate) fn end_by_id(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(&slot) = self.slot_by_tag.get(headers::tag(call)) {
+            self.feed(
+                slot,
+                Input::HangupRequested(ReasonCode::Removed),
+                endpoint,
+                now,
+            );
+        }
+    }
+
     /// Ends an unanswered call whose requester no longer waits.
     pub(crate) fn abandoned(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
         let slot = self.slot_by_tag.get(headers::tag(call)).copied();

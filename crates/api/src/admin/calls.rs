@@ -1,5 +1,5 @@
 use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallFilter, CallState, Direction, KeyExchange, MediaReport};
+use tandem_control_plane::calls::{CallState, Direction, KeyExchange, MediaReport};
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
 use tandem_wire::admin as wire;
@@ -13,48 +13,10 @@ use crate::{Answer, Api, ApiError};
 
 type Outcome<T> = Result<Answer<T>, ApiError>;
 
-/// The default limit of a list of calls.
-const DEFAULT_CALLS: usize = 100;
-/// The most calls in one response.
-const MOST_CALLS: usize = 10_000;
-
 /// The service name of these methods between nodes.
 pub(crate) const SERVICE: &str = "tandem.admin.v1.Admin";
 
 impl Api {
-    pub(crate) async fn list_calls(
-        &self,
-        context: &Context,
-        request: wire::ListCallsRequest,
-    ) -> Outcome<wire::ListCallsResponse> {
-        context.caller.check(Grant::SipAdmin)?;
-        let which = match request.which.as_str() {
-            "live" => CallFilter::Live,
-            "ended" => CallFilter::Ended,
-            "" | "all" => CallFilter::All,
-            other => {
-                let text = format!("which: {other:?} is not \"live\", \"ended\" or \"all\"");
-                return Err(ApiError::invalid(text).with("field", "which"));
-            }
-        };
-        let limit = usize::try_from(request.limit)
-            .ok()
-            .filter(|limit| *limit > 0)
-            .unwrap_or(DEFAULT_CALLS);
-        let calls = self
-            .plane
-            .calls()
-            .list(which, limit.min(MOST_CALLS))
-            .iter()
-            .map(call)
-            .collect();
-        Ok(wire::ListCallsResponse {
-            calls,
-            ..Default::default()
-        }
-        .into())
-    }
-
     pub(crate) async fn get_call(
         &self,
         context: &Context,

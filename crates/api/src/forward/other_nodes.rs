@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use futures::future::join_all;
 use tokio::time::timeout;
 
 use super::forwarder::Forwarder;
@@ -75,14 +76,12 @@ impl Forwarder {
 
     /// The answers of all other nodes that respond in time.
     pub(crate) async fn ask_other_nodes(&self, method: MethodName<'_>, call: &Call) -> Vec<Reply> {
-        let mut replies = Vec::new();
-        for address in self.other_nodes(&call.context) {
-            let asked = self.to_node(&address, method, call);
-            if let Ok(Ok(reply)) = timeout(NODE_TIMEOUT, asked).await {
-                replies.push(reply);
-            }
-        }
-        replies
+        let addresses = self.other_nodes(&call.context);
+        let asked = addresses
+            .iter()
+            .map(|address| timeout(NODE_TIMEOUT, self.to_node(address, method, call)));
+        let outcomes = join_all(asked).await.into_iter();
+        outcomes.filter_map(|outcome| outcome.ok()?.ok()).collect()
     }
 }
 

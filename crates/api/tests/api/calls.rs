@@ -96,6 +96,6 @@ async fn invalid_requests_name_the_field() {
     let calls = ask(&servers, "ListCalls", &json!({"which": "live", "limit": 5}))
         .await
         .json();
-    assert_eq!(calls, json!({"calls": []}));
+    assert_eq!(calls["calls"], json!([]));
     servers.stop().await;
 }

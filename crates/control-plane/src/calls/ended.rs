@@ -2,6 +2,7 @@ use std::net::SocketAddr;
 
 use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
 
+use super::search::CallSummary;
 use super::texts::{TextRange, Texts};
 use super::{
     CallKey, CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times,
@@ -136,6 +137,20 @@ impl<'a> Ended<'a> {
             self.text(5),
             self.text(4),
         )
+    }
+
+    pub(super) fn summary(&self) -> CallSummary<'a> {
+        CallSummary {
+            id: self.id(),
+            state: CallState::Ended,
+            direction: self.compact.direction,
+            from: self.text(2),
+            to: self.text(3),
+            room: self.text(4),
+            verdict: self.compact.verdict.as_ref(),
+            reason: self.compact.reason,
+            times: self.compact.times,
+        }
     }
 
     fn text(&self, at: usize) -> &'a str {

@@ -4,6 +4,7 @@ mod ended;
 mod ended_calls;
 mod events;
 mod retention;
+mod search;
 mod texts;
 
 use std::collections::HashMap;
@@ -20,6 +21,7 @@ use ended_calls::EndedCalls;
 use events::{EventSender, RecordSnapshot};
 
 pub use events::{CallEvent, CallObserver, MoveStep, TransferStep};
+pub use search::{CallPosition, CallQuery};
 
 /// The default number of ended calls that are kept; the oldest are dropped first.
 pub const ENDED_CALLS: usize = 10_000;

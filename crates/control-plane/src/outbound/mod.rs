@@ -12,6 +12,7 @@
 
 mod from_wire;
 mod hand_over;
+mod hang_up;
 mod pending_calls;
 mod place;
 mod relocate;
@@ -20,6 +21,7 @@ mod service;
 mod to_wire;
 mod transfer;
 
+pub use hang_up::GatewayBusy;
 pub(crate) use pending_calls::PendingCalls;
 pub use pending_calls::{Begun, Originate};
 pub use place::{MAX_TRIES, PlaceError, PlacesCalls};

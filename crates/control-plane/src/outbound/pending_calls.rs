@@ -10,8 +10,8 @@ use futures::future::{BoxFuture, Shared};
 use tandem_model::{CallId, ReasonCode};
 
 use super::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall, TransferError,
-    TransferRequest, Transferred,
+    CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
+    TransferError, TransferRequest, Transferred,
 };
 
 /// The time for which a placed call is remembered by its id.
@@ -28,6 +28,12 @@ pub trait Originate: Send + Sync + 'static {
 
     /// Ends an unanswered call because its requester is gone. Ignored for answered calls.
     fn abandon(&self, call: &CallId);
+
+    /// Ends a call of either direction, in any state. Ignored for unknown calls.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`]; the call then continues.
+    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
 
     /// Transfers the peer of a call, and resolves with the outcome.
     fn transfer(

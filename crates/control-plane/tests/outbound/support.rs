@@ -8,9 +8,9 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_control_plane::nodes::NodeFacts;
 use tandem_control_plane::outbound::{
-    Begun, CallFailed, Dial, MoveError, MoveRequest, NotTaken, Originate, OutboundLimits,
-    OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall, TransferError, TransferRequest,
-    Transferred,
+    Begun, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
+    OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall, TransferError,
+    TransferRequest, Transferred,
 };
 use tandem_control_plane::{
     CallPlaced, Channels, ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member,
@@ -74,6 +74,10 @@ impl Originate for Gateway {
 
     fn relocate(&self, _: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
         async { Err(MoveError::UnknownCall) }.boxed()
+    }
+
+    fn hang_up(&self, _: &CallId) -> Result<(), GatewayBusy> {
+        Ok(())
     }
 
     fn abandon(&self, call: &CallId) {

@@ -518,7 +518,7 @@ fn rolling_restart_under_load() {
         let load = load.expect("sipp runs");
         until("all calls are there", || {
             let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
-            let request = json!({"which": "all", "limit": 1000});
+            let request = json!({"which": "all", "limit": 1000, "node_id": node + 1});
             let (_, calls) = post(cluster.http(node), path, &request).ok()?;
             let of_node = calls["calls"].as_array().map_or(0, Vec::len);
             (of_node >= 30).then_some(())
@@ -653,9 +653,9 @@ pub(crate) fn hang_up(cluster: &Cluster, node: usize, provider: Provider) {
 /// Counts the outbound calls that a node has placed.
 fn placed_by(cluster: &Cluster, node: usize) -> usize {
     let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
-    let (_, answer) = post(cluster.http(node), path, &json!({"which": "all"})).expect("it answers");
-    let calls = answer["calls"].as_array().expect("a list").iter();
-    calls.filter(|call| call["direction"] == "outbound").count()
+    let request = json!({"direction": "outbound", "node_id": node + 1});
+    let (_, answer) = post(cluster.http(node), path, &request).expect("it answers");
+    answer["calls"].as_array().expect("a list").len()
 }
 
 #[test]
