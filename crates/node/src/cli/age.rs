@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use chrono::{DateTime, NaiveDate, NaiveTime, SecondsFormat, TimeDelta, Utc};
+use serde_json::Value;
 
 /// Units with their seconds, largest first.
 const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1)];
@@ -58,6 +59,15 @@ pub(super) fn parse_time(text: &str) -> Result<String, String> {
     time.map(rfc3339).ok_or_else(|| {
         "write an age such as 10m, or a time such as 2026-03-01T14:00:00Z".to_owned()
     })
+}
+
+/// Converts Unix seconds, as a number or a string, to RFC 3339; anything else to null.
+pub(super) fn from_unix_seconds(seconds: &Value) -> Value {
+    let seconds = seconds.as_i64().or_else(|| seconds.as_str()?.parse().ok());
+    seconds
+        .and_then(|seconds| DateTime::from_timestamp(seconds, 0))
+        .map(rfc3339)
+        .into()
 }
 
 pub(super) fn rfc3339(time: DateTime<Utc>) -> String {

@@ -4,9 +4,9 @@ use std::io::Write;
 
 use serde_json::json;
 
-use super::args::Common;
-use super::table::{Column, rows};
-use super::{Client, Fault, show};
+use super::Fault;
+use super::table::{Column, items};
+use super::view::View;
 
 const WORKERS: &[Column] = &[
     ("ID", "id"),
@@ -31,19 +31,18 @@ const JOBS: &[Column] = &[
 #[derive(Debug, clap::Subcommand)]
 pub enum AgentCommand {
     /// List the workers that are connected to any node
-    List(Common),
+    List(View),
     /// List the jobs of all rooms, with the reason if one has no agent
-    Jobs(Common),
+    Jobs(View),
 }
 
 pub(super) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (common, key, columns) = match command {
-        AgentCommand::List(common) => (common, "workers", WORKERS),
-        AgentCommand::Jobs(common) => (common, "jobs", JOBS),
+    let (view, key, columns) = match command {
+        AgentCommand::List(view) => (view, "workers", WORKERS),
+        AgentCommand::Jobs(view) => (view, "jobs", JOBS),
     };
-    let all =
-        Client::new(&common.connection)?.call("tandem.admin.v1.Admin/ListAgents", &json!({}))?;
-    show(&common.output, &json!({key: all[key]}), out, |answer| {
-        rows(columns, answer[key].as_array().map_or(&[], Vec::as_slice))
+    let fetch = || Ok(json!({ key: view.client()?.admin("ListAgents", &json!({}))?[key] }));
+    view.show_with(fetch, out, |output, list| {
+        output.table(columns, &[], items(&list[key]))
     })
 }

@@ -6,12 +6,14 @@ use clap::{Args, Parser, Subcommand};
 use super::ClientCommand;
 pub use super::connection::Connection;
 pub(super) use super::output::Output;
+use super::resource::WriteArgs;
+use super::view::View;
 use crate::config::ReceiverUrl;
 use crate::config::values::{Answer, PortRange};
 
 /// A SIP platform in one binary: trunks, dispatch rules, rooms
 #[derive(Debug, Parser)]
-#[command(name = "tandem", version, propagate_version = true)]
+#[command(name = "tandem", version)]
 pub struct Cli {
     /// The command to run.
     #[command(subcommand)]
@@ -81,12 +83,18 @@ pub enum ConfigCommand {
         /// Configuration file
         #[arg(value_name = "FILE")]
         file: PathBuf,
+        /// Output options.
+        #[command(flatten)]
+        output: Output,
     },
     /// Show a configuration with all defaults; secrets stay hidden
     Show {
         /// Configuration file; without it, the defaults alone
         #[arg(value_name = "FILE")]
         file: Option<PathBuf>,
+        /// Output options.
+        #[command(flatten)]
+        output: Output,
     },
 }
 
@@ -99,193 +107,6 @@ pub struct Common {
     /// Output options.
     #[command(flatten)]
     pub output: Output,
-}
-
-/// Commands for trunks.
-#[derive(Debug, Subcommand)]
-pub enum TrunkCommand {
-    /// Manage inbound trunks
-    #[command(subcommand)]
-    In(ObjectCommand),
-    /// Manage outbound trunks
-    #[command(subcommand)]
-    Out(ObjectCommand),
-    /// Show health and registration of outbound trunks, as each gateway sees them
-    Health(HealthArgs),
-}
-
-/// Arguments of `trunk health`.
-#[derive(Clone, Debug, Args)]
-pub struct HealthArgs {
-    /// Only trunks with these ids
-    #[arg(value_name = "ID")]
-    pub ids: Vec<String>,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Commands for one kind of trunk.
-#[derive(Debug, Subcommand)]
-pub enum ObjectCommand {
-    /// Create one from a JSON file
-    Create(CreateArgs),
-    /// List all, or a selection
-    List(ListArgs),
-    /// Show one
-    Get(GetArgs),
-    /// Change the fields named in a JSON file or by options, or replace the whole trunk
-    Update(UpdateArgs),
-    /// Delete one or several
-    Delete(DeleteArgs),
-}
-
-/// Commands for dispatch rules.
-#[derive(Debug, Subcommand)]
-pub enum RuleCommand {
-    /// Create one from a JSON file
-    Create(CreateArgs),
-    /// List all, or a selection
-    List(RuleListArgs),
-    /// Show one
-    Get(GetArgs),
-    /// Change the fields named in a JSON file or by options, or replace the whole rule
-    Update(RuleUpdateArgs),
-    /// Delete one or several
-    Delete(DeleteArgs),
-}
-
-/// Arguments of the create commands.
-#[derive(Clone, Debug, Args)]
-pub struct CreateArgs {
-    /// JSON file in the format of `lk`; - reads standard input
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Arguments of the trunk list commands.
-#[derive(Clone, Debug, Args)]
-pub struct ListArgs {
-    /// Only trunks with these ids
-    #[arg(long, value_name = "ID")]
-    pub id: Vec<String>,
-    /// Only trunks with one of these numbers
-    #[arg(long, value_name = "NUMBER")]
-    pub number: Vec<String>,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Arguments of `rule list`.
-#[derive(Clone, Debug, Args)]
-pub struct RuleListArgs {
-    /// Only rules with these ids
-    #[arg(long, value_name = "ID")]
-    pub id: Vec<String>,
-    /// Only rules for one of these trunks
-    #[arg(long, value_name = "ID")]
-    pub trunk: Vec<String>,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Arguments of the commands that take one id.
-#[derive(Clone, Debug, Args)]
-pub struct GetArgs {
-    /// The id
-    #[arg(value_name = "ID")]
-    pub id: String,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Arguments of the trunk update commands.
-#[derive(Clone, Debug, Args)]
-pub struct UpdateArgs {
-    /// Arguments of every update command.
-    #[command(flatten)]
-    pub change: ChangeArgs,
-    /// Replace the stored numbers by these, separated by commas; [] removes all
-    #[arg(long, value_name = "NUMBERS")]
-    pub numbers: Option<String>,
-}
-
-/// Arguments of `rule update`.
-#[derive(Clone, Debug, Args)]
-pub struct RuleUpdateArgs {
-    /// Arguments of every update command.
-    #[command(flatten)]
-    pub change: ChangeArgs,
-    /// Replace the stored trunks by these, separated by commas; [] removes all
-    #[arg(long, value_name = "IDS")]
-    pub trunks: Option<String>,
-}
-
-/// Arguments of every update command.
-#[derive(Clone, Debug, Args)]
-pub struct ChangeArgs {
-    /// The id, and a JSON file in the format of `lk` with fields to change or a whole request; - reads standard input
-    #[arg(value_names = ["ID", "FILE"], num_args = 0..=2)]
-    pub target: Vec<String>,
-    /// The id, unless it is the first argument or in the file
-    #[arg(long, value_name = "ID")]
-    pub id: Option<String>,
-    /// Replace the whole object by the content of the file
-    #[arg(long)]
-    pub replace: bool,
-    /// New name
-    #[arg(long)]
-    pub name: Option<String>,
-    /// New metadata
-    #[arg(long)]
-    pub metadata: Option<String>,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Arguments of the delete commands.
-#[derive(Clone, Debug, Args)]
-pub struct DeleteArgs {
-    /// The ids
-    #[arg(value_name = "ID", required = true)]
-    pub ids: Vec<String>,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Commands for calls.
-#[derive(Debug, Subcommand)]
-pub enum CallCommand {
-    /// List calls, latest first
-    List {
-        /// Select calls by state
-        #[arg(long = "which", value_enum, default_value = "all")]
-        filter: CallFilter,
-        /// Maximum number of calls
-        #[arg(long, default_value_t = 100)]
-        limit: u32,
-        /// Connection and output options.
-        #[command(flatten)]
-        common: Common,
-    },
-    /// Show the record of a call: facts, verdict, revision
-    Show(GetArgs),
-    /// Place a call, from a CreateSIPParticipant request in a JSON file
-    Create(CreateArgs),
-    /// Transfer a call to another SIP or telephone URI
-    Transfer(TransferArgs),
-    /// Hang up a call that is in a room, at any node
-    End(GetArgs),
-    /// Show the SIP messages and media events of a call, live or ended, at any node
-    Trace(TraceArgs),
 }
 
 /// Arguments of `call trace`.
@@ -308,40 +129,6 @@ pub struct TraceArgs {
     pub common: Common,
 }
 
-/// Arguments of `call transfer`.
-#[derive(Debug, Args)]
-pub struct TransferArgs {
-    /// Room of the participant
-    #[arg(long)]
-    pub room: String,
-    /// Identity of the participant
-    #[arg(long)]
-    pub identity: String,
-    /// Transfer target: a sip:, sips: or tel: URI
-    #[arg(long)]
-    pub to: String,
-    /// How long the target may ring, such as 30s
-    #[arg(long)]
-    pub ringing_timeout: Option<String>,
-    /// Play a ringing tone to the transferred party
-    #[arg(long)]
-    pub play_dialtone: bool,
-    /// Connection and output options.
-    #[command(flatten)]
-    pub common: Common,
-}
-
-/// Selects calls by state.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
-pub enum CallFilter {
-    /// Calls in progress.
-    Live,
-    /// Ended calls.
-    Ended,
-    /// All calls.
-    All,
-}
-
 /// Commands for a cluster and its nodes.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
@@ -349,7 +136,7 @@ pub enum ClusterCommand {
     #[command(subcommand)]
     Cert(CertCommand),
     /// Show the members with roles, regions, leader and lag
-    Status(Common),
+    Status(View),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
     /// Add a running node to the cluster
@@ -422,7 +209,7 @@ pub enum RouteCommand {
     /// Set the regions that calls to a country leave from, in place of any earlier ones
     Set(RouteSetArgs),
     /// List all country routes
-    List(Common),
+    List(View),
     /// Delete the routes of one or several countries
     Delete(RouteDeleteArgs),
 }
@@ -439,9 +226,9 @@ pub struct RouteSetArgs {
     /// Fail a call that no gateway of these regions takes, instead of trying the default route
     #[arg(long)]
     pub never_leave: bool,
-    /// Connection and output options.
+    /// Comment, connection and output options.
     #[command(flatten)]
-    pub common: Common,
+    pub write: WriteArgs,
 }
 
 /// Arguments of `region route delete`.
@@ -450,9 +237,9 @@ pub struct RouteDeleteArgs {
     /// Countries whose routes to delete; default is the default route
     #[arg(value_name = "COUNTRY", required = true)]
     pub countries: Vec<String>,
-    /// Connection and output options.
+    /// Comment, connection and output options.
     #[command(flatten)]
-    pub common: Common,
+    pub write: WriteArgs,
 }
 
 /// Arguments of `backup`.
@@ -499,6 +286,9 @@ pub enum CertCommand {
         /// Directory for the files
         #[arg(long, value_name = "DIR", default_value = ".")]
         dir: PathBuf,
+        /// Output options.
+        #[command(flatten)]
+        output: Output,
     },
     /// Create a certificate and key for a node, signed by the authority in --dir
     Node {
@@ -511,5 +301,8 @@ pub enum CertCommand {
         /// Host name or address to add to the certificate, for other tools; nodes do not check it
         #[arg(long, value_name = "HOST")]
         host: Vec<String>,
+        /// Output options.
+        #[command(flatten)]
+        output: Output,
     },
 }

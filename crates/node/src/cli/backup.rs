@@ -10,6 +10,7 @@ use tandem_control_plane::{Summary, restore, verify};
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
+use super::progress::Progress;
 use super::table::record;
 use super::{Client, Fault, show};
 use crate::config::{Config, load};
@@ -36,7 +37,8 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), F
 
 /// Verifies a backup.
 pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let summary = verify(&args.file).map_err(|error| file_error(&args.file, &error))?;
+    let summary = Progress::during("verifying", || verify(&args.file))
+        .map_err(|error| file_error(&args.file, &error))?;
     show(&args.output, &summary_json(&summary), out, record)
 }
 
@@ -49,7 +51,9 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let runtime = Builder::new_current_thread().build();
     let runtime = runtime.map_err(|error| file_error(&args.file, &error))?;
     let dir = config.log_dir();
-    let restored = runtime.block_on(restore(&args.file, &dir, config.node.id, first));
+    let restored = Progress::during("restoring", || {
+        runtime.block_on(restore(&args.file, &dir, config.node.id, first))
+    });
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
     show(&args.output, &summary_json(&summary), out, record)?;
@@ -86,6 +90,7 @@ fn remarks(config: &Config, summary: &Summary) -> Vec<String> {
 
 /// Downloads a backup to a file that only its owner can read, syncs it to disk, and verifies it.
 fn fetch(client: &Client, partial: &Path) -> Result<Summary, Fault> {
+    let _progress = Progress::start("backing up");
     let mut options = OpenOptions::new();
     let options = options.write(true).create(true).truncate(true).mode(0o600);
     let mut file = options

@@ -1,100 +1,113 @@
+//! Calls at all nodes.
+
+mod create;
+mod list;
+
 use std::io::Write;
 
-use serde_json::{Value, json};
+use clap::{Args, Subcommand};
+use serde_json::json;
 
-use super::args::{CallCommand, CallFilter, GetArgs, TransferArgs};
-use super::input::read;
-use super::table::{Column, record, rows};
-use super::{Client, Fault, explain, show, trace};
+use super::args::{Common, TraceArgs};
+use super::input::from_options;
+use super::progress::Progress;
+use super::table::record;
+use super::view::View;
+use super::{Client, Fault, explain, show, show_item, trace};
 
-const COLUMNS: &[Column] = &[
-    ("ID", "call_id"),
-    ("STATE", "state"),
-    ("FROM", "from"),
-    ("TO", "to"),
-    ("TRUNK", "trunk_id"),
-    ("RULE", "rule_id"),
-    ("ROOM", "room_name"),
-    ("STATUS", "final_status"),
-    ("REASON", "reason"),
-    ("STARTED", "started_at"),
-];
+/// Commands for calls.
+#[derive(Debug, Subcommand)]
+pub enum CallCommand {
+    /// List the calls of all nodes, latest first, or follow them
+    #[command(alias = "ls")]
+    List(Box<list::ListArgs>),
+    /// Show the record of a call: facts, verdict, revision
+    #[command(alias = "get")]
+    Show {
+        /// Id of the call
+        id: String,
+        #[command(flatten)]
+        view: View,
+    },
+    /// Place a call from options, a file, or both
+    Create(Box<create::CreateArgs>),
+    /// Transfer a call to another SIP or telephone URI
+    Transfer(TransferArgs),
+    /// End calls, answered or not
+    #[command(visible_alias = "end")]
+    Hangup {
+        /// Ids of the calls
+        #[arg(value_name = "ID", required = true)]
+        ids: Vec<String>,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Show the SIP messages and media events of a call, live or ended, at any node
+    Trace(TraceArgs),
+}
+
+/// Arguments of `call transfer`.
+#[derive(Debug, Args)]
+pub struct TransferArgs {
+    /// Room of the participant
+    #[arg(long)]
+    room: String,
+    /// Identity of the participant
+    #[arg(long)]
+    identity: String,
+    /// Transfer target: a sip:, sips: or tel: URI
+    #[arg(long)]
+    to: String,
+    /// How long the target may ring, such as 30s
+    #[arg(long)]
+    ringing_timeout: Option<String>,
+    /// Play a ringing tone to the transferred party
+    #[arg(long)]
+    play_dialtone: bool,
+    /// Connection and output options.
+    #[command(flatten)]
+    common: Common,
+}
 
 pub(super) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
-        CallCommand::List {
-            filter,
-            limit,
-            common,
-        } => {
-            let which = match filter {
-                CallFilter::Live => "live",
-                CallFilter::Ended => "ended",
-                CallFilter::All => "all",
-            };
-            let client = Client::new(&common.connection)?;
-            let request = json!({ "which": which, "limit": limit });
-            let answer = client.call("tandem.admin.v1.Admin/ListCalls", &request)?;
-            show(&common.output, &answer, out, table)
-        }
-        CallCommand::Show(args) => show_call(args, out),
-        CallCommand::Create(args) => {
-            let request = read(&args.file)?;
-            let client = Client::new(&args.common.connection)?;
-            let call = client.call_until_answered("livekit.SIP/CreateSIPParticipant", &request)?;
-            show(&args.common.output, &call, out, record)
-        }
+        CallCommand::List(args) => list::run(args, out),
+        CallCommand::Show { id, view } => view.show(
+            "tandem.admin.v1.Admin/GetCall",
+            &json!({ "call_id": id }),
+            out,
+            |_, call| explain::render(call),
+        ),
+        CallCommand::Create(args) => create::run(args, out),
         CallCommand::Transfer(args) => transfer(args, out),
-        CallCommand::End(args) => end(args, out),
+        CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),
     }
 }
 
 fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::for_room(&args.common.connection, &args.room)?;
-    let mut request = json!({
+    let options = json!({
         "room_name": args.room, "participant_identity": args.identity, "transfer_to": args.to,
-        "play_dialtone": args.play_dialtone,
+        "play_dialtone": args.play_dialtone, "ringing_timeout": args.ringing_timeout,
     });
-    if let Some(timeout) = &args.ringing_timeout {
-        request["ringing_timeout"] = json!(timeout);
-    }
-    let answer = client.call_until_answered("livekit.SIP/TransferSIPParticipant", &request)?;
+    let request = from_options(&options, "livekit.TransferSIPParticipantRequest")?.into();
+    let answer = Progress::during("transferring", || {
+        client.call_until_answered("livekit.SIP/TransferSIPParticipant", &request)
+    })?;
     show(&args.common.output, &answer, out, record)
 }
 
-/// Removes the participant from its room, which hangs up the call.
-fn end(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let call = record_of(args)?;
-    let text = |key: &str| call[key].as_str().unwrap_or_default();
-    let (id, room) = (&args.id, text("room_name"));
-    if text("state") == "ended" {
-        return Err(Fault::Input(format!("call {id} has already ended")));
-    }
-    if room.is_empty() {
-        let text =
-            format!("call {id} has not joined a room yet: try again later, or let it time out");
-        return Err(Fault::Input(text));
-    }
-    let client = Client::for_room(&args.common.connection, room)?;
-    let participant = json!({ "room": room, "identity": text("participant_identity") });
-    let answer = client.call("livekit.RoomService/RemoveParticipant", &participant)?;
-    show(&args.common.output, &answer, out, |_| {
-        format!("ended {id}\n")
+fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::new(&common.connection)?;
+    ids.iter().try_for_each(|id| {
+        let mut answer = client.admin("HangUpCall", &json!({ "call_id": id }))?;
+        answer["call_id"] = id.as_str().into();
+        let done = if answer["was_live"] == true {
+            "ended"
+        } else {
+            "already ended:"
+        };
+        show_item(&common.output, &answer, out, |_| format!("{done} {id}\n"))
     })
-}
-
-fn show_call(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    show(&args.common.output, &record_of(args)?, out, explain::render)
-}
-
-fn record_of(args: &GetArgs) -> Result<Value, Fault> {
-    let client = Client::new(&args.common.connection)?;
-    let request = json!({ "call_id": args.id });
-    Ok(client.call("tandem.admin.v1.Admin/GetCall", &request)?)
-}
-
-pub(super) fn table(answer: &Value) -> String {
-    let calls = answer.get("calls").and_then(Value::as_array);
-    rows(COLUMNS, calls.map_or(&[], Vec::as_slice))
 }

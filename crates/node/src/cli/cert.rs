@@ -9,9 +9,11 @@ use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose,
 };
+use serde_json::json;
 
-use super::Fault;
 use super::args::CertCommand;
+use super::table::record;
+use super::{Fault, show};
 
 /// Name in every node's certificate. Nodes verify the authority, not the host.
 const NODE_NAME: &str = "tandem-node";
@@ -21,9 +23,7 @@ const AUTHORITY: &str = "Tandem cluster authority";
 const CA: &str = "ca";
 
 pub(super) fn run(command: &CertCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let dir = match command {
-        CertCommand::Ca { dir } | CertCommand::Node { dir, .. } => dir,
-    };
+    let (CertCommand::Ca { dir, output } | CertCommand::Node { dir, output, .. }) = command;
     let (name, cert, key) = match command {
         CertCommand::Ca { .. } => {
             let key = KeyPair::generate().map_err(creation_fault)?;
@@ -37,9 +37,8 @@ pub(super) fn run(command: &CertCommand, out: &mut dyn Write) -> Result<(), Faul
     };
     let key = write_new(&dir.join(format!("{name}.key")), &key, 0o600)?;
     let cert = write_new(&dir.join(format!("{name}.pem")), &cert, 0o644)?;
-    writeln!(out, "certificate  {}", cert.display())?;
-    writeln!(out, "key          {}", key.display())?;
-    Ok(())
+    let files = json!({"certificate": cert.to_string_lossy(), "key": key.to_string_lossy()});
+    show(output, &files, out, record)
 }
 
 fn authority() -> CertificateParams {

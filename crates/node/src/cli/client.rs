@@ -18,6 +18,8 @@ use super::contexts::ContextError;
 use super::style::Style;
 use super::token::sign;
 
+/// The history shows it with each change.
+const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
 /// Timeout of most requests.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout of requests that wait until a call is answered: the longest that a node grants.
@@ -87,6 +89,18 @@ pub enum ClientError {
 }
 
 impl ClientError {
+    /// Whether a read may succeed later, as after the restart of a node or its proxy.
+    pub(super) fn is_transient(&self) -> bool {
+        matches!(
+            self,
+            Self::Unreachable { .. }
+                | Self::NotTwirp {
+                    status: 502..=504,
+                    ..
+                }
+        ) || matches!(self, Self::Refused { code, .. } if code == "unavailable" || code == "deadline_exceeded")
+    }
+
     /// The next step for the user of a command such as `tandem rule get`.
     pub(super) fn remedy(&self, command: &str) -> Option<String> {
         let text = match self {
@@ -138,8 +152,17 @@ impl Client {
     /// # Errors
     /// As [`Self::new`].
     pub fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
+        Self::for_rooms(connection, room, "")
+    }
+
+    /// Like [`Self::for_room`], with a token that may also move participants to `destination`.
+    pub(super) fn for_rooms(
+        connection: &Connection,
+        room: &str,
+        destination: &str,
+    ) -> Result<Self, ClientError> {
         let connection = connection.resolve()?;
-        let token = sign(&connection.api_key, &connection.api_secret, room);
+        let token = sign(&connection, room, destination);
         let token = token.map_err(|error| ClientError::Connection(error.to_string()))?;
         Self::with_authorization(&connection.url, format!("Bearer {token}"))
     }
@@ -174,7 +197,7 @@ impl Client {
         let connector = builder.https_or_http().enable_http1().build();
         Ok(Self {
             base,
-            headers: Vec::new(),
+            headers: vec![("user-agent", USER_AGENT.to_owned())],
             authorization,
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
@@ -328,6 +351,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
                 ["trunk", kind @ ("in" | "out"), ..] => format!("trunk {kind} list"),
                 ["call", "create"] => "trunk out list".to_owned(),
                 ["participant", ..] => "participant list ROOM".to_owned(),
+                ["webhook", ..] => "webhook receivers".to_owned(),
                 ["cluster", ..] => "cluster status".to_owned(),
                 ["region", ..] => "region route list".to_owned(),
                 [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),

@@ -5,8 +5,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use super::args::{ClusterCommand, Common, JoinArgs, MemberArgs};
-use super::table::{Column, record, rows};
+use super::args::{ClusterCommand, Common, JoinArgs, MemberArgs, Output};
+use super::progress::Progress;
+use super::table::{Column, record};
 use super::{Client, Fault, cert, show};
 use crate::cli::Connection;
 
@@ -25,6 +26,12 @@ const MEMBERS: &[Column] = &[
     ("HTTP", "http"),
 ];
 
+const WIDE: &[Column] = &[
+    ("VERSION", "load.version"),
+    ("CALL LIMIT", "load.most_calls"),
+    ("CPU ‰", "load.cpu_permille"),
+];
+
 /// How long a new node may take to catch up with the log.
 const CATCH_UP: Duration = Duration::from_secs(600);
 /// How often its lag is polled meanwhile.
@@ -35,16 +42,17 @@ const CAUGHT_UP: u64 = 1_000;
 pub(super) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
-        ClusterCommand::Status(common) => {
-            let status = call_admin(&common.connection, "ClusterStatus", &json!({}))?;
-            show(&common.output, &status, out, render)
-        }
+        ClusterCommand::Status(view) => view.show(
+            "tandem.admin.v1.Admin/ClusterStatus",
+            &json!({}),
+            out,
+            render,
+        ),
         ClusterCommand::Init(common) => {
-            call_admin(&common.connection, "ClusterInit", &json!({}))?;
-            Ok(writeln!(
-                out,
-                "the cluster is created, with this node as its first voter"
-            )?)
+            let status = call_admin(&common.connection, "ClusterInit", &json!({}))?;
+            show(&common.output, &status, out, |_| {
+                "the cluster is created, with this node as its first voter\n".to_owned()
+            })
         }
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
@@ -63,7 +71,7 @@ pub(super) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
 
 fn call_admin(connection: &Connection, method: &str, request: &Value) -> Result<Value, Fault> {
     let client = Client::new(connection)?;
-    Ok(client.call(&format!("tandem.admin.v1.Admin/{method}"), request)?)
+    Ok(client.admin(method, request)?)
 }
 
 fn change_member(
@@ -73,8 +81,12 @@ fn change_member(
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let request = json!({ "node_id": args.id });
-    call_admin(&args.common.connection, method, &request)?;
-    Ok(writeln!(out, "node {} {done}", args.id)?)
+    let status = Progress::during("changing the cluster", || {
+        call_admin(&args.common.connection, method, &request)
+    })?;
+    show(&args.common.output, &status, out, |_| {
+        format!("node {} {done}\n", args.id)
+    })
 }
 
 /// Adds a running node that belongs to no cluster yet. With the voter role, it becomes a voter once it has the log.
@@ -84,17 +96,18 @@ fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let status = call_admin(&newcomer, "ClusterStatus", &json!({}))?;
     let own = status.get("own").cloned().unwrap_or_default();
     let id = number(&own["node_id"]);
-    call_admin(cluster, "ClusterAddLearner", &own)?;
-    writeln!(out, "node {id} has joined as a learner")?;
+    let mut status = call_admin(cluster, "ClusterAddLearner", &own)?;
+    let mut text = format!("node {id} has joined as a learner\n");
     let votes = own["roles"]
         .as_array()
         .is_some_and(|roles| roles.contains(&json!("voter")));
     if votes {
+        let _progress = Progress::start(format!("copying the log to node {id}"));
         wait_until_caught_up(cluster, id)?;
-        call_admin(cluster, "ClusterPromote", &json!({ "node_id": id }))?;
-        writeln!(out, "node {id} is a voter")?;
+        status = call_admin(cluster, "ClusterPromote", &json!({ "node_id": id }))?;
+        text += &format!("node {id} is a voter\n");
     }
-    Ok(())
+    show(&args.common.output, &status, out, |_| text)
 }
 
 /// Waits until a member lags at most [`CAUGHT_UP`] entries behind the leader.
@@ -126,15 +139,14 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
 fn leave(common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
     let status = call_admin(&common.connection, "ClusterStatus", &json!({}))?;
     let id = number(&status["node_id"]);
-    call_admin(
+    let status = call_admin(
         &common.connection,
         "ClusterRemove",
         &json!({ "node_id": id }),
     )?;
-    Ok(writeln!(
-        out,
-        "node {id} has left the cluster: stop it, and delete its data directory"
-    )?)
+    show(&common.output, &status, out, |_| {
+        format!("node {id} has left the cluster: stop it, and delete its data directory\n")
+    })
 }
 
 /// Reads a number; JSON has 64-bit numbers as strings.
@@ -144,7 +156,7 @@ fn number(value: &Value) -> u64 {
 }
 
 /// Renders the status of the connected node, then a table of the members.
-pub(super) fn render(status: &Value) -> String {
+fn render(output: &Output, status: &Value) -> String {
     let mut own = status.clone();
     let members = own.as_object_mut().and_then(|own| {
         own.remove("own");
@@ -153,7 +165,7 @@ pub(super) fn render(status: &Value) -> String {
     let mut text = record(&own);
     if let Some(Value::Array(members)) = members {
         text.push('\n');
-        text.push_str(&rows(MEMBERS, &members));
+        text.push_str(&output.table(MEMBERS, WIDE, &members));
     }
     text
 }

@@ -61,6 +61,17 @@ impl Fault {
         }
     }
 
+    /// An object that a list lacks, reported like a node's own `not_found`. The command `list` shows those that exist.
+    pub(super) fn not_found(message: String, list: &str) -> Self {
+        let remedy = format!("look up the name or id with `tandem {list}`");
+        Self::Client(ClientError::Refused {
+            code: "not_found".to_owned(),
+            message,
+            is_conflict: false,
+            meta: [("remedy".to_owned(), remedy)].into(),
+        })
+    }
+
     /// The exit code for this fault.
     #[must_use]
     pub fn exit(&self) -> Exit {

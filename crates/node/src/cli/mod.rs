@@ -12,6 +12,7 @@ mod call;
 mod cert;
 mod client;
 mod cluster;
+mod completion;
 mod config;
 mod connection;
 mod context;
@@ -28,11 +29,14 @@ mod import;
 mod input;
 mod invocation;
 mod output;
+mod participant;
 mod plan;
 mod policy_test;
 mod progress;
 mod recording;
 mod region;
+mod resource;
+mod room;
 mod rule;
 mod schema;
 mod style;
@@ -41,6 +45,8 @@ mod test_files;
 mod token;
 mod trace;
 mod trunk;
+mod version;
+mod view;
 mod webhook;
 mod what_if;
 mod yaml;
@@ -100,10 +106,10 @@ pub enum ClientCommand {
     Agent(agent::AgentCommand),
     /// Create, list, show, change and delete trunks
     #[command(subcommand)]
-    Trunk(args::TrunkCommand),
+    Trunk(trunk::TrunkCommand),
     /// Create, list, show, change and delete dispatch rules
     #[command(subcommand)]
-    Rule(args::RuleCommand),
+    Rule(rule::RuleCommand),
     /// Explain why a call was routed or rejected, or how it would be
     Explain(explain::ExplainArgs),
     /// Replay past calls against files, and list those that would change (exit code 2)
@@ -113,8 +119,17 @@ pub enum ClientCommand {
     Test(policy_test::TestArgs),
     /// List, show, place, transfer and end calls
     #[command(subcommand)]
-    Call(args::CallCommand),
-    /// List webhook events, and send them again
+    Call(call::CallCommand),
+    /// List, open and close rooms
+    #[command(subcommand)]
+    Room(room::RoomCommand),
+    /// List, mute, move and remove the participants of a room
+    #[command(subcommand)]
+    Participant(participant::ParticipantCommand),
+    /// Create access tokens for clients, programs and the console
+    #[command(subcommand)]
+    Token(token::TokenCommand),
+    /// Manage receivers of webhooks, list their events, and send them again
     #[command(subcommand)]
     Webhook(webhook::WebhookCommand),
     /// List, start, pause, download and delete recordings
@@ -153,6 +168,14 @@ pub enum ClientCommand {
     BackupVerify(args::VerifyArgs),
     /// Create the first node of a new cluster from a backup; the node must not run
     Restore(args::RestoreArgs),
+    /// Show the versions of this command and of all nodes
+    Version(version::VersionArgs),
+    /// Print the completion script for a shell
+    #[command(alias = "completions")]
+    Completion {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
 }
 
 fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
@@ -172,6 +195,11 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Events(args) => history::events::run(&args, out),
         ClientCommand::Watch(args) => history::events::watch(args, out),
         ClientCommand::Context(command) => context::run(&command, out),
+        ClientCommand::Room(command) => room::run(&command, out),
+        ClientCommand::Participant(command) => participant::run(&command, out),
+        ClientCommand::Token(command) => token::run(&command, out),
+        ClientCommand::Version(args) => version::run(&args, out),
+        ClientCommand::Completion { shell } => completion::run(shell, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
         ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Webhook(command) => webhook::run(&command, out),

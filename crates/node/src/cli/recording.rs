@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 use chrono::{DateTime, SecondsFormat};
 use serde_json::{Value, json};
 
-use super::args::{Common, Connection};
-use super::table::{Column, rows};
+use super::args::{Common, Connection, Output};
+use super::progress::Progress;
+use super::table::Column;
+use super::view::View;
 use super::{Client, Fault, show};
 use crate::{config, private_data, secrets};
 
@@ -37,7 +39,7 @@ pub enum RecordingCommand {
         #[arg(long, value_name = "ID")]
         before: Option<String>,
         #[command(flatten)]
-        common: Common,
+        view: View,
     },
     /// Record the mix of a room
     Start {
@@ -93,14 +95,12 @@ pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(),
             room,
             active,
             before,
-            common,
+            view,
         } => {
             let [room, before] = [room, before].map(|text| text.as_deref().unwrap_or_default());
-            (
-                common,
-                "List",
-                json!({"room_name": room, "active": active, "page_token": {"token": before}}),
-            )
+            let request =
+                json!({"room_name": room, "active": active, "page_token": {"token": before}});
+            return view.show("livekit.Egress/ListEgress", &request, out, render);
         }
         RecordingCommand::Start { room, file, common } => {
             let files = json!([{"filepath": file.as_deref().unwrap_or_default()}]);
@@ -137,23 +137,30 @@ pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(),
     let answer =
         Client::new(&common.connection)?.call(&format!("livekit.Egress/{method}Egress"), &body)?;
     show(&common.output, &answer, out, |answer| {
-        let items = answer["items"]
-            .as_array()
-            .map_or(std::slice::from_ref(answer), Vec::as_slice);
-        // Below the table, which would cut the texts.
-        let remarks = items.iter().flat_map(|info| {
-            ["error", "details"].into_iter().filter_map(|field| {
-                let text = info[field].as_str().filter(|text| !text.is_empty())?;
-                Some(format!(
-                    "{}: {}\n",
-                    info["egress_id"].as_str()?,
-                    text.replace(char::is_control, " ")
-                ))
-            })
-        });
-        rows(COLUMNS, &items.iter().map(for_people).collect::<Vec<_>>())
-            + &remarks.collect::<String>()
+        render(&common.output, answer)
     })
+}
+
+fn render(output: &Output, answer: &Value) -> String {
+    let items = answer["items"]
+        .as_array()
+        .map_or(std::slice::from_ref(answer), Vec::as_slice);
+    // Below the table, which would cut the texts.
+    let remarks = items.iter().flat_map(|info| {
+        ["error", "details"].into_iter().filter_map(|field| {
+            let text = info[field].as_str().filter(|text| !text.is_empty())?;
+            Some(format!(
+                "{}: {}\n",
+                info["egress_id"].as_str()?,
+                text.replace(char::is_control, " ")
+            ))
+        })
+    });
+    output.table(
+        COLUMNS,
+        &[],
+        &items.iter().map(for_people).collect::<Vec<_>>(),
+    ) + &remarks.collect::<String>()
 }
 
 fn for_people(info: &Value) -> Value {
@@ -195,5 +202,6 @@ fn write_new(path: &Path, write: impl FnOnce(&mut File) -> Result<(), Fault>) ->
     let mut file = created.map_err(|error| {
         Fault::Input(format!("{}: {error}: choose another name", path.display()))
     })?;
+    let _progress = Progress::start("saving the recording");
     write(&mut file).inspect_err(|_| drop(fs::remove_file(path)))
 }

@@ -4,9 +4,9 @@ use std::io::Write;
 
 use serde_json::{Value, json};
 
-use super::args::{Common, RegionCommand, RouteCommand, RouteSetArgs};
-use super::table::{Column, record, rows};
-use super::{Client, Fault, show};
+use super::args::{RegionCommand, RouteCommand, RouteSetArgs};
+use super::table::{Column, items, record, rows};
+use super::{Client, Fault, show, show_item};
 
 const ROUTES: &[Column] = &[
     ("COUNTRY", "country"),
@@ -28,26 +28,27 @@ const CONSIDERED: &[Column] = &[
 pub(super) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         RegionCommand::Route(RouteCommand::Set(args)) => set(args, out),
-        RegionCommand::Route(RouteCommand::List(common)) => {
-            let table = call_admin(common, "ListCountryRoutes", &json!({}))?;
-            show(&common.output, &table, out, render)
+        RegionCommand::Route(RouteCommand::List(view)) => {
+            let method = "tandem.admin.v1.Admin/ListCountryRoutes";
+            view.show(method, &json!({}), out, |output, list| {
+                output.table(ROUTES, &[("CREATED", "created_at")], items(&list["items"]))
+            })
         }
         RegionCommand::Route(RouteCommand::Delete(args)) => {
-            for country in &args.countries {
-                call_admin(
-                    &args.common,
-                    "DeleteCountryRoute",
-                    &json!({ "country": country }),
-                )?;
-                writeln!(out, "deleted the route for {country}")?;
-            }
-            Ok(())
+            let client = args.write.client()?;
+            args.countries.iter().try_for_each(|country| {
+                let route = client.admin("DeleteCountryRoute", &json!({ "country": country }))?;
+                show_item(&args.write.common.output, &route, out, |_| {
+                    format!("deleted the route for {country}\n")
+                })
+            })
         }
         RegionCommand::Explain(args) => {
             let request = json!({
                 "country": args.country, "region": args.region, "call_id": args.call,
             });
-            let answer = call_admin(&args.common, "ExplainPlacement", &request)?;
+            let answer =
+                Client::new(&args.common.connection)?.admin("ExplainPlacement", &request)?;
             show(&args.common.output, &answer, out, render_placement)
         }
     }
@@ -60,15 +61,10 @@ fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), Fault> {
         "fall_back"
     };
     let request = json!({ "country": args.country, "regions": args.regions, "policy": policy });
-    let route = call_admin(&args.common, "SetCountryRoute", &request)?;
-    show(&args.common.output, &route, out, |route| {
+    let route = args.write.client()?.admin("SetCountryRoute", &request)?;
+    show(&args.write.common.output, &route, out, |route| {
         rows(ROUTES, std::slice::from_ref(route))
     })
-}
-
-fn call_admin(common: &Common, method: &str, request: &Value) -> Result<Value, Fault> {
-    let client = Client::new(&common.connection)?;
-    Ok(client.call(&format!("tandem.admin.v1.Admin/{method}"), request)?)
 }
 
 /// Renders the chosen gateway or the reason for none, then a table of the gateways that were considered.
@@ -83,10 +79,4 @@ fn render_placement(answer: &Value) -> String {
         text.push_str(&rows(CONSIDERED, &considered));
     }
     text
-}
-
-/// Renders one route per line.
-pub(super) fn render(table: &Value) -> String {
-    let items = table["items"].as_array();
-    rows(ROUTES, items.map_or(&[], Vec::as_slice))
 }

@@ -1,28 +1,28 @@
+//! Dispatch rules.
+
 use std::io::Write;
 
-use serde_json::{Map, Value, json};
+use clap::Args;
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
 use tandem_model::DispatchRuleId;
 
-use super::args::{DeleteArgs, GetArgs, RuleCommand, RuleListArgs, RuleUpdateArgs};
-use super::input::{Form, list_flag, read};
-use super::table::{Column, record, rows};
-use super::trunk::{insert, items};
-use super::{Client, Fault, show};
+use super::Fault;
+use super::args::Output;
+use super::input::{agents, list, map, pair};
+use super::resource::{Resource, ResourceCommand};
+use super::table::{Column, items};
 
-pub(super) const FORM: Form = Form {
+const RULE: Resource = Resource {
     noun: "dispatch rule",
+    command: "rule",
+    stem: "SIPDispatchRule",
+    delete_method: "livekit.SIP/DeleteSIPDispatchRule",
     wrapper: "dispatch_rule",
-    prefix: DispatchRuleId::PREFIX,
-    id: "sip_dispatch_rule_id",
-    fields: &[
-        "rule",
-        "name",
-        "metadata",
-        "attributes",
-        "media_encryption",
-        "media",
-    ],
-    lists: &["trunk_ids"],
+    id_key: "sip_dispatch_rule_id",
+    ids_key: "dispatch_rule_ids",
+    id_prefix: DispatchRuleId::PREFIX,
+    table,
 };
 
 const COLUMNS: &[Column] = &[
@@ -37,78 +37,107 @@ const COLUMNS: &[Column] = &[
     ("UPDATED", "updated_at"),
 ];
 
+const WIDE: &[Column] = &[
+    ("CREATED", "created_at"),
+    ("AGENTS", "agents"),
+    ("ATTRIBUTES", "attributes"),
+    ("METADATA", "metadata"),
+];
+
+/// Commands for dispatch rules.
+pub(super) type RuleCommand = ResourceCommand<RuleOptions, RuleFilter>;
+
+/// Options that select rules.
+#[derive(Debug, Args, Serialize)]
+pub struct RuleFilter {
+    /// Only rules for one of these trunks
+    #[arg(long = "trunk", value_name = "ID", value_delimiter = ',')]
+    trunk_ids: Vec<String>,
+}
+
+/// Fields of a rule.
+#[derive(Debug, Args, Serialize)]
+pub struct RuleOptions {
+    /// Name of the rule
+    #[arg(long)]
+    name: Option<String>,
+    /// Trunks of the rule, separated by commas; "" stands for all trunks
+    #[arg(long = "trunks", alias = "trunk", value_name = "IDS")]
+    #[serde(serialize_with = "list")]
+    trunk_ids: Vec<String>,
+    #[command(flatten)]
+    rule: Destination,
+    /// Match only calls to these numbers
+    #[arg(long, alias = "number")]
+    #[serde(serialize_with = "list")]
+    numbers: Vec<String>,
+    /// Dispatch this agent to the room; repeat for several
+    #[arg(long, value_name = "NAME")]
+    #[serde(rename = "room_config", serialize_with = "room_config")]
+    agent: Vec<String>,
+    /// Attribute of the caller; repeat for several
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
+    #[serde(serialize_with = "map")]
+    attributes: Vec<(String, String)>,
+    /// Metadata of the caller, for your application
+    #[arg(long, value_name = "TEXT")]
+    metadata: Option<String>,
+}
+
+/// The room that a rule chooses.
+#[derive(Debug, Args)]
+struct Destination {
+    /// Put all callers in this room
+    #[arg(long, visible_alias = "room", value_name = "ROOM", group = "kind")]
+    direct: Option<String>,
+    /// Give each caller a room with this prefix
+    #[arg(long, visible_alias = "caller", value_name = "PREFIX", group = "kind")]
+    individual: Option<String>,
+    /// Give each called number a room with this prefix
+    #[arg(long, value_name = "PREFIX", group = "kind")]
+    callee: Option<String>,
+    /// With --callee: add a random suffix, so that each call has its own room
+    #[arg(long, requires = "callee", conflicts_with_all = ["direct", "individual"])]
+    randomize: bool,
+    /// Ask callers for this PIN
+    #[arg(long, requires = "kind")]
+    pin: Option<String>,
+}
+
+impl Serialize for Destination {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Self { pin, randomize, .. } = self;
+        let rule = match (&self.direct, &self.individual, &self.callee) {
+            (Some(room), ..) => json!({"dispatch_rule_direct": {"room_name": room, "pin": pin}}),
+            (_, Some(prefix), _) => {
+                json!({"dispatch_rule_individual": {"room_prefix": prefix, "pin": pin}})
+            }
+            (.., Some(prefix)) => {
+                json!({"dispatch_rule_callee": {"room_prefix": prefix, "pin": pin, "randomize": randomize}})
+            }
+            (None, None, None) => Value::Null,
+        };
+        rule.serialize(serializer)
+    }
+}
+
+fn room_config<S: Serializer>(names: &[String], serializer: S) -> Result<S::Ok, S::Error> {
+    (!names.is_empty())
+        .then(|| json!({ "agents": agents(names) }))
+        .serialize(serializer)
+}
+
 pub(super) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    match command {
-        RuleCommand::Create(args) => {
-            let request = FORM.create(read(&args.file)?)?;
-            let client = Client::new(&args.common.connection)?;
-            let rule = client.call("livekit.SIP/CreateSIPDispatchRule", &request)?;
-            show(&args.common.output, &rule, out, record)
-        }
-        RuleCommand::List(args) => list(&args, out),
-        RuleCommand::Get(args) => get(&args, out),
-        RuleCommand::Update(args) => update(args, out),
-        RuleCommand::Delete(args) => delete(&args, out),
-    }
+    RULE.run(command, out)
 }
 
-fn list(args: &RuleListArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let client = Client::new(&args.common.connection)?;
-    let request = json!({ "dispatch_rule_ids": args.id, "trunk_ids": args.trunk });
-    let answer = client.call("livekit.SIP/ListSIPDispatchRule", &request)?;
-    show(&args.common.output, &answer, out, table)
-}
-
-/// The API has no method for a single rule, so this lists by id.
-fn get(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let client = Client::new(&args.common.connection)?;
-    let request = json!({ "dispatch_rule_ids": [args.id] });
-    let answer = client.call("livekit.SIP/ListSIPDispatchRule", &request)?;
-    let mut found = items(&answer).iter();
-    let found = found.find(|rule| rule.get(FORM.id).and_then(Value::as_str) == Some(&args.id));
-    let Some(rule) = found else {
-        let text = format!(
-            "no dispatch rule has the id {}: `tandem rule list` shows all rules",
-            args.id
-        );
-        return Err(Fault::Input(text));
-    };
-    show(&args.common.output, rule, out, record)
-}
-
-fn update(args: RuleUpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let change = args.change;
-    let (id, file) = FORM.target(&change)?;
-    let mut flags = Map::new();
-    insert(&mut flags, "name", change.name.map(Value::from));
-    insert(&mut flags, "metadata", change.metadata.map(Value::from));
-    insert(
-        &mut flags,
-        "trunk_ids",
-        args.trunks.as_deref().map(list_flag),
-    );
-    let request = FORM.update(id, change.replace, file, flags)?;
-    let client = Client::new(&change.common.connection)?;
-    let rule = client.call("livekit.SIP/UpdateSIPDispatchRule", &request)?;
-    show(&change.common.output, &rule, out, record)
-}
-
-fn delete(args: &DeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let client = Client::new(&args.common.connection)?;
-    for id in &args.ids {
-        let request = json!({ "sip_dispatch_rule_id": id });
-        let rule = client.call("livekit.SIP/DeleteSIPDispatchRule", &request)?;
-        show(&args.common.output, &rule, out, |_| {
-            format!("deleted {id}\n")
-        })?;
-    }
-    Ok(())
-}
-
-/// Renders rules, with columns for the fields nested in `rule`.
-pub(super) fn table(answer: &Value) -> String {
-    let rules: Vec<Value> = items(answer).iter().map(with_kind).collect();
-    rows(COLUMNS, &rules)
+/// Renders rules, with columns for their nested fields.
+fn table(output: &Output, rules: &[Value]) -> String {
+    output.table(
+        COLUMNS,
+        WIDE,
+        &rules.iter().map(with_kind).collect::<Vec<_>>(),
+    )
 }
 
 fn with_kind(rule: &Value) -> Value {
@@ -117,7 +146,9 @@ fn with_kind(rule: &Value) -> Value {
         ("dispatch_rule_individual", "individual", "room_prefix"),
         ("dispatch_rule_callee", "callee", "room_prefix"),
     ];
+    let agents = items(&rule["room_config"]["agents"]).iter();
     let mut rule = rule.clone();
+    rule["agents"] = agents.map(|agent| agent["agent_name"].clone()).collect();
     for (key, kind, room) in KINDS {
         let Some(body) = rule
             .pointer(&format!("/rule/{key}"))

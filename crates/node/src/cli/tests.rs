@@ -8,7 +8,7 @@ use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
 
 use self::fake_node::{Request, node};
-use super::{Cli, Command, Exit, Fault, carry_out, explain, rule, table};
+use super::{Cli, Command, Exit, Fault, carry_out, explain, table};
 
 fn run(url: &str, arguments: &[&str]) -> (Result<(), Fault>, String) {
     let connection = [
@@ -81,7 +81,7 @@ fn create_file_forms() {
         assert_eq!(request.body, json!({"trunk": trunk}));
         assert_eq!(printed, "name          My trunk\nsip_trunk_id  ST_1\n");
     }
-    let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "open-room"}}, "name": "My dispatch rule"});
+    let rule = json!({"rule": {"dispatch_rule_direct": {"room_name": "open-room"}}, "name": "My dispatch rule"});
     for (name, content) in [
         ("rule", rule.clone()),
         ("rule-camel", json!({"dispatchRule": rule.clone()})),
@@ -95,11 +95,11 @@ fn create_file_forms() {
 
 #[test]
 fn update_file_forms() {
-    let fields = json!({"name": "n", "rule": {"dispatchRuleCallee": {"roomPrefix": "number-"}}});
+    let fields = json!({"name": "n", "rule": {"dispatch_rule_callee": {"room_prefix": "number-"}}});
     let expected =
         |action: &str, body: Value| json!({"sip_dispatch_rule_id": "SDR_1", action: body});
-    let with_trunks = json!({"name": "n", "trunkIds": ["ST_1"]});
-    let update = ["rule", "update", "--id", "SDR_1", "FILE"];
+    let with_trunks = json!({"name": "n", "trunk_ids": ["ST_1"]});
+    let update = ["rule", "update", "--id", "SDR_1", "FILE", "--patch"];
     let cases: [(Value, Vec<&str>, Value); 8] = [
         (
             fields.clone(),
@@ -142,8 +142,8 @@ fn update_file_forms() {
         ),
         (
             json!({"dispatch_rule": {"hidePhoneNumber": true}}),
-            [&update[..], &["--replace"]].concat(),
-            expected("replace", json!({"hidePhoneNumber": true})),
+            update[..5].to_vec(),
+            expected("replace", json!({"hide_phone_number": true})),
         ),
         (
             json!({"update": {"metadata": ""}}),
@@ -179,7 +179,7 @@ fn update_file_forms() {
 fn update_with_id_first() {
     let name = json!({"name": "n"});
     let expected = json!({"sip_trunk_id": "ST_1", "update": {"name": "n"}});
-    let before_the_file = ["trunk", "in", "update", "ST_1", "FILE"];
+    let before_the_file = ["trunk", "in", "update", "ST_1", "FILE", "--patch"];
     let (request, _) = with_file("id-first", &name, &before_the_file, json!({}));
     assert_eq!(request.body, expected);
     let (request, _) = run_ok(&["trunk", "in", "update", "ST_1", "--name", "n"], json!({}));
@@ -198,8 +198,8 @@ fn invalid_input_names_remedy() {
     let cases = [
         (
             json!({"hidePhoneNumber": true}),
-            vec!["--id", "SDR_1"],
-            "hidePhoneNumber of a dispatch rule cannot be changed separately",
+            vec!["--id", "SDR_1", "--patch"],
+            "hide_phone_number cannot be changed separately",
         ),
         (
             json!({"name": "n"}),
@@ -209,7 +209,7 @@ fn invalid_input_names_remedy() {
         (
             json!(["name"]),
             vec!["--id", "SDR_1"],
-            "the file must contain a JSON object",
+            "the file must contain one object",
         ),
         (json!({}), vec!["--id", "SDR_1"], "nothing to change"),
     ];
@@ -272,7 +272,7 @@ fn rule_table_hides_pin() {
         {"sip_dispatch_rule_id": "SDR_1", "name": "a", "rule": {"dispatch_rule_direct": {"room_name": "r", "pin": "1234"}}},
         {"sip_dispatch_rule_id": "SDR_2", "name": "b", "rule": {"dispatch_rule_callee": {"room_prefix": "p", "pin": ""}}},
     ]});
-    let shown = rule::table(&answer);
+    let (_, shown) = run_ok(&["rule", "list"], answer);
     let lines: Vec<Vec<&str>> = shown
         .lines()
         .map(|line| line.split_whitespace().collect())

@@ -1,160 +1,169 @@
+//! Inbound and outbound trunks.
+
 use std::io::Write;
 
-use serde_json::{Map, Value, json};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+use serde_json::{Value, json};
 use tandem_model::TrunkId;
 
-use super::args::{
-    DeleteArgs, GetArgs, HealthArgs, ListArgs, ObjectCommand, TrunkCommand, UpdateArgs,
-};
-use super::input::{Form, list_flag, read};
-use super::table::{Column, record, rows};
-use super::{Client, Fault, show};
+use super::Fault;
+use super::input::list;
+use super::resource::{Resource, ResourceCommand};
+use super::table::{Column, items};
+use super::view::View;
 
-/// API methods, file format and table columns of one kind of trunk.
-struct Kind {
-    form: Form,
-    /// Name of the API methods without the verb.
-    method: &'static str,
-    columns: &'static [Column],
+const INBOUND: Resource = Resource {
+    noun: "inbound trunk",
+    command: "trunk in",
+    stem: "SIPInboundTrunk",
+    delete_method: "livekit.SIP/DeleteSIPTrunk",
+    wrapper: "trunk",
+    id_key: "sip_trunk_id",
+    ids_key: "trunk_ids",
+    id_prefix: TrunkId::PREFIX,
+    table: |output, trunks| output.table(INBOUND_COLUMNS, WIDE, trunks),
+};
+
+const OUTBOUND: Resource = Resource {
+    noun: "outbound trunk",
+    command: "trunk out",
+    stem: "SIPOutboundTrunk",
+    table: |output, trunks| output.table(OUTBOUND_COLUMNS, WIDE, trunks),
+    ..INBOUND
+};
+
+const INBOUND_COLUMNS: &[Column] = &[
+    ("ID", "sip_trunk_id"),
+    ("NAME", "name"),
+    ("NUMBERS", "numbers"),
+    ("ALLOWED ADDRESSES", "allowed_addresses"),
+    ("ALLOWED NUMBERS", "allowed_numbers"),
+    ("USERNAME", "auth_username"),
+    ("UPDATED", "updated_at"),
+];
+
+const OUTBOUND_COLUMNS: &[Column] = &[
+    ("ID", "sip_trunk_id"),
+    ("NAME", "name"),
+    ("ADDRESS", "address"),
+    ("TRANSPORT", "transport"),
+    ("NUMBERS", "numbers"),
+    ("USERNAME", "auth_username"),
+    ("UPDATED", "updated_at"),
+];
+
+const WIDE: &[Column] = &[
+    ("CREATED", "created_at"),
+    ("ENCRYPTION", "media_encryption"),
+    ("HEADERS", "headers"),
+    ("METADATA", "metadata"),
+];
+
+/// Commands for trunks.
+#[derive(Debug, Subcommand)]
+pub enum TrunkCommand {
+    /// Manage inbound trunks
+    #[command(subcommand, visible_alias = "inbound")]
+    In(ResourceCommand<InboundOptions, TrunkFilter>),
+    /// Manage outbound trunks
+    #[command(subcommand, visible_alias = "outbound")]
+    Out(ResourceCommand<OutboundOptions, TrunkFilter>),
+    /// Show health and registration of outbound trunks, as each gateway sees them
+    Health {
+        /// Only trunks with these ids
+        #[arg(value_name = "ID")]
+        ids: Vec<String>,
+        #[command(flatten)]
+        view: View,
+    },
 }
 
-const INBOUND: Kind = Kind {
-    form: Form {
-        noun: "trunk",
-        wrapper: "trunk",
-        prefix: TrunkId::PREFIX,
-        id: "sip_trunk_id",
-        fields: &[
-            "auth_username",
-            "auth_password",
-            "auth_realm",
-            "name",
-            "metadata",
-            "media_encryption",
-            "media",
-            "refer_trunk_id",
-            "advertised_host",
-            "international_prefix",
-        ],
-        lists: &["numbers", "allowed_addresses", "allowed_numbers"],
-    },
-    method: "SIPInboundTrunk",
-    columns: &[
-        ("ID", "sip_trunk_id"),
-        ("NAME", "name"),
-        ("NUMBERS", "numbers"),
-        ("ALLOWED ADDRESSES", "allowed_addresses"),
-        ("ALLOWED NUMBERS", "allowed_numbers"),
-        ("USERNAME", "auth_username"),
-        ("UPDATED", "updated_at"),
-    ],
-};
+/// Options that select trunks.
+#[derive(Debug, Args, Serialize)]
+pub struct TrunkFilter {
+    /// Only trunks with one of these numbers
+    #[arg(long = "number", value_delimiter = ',')]
+    numbers: Vec<String>,
+}
 
-const OUTBOUND: Kind = Kind {
-    form: Form {
-        noun: "trunk",
-        wrapper: "trunk",
-        prefix: TrunkId::PREFIX,
-        id: "sip_trunk_id",
-        fields: &[
-            "address",
-            "transport",
-            "auth_username",
-            "auth_password",
-            "name",
-            "metadata",
-            "media_encryption",
-            "destination_country",
-            "from_host",
-            "media",
-            "health_interval",
-            "registration",
-            "refer_trunk_id",
-            "advertised_host",
-            "international_prefix",
-        ],
-        lists: &["numbers"],
-    },
-    method: "SIPOutboundTrunk",
-    columns: &[
-        ("ID", "sip_trunk_id"),
-        ("NAME", "name"),
-        ("ADDRESS", "address"),
-        ("TRANSPORT", "transport"),
-        ("NUMBERS", "numbers"),
-        ("USERNAME", "auth_username"),
-        ("UPDATED", "updated_at"),
-    ],
-};
+/// Fields of both kinds of trunk.
+#[derive(Debug, Args, Serialize)]
+struct TrunkOptions {
+    /// Name of the trunk
+    #[arg(long)]
+    name: Option<String>,
+    /// Your phone numbers, separated by commas; "" removes all
+    #[arg(long, alias = "number")]
+    #[serde(serialize_with = "list")]
+    numbers: Vec<String>,
+    /// Username for digest authentication
+    #[arg(long = "auth-user", alias = "auth-username", value_name = "USER")]
+    auth_username: Option<String>,
+    /// Its password; a file keeps it out of the shell's history
+    #[arg(long = "auth-pass", alias = "auth-password", value_name = "PASSWORD")]
+    auth_password: Option<String>,
+    /// SRTP: disable, allow or require
+    #[arg(long = "media-enc", value_name = "MODE")]
+    media_encryption: Option<String>,
+    /// Any text, for your application
+    #[arg(long, value_name = "TEXT")]
+    metadata: Option<String>,
+}
+
+/// Fields of an inbound trunk.
+#[derive(Debug, Args, Serialize)]
+pub struct InboundOptions {
+    #[command(flatten)]
+    #[serde(flatten)]
+    trunk: TrunkOptions,
+    /// Admit only calls from these addresses or networks
+    #[arg(long, value_name = "NETWORKS")]
+    #[serde(serialize_with = "list")]
+    allowed_addresses: Vec<String>,
+    /// Admit only these callers
+    #[arg(long, value_name = "NUMBERS")]
+    #[serde(serialize_with = "list")]
+    allowed_numbers: Vec<String>,
+}
+
+/// Fields of an outbound trunk.
+#[derive(Debug, Args, Serialize)]
+pub struct OutboundOptions {
+    #[command(flatten)]
+    #[serde(flatten)]
+    trunk: TrunkOptions,
+    /// The provider's SIP server
+    #[arg(long, value_name = "HOST[:PORT]")]
+    address: Option<String>,
+    /// auto, udp, tcp or tls
+    #[arg(long)]
+    transport: Option<String>,
+    /// Country whose route chooses the gateway, such as DE
+    #[arg(long, value_name = "CODE")]
+    destination_country: Option<String>,
+}
 
 pub(super) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (kind, command) = match command {
-        TrunkCommand::Health(args) => return health(&args, out),
-        TrunkCommand::In(command) => (INBOUND, command),
-        TrunkCommand::Out(command) => (OUTBOUND, command),
-    };
     match command {
-        ObjectCommand::Create(args) => {
-            let request = kind.form.create(read(&args.file)?)?;
-            let client = Client::new(&args.common.connection)?;
-            let trunk = client.call(&kind.path("Create"), &request)?;
-            show(&args.common.output, &trunk, out, record)
+        TrunkCommand::In(command) => INBOUND.run(command, out),
+        TrunkCommand::Out(command) => OUTBOUND.run(command, out),
+        TrunkCommand::Health { ids, view } => {
+            let method = "tandem.admin.v1.Admin/ListTrunkHealth";
+            view.show(
+                method,
+                &json!({ "trunk_ids": ids }),
+                out,
+                |output, answer| {
+                    let lines: Vec<Value> = items(&answer["items"])
+                        .iter()
+                        .flat_map(health_lines)
+                        .collect();
+                    output.table(HEALTH, &[], &lines)
+                },
+            )
         }
-        ObjectCommand::List(args) => kind.list(&args, out),
-        ObjectCommand::Get(args) => kind.get(&args, out),
-        ObjectCommand::Update(args) => kind.update(args, out),
-        ObjectCommand::Delete(args) => delete(&args, out),
     }
-}
-
-impl Kind {
-    fn path(&self, verb: &str) -> String {
-        format!("livekit.SIP/{verb}{}", self.method)
-    }
-
-    fn list(&self, args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
-        let client = Client::new(&args.common.connection)?;
-        let request = json!({ "trunk_ids": args.id, "numbers": args.number });
-        let answer = client.call(&self.path("List"), &request)?;
-        show(&args.common.output, &answer, out, |answer| {
-            rows(self.columns, items(answer))
-        })
-    }
-
-    fn get(&self, args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
-        let client = Client::new(&args.common.connection)?;
-        let answer = client.call(&self.path("Get"), &json!({ "sip_trunk_id": args.id }))?;
-        let trunk = answer.get("trunk").unwrap_or(&answer);
-        show(&args.common.output, trunk, out, record)
-    }
-
-    fn update(&self, args: UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
-        let change = args.change;
-        let (id, file) = self.form.target(&change)?;
-        let mut flags = Map::new();
-        insert(&mut flags, "name", change.name.map(Value::from));
-        insert(&mut flags, "metadata", change.metadata.map(Value::from));
-        insert(
-            &mut flags,
-            "numbers",
-            args.numbers.as_deref().map(list_flag),
-        );
-        let request = self.form.update(id, change.replace, file, flags)?;
-        let client = Client::new(&change.common.connection)?;
-        let trunk = client.call(&self.path("Update"), &request)?;
-        show(&change.common.output, &trunk, out, record)
-    }
-}
-
-fn delete(args: &DeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let client = Client::new(&args.common.connection)?;
-    for id in &args.ids {
-        let trunk = client.call("livekit.SIP/DeleteSIPTrunk", &json!({ "sip_trunk_id": id }))?;
-        show(&args.common.output, &trunk, out, |_| {
-            format!("deleted {id}\n")
-        })?;
-    }
-    Ok(())
 }
 
 const HEALTH: &[Column] = &[
@@ -168,16 +177,6 @@ const HEALTH: &[Column] = &[
     ("ROUND TRIP MS", "round_trip_ms"),
     ("UNTIL", "expires_at"),
 ];
-
-fn health(args: &HealthArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let client = Client::new(&args.common.connection)?;
-    let request = json!({ "trunk_ids": args.ids });
-    let answer = client.call("tandem.admin.v1.Admin/ListTrunkHealth", &request)?;
-    show(&args.common.output, &answer, out, |answer| {
-        let lines: Vec<Value> = items(answer).iter().flat_map(health_lines).collect();
-        rows(HEALTH, &lines)
-    })
-}
 
 /// Returns a row for each target, one for the registration, and one for a fault.
 fn health_lines(trunk: &Value) -> Vec<Value> {
@@ -215,17 +214,4 @@ fn health_lines(trunk: &Value) -> Vec<Value> {
         lines.push(line("address", &Value::Null, &trunk["fault"], &Value::Null));
     }
     lines
-}
-
-/// Returns the objects of a list response.
-pub(super) fn items(answer: &Value) -> &[Value] {
-    let items = answer.get("items").and_then(Value::as_array);
-    items.map_or(&[], Vec::as_slice)
-}
-
-/// Adds a field if its option was given.
-pub(super) fn insert(flags: &mut Map<String, Value>, key: &str, value: Option<Value>) {
-    if let Some(value) = value {
-        flags.insert(key.to_owned(), value);
-    }
 }

@@ -1,4 +1,4 @@
-//! Webhook events of all nodes.
+//! Receivers of webhooks, and the events of all nodes.
 
 use std::io::Write;
 
@@ -6,7 +6,9 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::args::Common;
-use super::table::{Column, record, rows};
+use super::resource::WriteArgs;
+use super::table::{Column, items, plain, record};
+use super::view::{View, warn_if_partial};
 use super::{Client, Fault, show};
 
 const LIST: &str = "tandem.admin.v1.Admin/ListWebhookEvents";
@@ -23,7 +25,10 @@ const COLUMNS: &[Column] = &[
     ("FAULT", "error"),
 ];
 
-/// Commands for webhook events.
+const WIDE: &[Column] = &[("CALL", "call_id"), ("NODE", "node_id")];
+const RECEIVERS: &[Column] = &[("ID", "id"), ("URL", "url"), ("EVENTS", "events")];
+
+/// Commands for webhooks.
 #[derive(Debug, clap::Subcommand)]
 pub enum WebhookCommand {
     /// List the events of all nodes, the latest first
@@ -34,7 +39,7 @@ pub enum WebhookCommand {
         #[arg(long, default_value_t = 100)]
         limit: u32,
         #[command(flatten)]
-        common: Common,
+        view: View,
     },
     /// Show one event with its body
     Show {
@@ -50,6 +55,30 @@ pub enum WebhookCommand {
         filter: Filter,
         #[command(flatten)]
         common: Common,
+    },
+    /// List the receivers of call events; those of LiveKit's events are in the nodes' configuration
+    Receivers(View),
+    /// Add a receiver of call events in VideoSDK's format
+    Create {
+        /// URL of the receiver
+        #[arg(value_name = "URL")]
+        receiver: String,
+        /// Events to send, separated by commas
+        #[arg(
+            long,
+            value_delimiter = ',',
+            default_value = "call-started,call-answered,call-hangup"
+        )]
+        events: Vec<String>,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+    /// Delete a receiver of call events
+    Delete {
+        /// Id of the receiver
+        id: String,
+        #[command(flatten)]
+        write: WriteArgs,
     },
 }
 
@@ -95,39 +124,80 @@ impl Filter {
 }
 
 pub(super) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (common, method, request) = match command {
+    match command {
         WebhookCommand::List {
             filter,
             limit,
-            common,
-        } => (
-            common,
-            LIST,
-            json!({"filter": filter.to_json(), "limit": limit}),
-        ),
-        WebhookCommand::Show { id, common } => (common, LIST, json!({"filter": {"id": id}})),
-        WebhookCommand::Resend { filter, common } => {
-            (common, RESEND, json!({"filter": filter.to_json()}))
+            view,
+        } => {
+            let request = json!({"filter": filter.to_json(), "limit": limit});
+            view.show(LIST, &request, out, |output, list| {
+                output.table(COLUMNS, WIDE, items(&list["events"]))
+            })
         }
-    };
-    let answer = Client::new(&common.connection)?.call(method, &request)?;
-    let events = answer["events"].as_array().map_or(&[][..], Vec::as_slice);
-    let note = match answer["unreachable_nodes"].as_u64() {
-        Some(count @ 1..) => format!("Nodes that did not answer: {count}\n"),
-        Some(0) | None => String::new(),
-    };
-    let missing = |id: &str, fault: &str| {
-        let text = format!("event {id:?} {fault}: see `tandem webhook list`\n{note}");
-        Err(Fault::Input(text.trim_end().to_owned()))
-    };
-    let text = match command {
-        WebhookCommand::List { .. } => rows(COLUMNS, events),
-        WebhookCommand::Show { id, .. } if events.is_empty() => return missing(id, "is unknown"),
-        WebhookCommand::Show { .. } => events.iter().map(record).collect::<Vec<_>>().join("\n"),
-        WebhookCommand::Resend { filter, .. } => match &filter.id {
-            Some(id) if answer["queued"] == 0 => return missing(id, "is unknown or still pending"),
-            Some(_) | None => format!("Events queued again: {}\n", answer["queued"]),
-        },
-    };
-    show(&common.output, &answer, out, |_| text + &note)
+        WebhookCommand::Show { id, common } => show_event(id, common, out),
+        WebhookCommand::Resend { filter, common } => resend(filter, common, out),
+        WebhookCommand::Receivers(view) => view.show_with(
+            || receivers(&view.client()?),
+            out,
+            |output, list| output.table(RECEIVERS, &[], items(&list["items"])),
+        ),
+        WebhookCommand::Create {
+            receiver,
+            events,
+            write,
+        } => {
+            let draft = json!({"objects": [{"webhook": {"url": receiver, "events": events}}]});
+            let answer = write.client()?.admin("Apply", &json!({ "draft": draft }))?;
+            show(&write.common.output, &answer, out, |answer| {
+                match answer["changes"].get(0) {
+                    Some(change) => format!("saved {}\n", plain(&change["id"])),
+                    None => "this receiver exists already\n".to_owned(),
+                }
+            })
+        }
+        WebhookCommand::Delete { id, write } => {
+            let request = json!({ "id": id });
+            write.client()?.admin("DeleteWebhook", &request)?;
+            show(&write.common.output, &request, out, |_| {
+                format!("deleted {id}\n")
+            })
+        }
+    }
+}
+
+fn receivers(client: &Client) -> Result<Value, Fault> {
+    let all = client.admin("Export", &json!({}))?;
+    let webhooks = items(&all["objects"])
+        .iter()
+        .filter_map(|object| object.get("webhook"));
+    Ok(json!({ "items": webhooks.collect::<Vec<_>>() }))
+}
+
+fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+    let answer = Client::new(&common.connection)?.call(LIST, &json!({"filter": {"id": id}}))?;
+    warn_if_partial(&answer);
+    let records: Vec<_> = items(&answer["events"]).iter().map(record).collect();
+    if records.is_empty() {
+        return Err(Fault::not_found(
+            format!("event {id:?} is unknown"),
+            "webhook list",
+        ));
+    }
+    show(&common.output, &answer, out, |_| records.join("\n"))
+}
+
+fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+    let answer =
+        Client::new(&common.connection)?.call(RESEND, &json!({"filter": filter.to_json()}))?;
+    warn_if_partial(&answer);
+    if let Some(id) = filter.id.as_ref().filter(|_| answer["queued"] == 0) {
+        return Err(Fault::not_found(
+            format!("event {id:?} is unknown or still pending"),
+            "webhook list",
+        ));
+    }
+    show(&common.output, &answer, out, |answer| {
+        format!("Events queued again: {}\n", answer["queued"])
+    })
 }

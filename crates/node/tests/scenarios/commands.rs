@@ -1,5 +1,7 @@
 //! Every client command, as a user types it.
 
+mod everyday;
+
 use std::fs;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -39,6 +41,8 @@ impl User {
             .env("LIVEKIT_URL", format!("http://{}", self.node.http))
             .env("LIVEKIT_API_KEY", "devkey")
             .env("LIVEKIT_API_SECRET", "secret")
+            .env("XDG_CONFIG_HOME", self.folder.path())
+            .env_remove("TANDEM_CONTEXT")
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
