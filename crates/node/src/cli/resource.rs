@@ -10,6 +10,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::args::{Common, Output};
+use super::history::get::object_at;
 use super::table::{items, record};
 use super::view::View;
 use super::{Client, Fault, show, show_item};
@@ -18,6 +19,8 @@ use super::{Client, Fault, show, show_item};
 pub(super) struct Resource {
     /// The name in messages.
     pub(super) noun: &'static str,
+    /// The name in the admin service.
+    pub(super) kind: &'static str,
     /// The words after `tandem`.
     pub(super) command: &'static str,
     /// The stem of the names of methods and messages, such as `SIPDispatchRule`.
@@ -60,6 +63,9 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     Get {
         /// The id
         id: String,
+        /// The state at this revision, time or age
+        #[arg(long, value_name = "REVISION|TIME", conflicts_with = "watch")]
+        at: Option<String>,
         #[command(flatten)]
         view: View,
     },
@@ -150,12 +156,12 @@ impl Resource {
                     (self.table)(output, items(&list["items"]))
                 });
             }
-            ResourceCommand::Get { id, view } => {
-                return view.show_with(
-                    || self.get(&view.client()?, &id),
-                    out,
-                    |_, object| record(object),
-                );
+            ResourceCommand::Get { id, at, view } => {
+                let fetch = || match &at {
+                    Some(at) => object_at(&view.common.connection, self.kind, &id, at),
+                    None => self.get(&view.client()?, &id),
+                };
+                return view.show_with(fetch, out, |_, object| record(object));
             }
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };

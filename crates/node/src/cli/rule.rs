@@ -15,6 +15,7 @@ use super::table::{Column, items};
 
 const RULE: Resource = Resource {
     noun: "dispatch rule",
+    kind: "dispatch_rule",
     command: "rule",
     stem: "SIPDispatchRule",
     delete_method: "livekit.SIP/DeleteSIPDispatchRule",

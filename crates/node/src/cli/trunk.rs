@@ -15,6 +15,7 @@ use super::view::View;
 
 const INBOUND: Resource = Resource {
     noun: "inbound trunk",
+    kind: "inbound_trunk",
     command: "trunk in",
     stem: "SIPInboundTrunk",
     delete_method: "livekit.SIP/DeleteSIPTrunk",
@@ -27,6 +28,7 @@ const INBOUND: Resource = Resource {
 
 const OUTBOUND: Resource = Resource {
     noun: "outbound trunk",
+    kind: "outbound_trunk",
     command: "trunk out",
     stem: "SIPOutboundTrunk",
     table: |output, trunks| output.table(OUTBOUND_COLUMNS, WIDE, trunks),
