@@ -9,7 +9,7 @@ use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
@@ -414,13 +414,14 @@ fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
 
 /// Converts an error response.
 fn refusal(url: String, status: u16, answer: &[u8]) -> ClientError {
+    let start: String = String::from_utf8_lossy(answer).chars().take(200).collect();
     match serde_json::from_slice(answer) {
         Ok(value) if value_text(&value, "code").is_some() => refused(&value),
-        Ok(_) | Err(_) => ClientError::NotTwirp {
-            url,
-            status,
-            start: String::from_utf8_lossy(answer).chars().take(200).collect(),
-        },
+        // Like LiveKit's server, a node refuses an invalid token in plain text.
+        Ok(_) | Err(_) if status == 401 => {
+            refused(&json!({"code": "unauthenticated", "msg": start.trim()}))
+        }
+        Ok(_) | Err(_) => ClientError::NotTwirp { url, status, start },
     }
 }
 
@@ -449,8 +450,6 @@ fn value_text<'a>(value: &'a Value, key: &str) -> Option<&'a str> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]

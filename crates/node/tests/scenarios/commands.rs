@@ -235,8 +235,14 @@ fn documented_commands_parse() {
         for line in page.lines().filter(|line| line.starts_with("tandem ")) {
             let command = line.split(" #").next().unwrap_or_default();
             let command = command.split(" && ").next().unwrap_or_default();
+            let mut is_quoted = false;
             let words = command
-                .split_whitespace()
+                .split(|letter| {
+                    is_quoted ^= letter == '"';
+                    letter == ' ' && !is_quoted
+                })
+                .take_while(|word| !["|", ">"].contains(word))
+                .filter(|word| !word.is_empty())
                 .map(|word| word.trim_matches('"'));
             let parsed = Cli::try_parse_from(words);
             assert!(parsed.is_ok(), "{}: {line}: {parsed:?}", file.display());
