@@ -178,6 +178,10 @@ impl Conversion {
         self.rename(&GATEWAY_FIELDS);
         self.translate("includeHeaders", "include_headers", &INCLUDES);
         self.translate("mediaEncryption", "media.encryption", &ENCRYPTIONS);
+        // Responses also state the default, which files omit.
+        if self.fields["media"]["encryption"] == "disable" {
+            self.fields["media"] = Value::Null;
+        }
         self.fields["metadata"] = self.take_json("metadata");
         if is_outbound {
             self.fields["transport"] = self.take("transport").unwrap_or_else(|| "tls".into());
