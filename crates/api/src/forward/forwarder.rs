@@ -19,8 +19,8 @@ use crate::error::Applied;
 
 /// The default time limit for finding a node that decides a request.
 pub(crate) const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
-/// More time for each whole KiB of a request, as the leader needs longer for thousands of objects.
-const TIME_PER_KIB: Duration = Duration::from_millis(20);
+/// Methods that may change thousands of objects. While there is a leader, they get all the time that the client grants.
+const BULK_METHODS: [&str; 2] = ["Apply", "Rollback"];
 /// The pause between two tries, and between two checks whether another node leads.
 const FORWARD_BACKOFF: Duration = Duration::from_millis(50);
 
@@ -64,8 +64,10 @@ impl Forwarder {
         if call.context.is_forwarded {
             return Err(first);
         }
-        let kib = u32::try_from(call.body.len() >> 10).unwrap_or(u32::MAX);
-        retry_until_decided(self.timeout + TIME_PER_KIB * kib, first, || async {
+        let is_bulk =
+            BULK_METHODS.contains(&method.1) && !matches!(self.plane.leader(), Leader::Nobody);
+        let granted = call.context.time_left().filter(|_| is_bulk);
+        retry_until_decided(granted.unwrap_or(self.timeout), first, || async {
             match self.plane.leader() {
                 Leader::Nobody => Err(ApiError::not_applied(
                     "the cluster has no leader at the moment",
