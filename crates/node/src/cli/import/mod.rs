@@ -155,6 +155,10 @@ fn unreadable(list: &str, cause: impl std::fmt::Display) -> Fault {
 
 /// Avoids the texts of [`ClientError`] that speak of nodes.
 fn request_failed(list: &str, error: &ClientError) -> Fault {
+    // LiveKit's answer repeats the token.
+    if matches!(error, ClientError::NotTwirp { status: 401, .. }) {
+        return unreadable(list, "the server does not accept the credentials");
+    }
     if let ClientError::NotTwirp { url, status, start } = error {
         return unreadable(list, format!("{url} answered {status}: {start}"));
     }
