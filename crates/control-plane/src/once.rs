@@ -4,8 +4,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use sha2::{Digest, Sha256};
-use tandem_model::{Auth, EventId, SealedPin, WebhookId, WebhookSpec};
-use tandem_provisioning::{Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, decide};
+use tandem_model::{Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec};
+use tandem_provisioning::{
+    Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, RoutingRuleUpdate, decide,
+};
 
 use crate::{Vault, clock};
 
@@ -65,24 +67,10 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::UpdateOutboundTrunk(id, _) => {
             event.outbound_trunk().is_some_and(|trunk| trunk.id == *id)
         }
-        Command::UpdateDispatchRule(id, _) => {
+        Command::UpdateDispatchRule(id, _) | Command::UpdateRoutingRule(id, _) => {
             event.dispatch_rule().is_some_and(|rule| rule.id == *id)
         }
-        // The rule also has trunks, which come from its numbers and not from the command.
-        Command::CreateRoutingRule(direction, wanted) => {
-            event.dispatch_rule().is_some_and(|rule| {
-                let numbers = wanted.numbers.as_ref();
-                rule.direction() == *direction
-                    && wanted
-                        .name
-                        .as_ref()
-                        .is_none_or(|name| *name == rule.spec.name)
-                    && numbers.is_none_or(|numbers| *numbers == rule.spec.scope.numbers)
-            })
-        }
-        Command::UpdateRoutingRule(id, _) => {
-            event.dispatch_rule().is_some_and(|rule| rule.id == *id)
-        }
+        Command::CreateRoutingRule(direction, wanted) => is_routing_rule(event, *direction, wanted),
         Command::DetachNumber(_) => {
             event.inbound_trunk().is_some() || event.outbound_trunk().is_some()
         }
@@ -106,6 +94,16 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             matches!(event, Event::DispatchRuleDeleted(gone) if gone == id)
         }
     }
+}
+
+/// The rule also has trunks, which come from its numbers and not from the command.
+fn is_routing_rule(event: &Event, direction: RuleDirection, wanted: &RoutingRuleUpdate) -> bool {
+    let (name, numbers) = (wanted.name.as_ref(), wanted.numbers.as_ref());
+    event.dispatch_rule().is_some_and(|rule| {
+        rule.direction() == direction
+            && name.is_none_or(|name| *name == rule.spec.name)
+            && numbers.is_none_or(|numbers| *numbers == rule.spec.scope.numbers)
+    })
 }
 
 /// Whether the draft wants each object as the envelope left it. The draft of a repeated request is made from the catalog
