@@ -40,7 +40,7 @@ def call(server, rate, seconds, grace=2):
     count = int(rate * seconds)
     with tempfile.TemporaryDirectory() as folder:
         command = [*SIPP, "-sn", "uac", server.sip, "-s", SIPP_NUMBER, "-r", rate, "-m", count, "-l", count,
-                   "-timeout", int(seconds + grace), "-timeout_error", "-trace_stat", "-stf", "calls.csv"]
+                   "-timeout", int(seconds + grace), "-timeout_error", "-trace_stat", "-fd", "100ms", "-stf", "calls.csv"]
         subprocess.run(map(str, command), cwd=folder, capture_output=True, timeout=60)
         *_, last = csv.DictReader(Path(folder, "calls.csv").read_text().splitlines(), delimiter=";")
     completed = int(last["SuccessfulCall(C)"])
@@ -113,7 +113,8 @@ def memory(results):
 
 def overload(results):
     for name, start in ("Tandem", tandem), ("Kamailio stateless", lambda: kamailio("STATELESS")):
-        limit = results.last("rate", name) or GOAL_RATE
+        # SIPp stops reading responses beyond twice the goal, so a faster server is not fully overloaded.
+        limit = min(results.last("rate", name) or GOAL_RATE, GOAL_RATE)
         with start() as server:
             call(server, 1000, 0.1)
             burst = call(server, 2 * limit, 2, grace=0)

@@ -27,7 +27,7 @@ GOALS = {
 }
 COLUMNS = ["Measure", "Server", "Median", "Rounds", "Faults", "Ratio", "Goal"]
 LEGEND = ("A ratio is the first server's figure divided by this server's: the median of the rounds. "
-          "Faults are failed calls, retransmissions and lost packets.")
+          "Faults are failed calls, retransmissions and lost packets. The limit is the clean rate, up to 8,000 calls/s.")
 
 
 def short(figure):

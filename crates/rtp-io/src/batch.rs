@@ -12,7 +12,7 @@ use crate::leg::LONGEST_PACKET;
 use crate::rtp_socket::RtpSocket;
 
 /// Packets in a batch at most.
-pub(crate) const BATCH: usize = 64;
+pub(crate) const BATCH: usize = 128;
 
 /// The unsent packets of a shard. Each of its legs has a clone; the lock is never contended.
 #[derive(Clone, Default)]

@@ -9,7 +9,7 @@ use crate::shared_port::{Datagram, SharedPort};
 use crate::{DropReason, LegId};
 
 /// Batches read from a socket in a row, so that a flood leaves time for sending.
-const MAX_BATCHES: usize = 16;
+const MAX_BATCHES: usize = 8;
 
 /// Reading shared ports.
 impl Engine {
