@@ -50,7 +50,7 @@ impl Forwarder {
             let asked = self.to_node(&address, method, call);
             timeout(LONG_WORK_TIMEOUT, asked).await.ok()?.ok()
         };
-        futures::future::join_all(self.other_nodes(&call.context).into_iter().map(ask)).await
+        join_all(self.other_nodes(&call.context).into_iter().map(ask)).await
     }
 
     /// Returns the answer of the node that has the call.
