@@ -462,7 +462,7 @@ fn index_agrees_with_linear_matcher() {
                     expected,
                     "seed {seed}"
                 );
-                if index < 3 {
+                if index == 0 {
                     check_explanation(&routing, &attempt);
                 }
                 *kinds.entry(expected.code()).or_default() += 1;

@@ -125,10 +125,20 @@ impl<'a> Comparison<'a> {
             Mismatch::Source,
             rejection(peer, subject.sources(), &[]).is_some(),
         );
-        let of_callers = match has(subject.callers(), called) {
-            true => Mismatch::CalledAmongCallers,
-            false => Mismatch::Caller,
+        // A list that also has foreign numbers restricts callers on purpose, and the remedy must not empty it.
+        let is_own = |number: &PhoneNumber| {
+            number.normalized() == *called
+                || values
+                    .catalog
+                    .inbound_trunks_of_number(number)
+                    .next()
+                    .is_some()
         };
+        let of_callers =
+            match has(subject.callers(), called) && subject.callers().iter().all(is_own) {
+                true => Mismatch::CalledAmongCallers,
+                false => Mismatch::Caller,
+            };
         note(of_callers, lacks(subject.callers(), caller));
         note(
             Mismatch::CallerPattern,
@@ -257,16 +267,18 @@ impl<'a> Comparison<'a> {
                 numbers(subject.callers()),
                 caller,
             ),
-            Mismatch::CalledAmongCallers => {
-                let mut failed = self.describe(Mismatch::Caller);
-                failed.text += ", which is a list of callers but has the called number";
-                failed.remedy = format!(
-                    "move the values of {} to numbers of {subject}",
-                    failed.field
-                );
-                failed
-            }
+            Mismatch::CalledAmongCallers => self.called_among_callers(),
         }
+    }
+
+    fn called_among_callers(&self) -> FailedPredicate {
+        let mut failed = self.describe(Mismatch::Caller);
+        failed.text += ", which is a list of callers but has the called number";
+        failed.remedy = format!(
+            "move the values of {} to numbers of {}",
+            failed.field, self.subject
+        );
+        failed
     }
 
     fn other_pin(&self) -> FailedPredicate {

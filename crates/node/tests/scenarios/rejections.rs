@@ -71,23 +71,21 @@ impl Site {
         answer
     }
 
-    /// Waits until the call has this reason, and checks its cause.
+    /// Waits for this reason and these parts of the cause, as a response may reach the caller before the trace.
     fn explained(&self, call: &str, reason: &str, causes: &[&str]) -> Value {
-        let explained = until("the call has its reason", || {
+        let explained = until(&format!("the call ends with {reason}: {causes:?}"), || {
             let (_, answer) = self.node.post(
                 "/twirp/tandem.admin.v1.Admin/Explain",
                 &json!({"call_id": call}),
             );
-            (answer["reason"] == reason).then_some(answer)
+            let has = |cause: &&str| text(&answer["cause"]).contains(cause);
+            (answer["reason"] == reason && causes.iter().all(has)).then_some(answer)
         });
         println!(
             "{}\n  {}",
             text(&explained["cause"]),
             text(&explained["remedy"])
         );
-        for cause in causes {
-            assert!(text(&explained["cause"]).contains(cause), "{cause}");
-        }
         explained
     }
 
@@ -297,7 +295,7 @@ fn codec_not_allowed() {
     site.check(
         NUMBER,
         (488, "no-common-codec"),
-        &["offered \"PCMU\"", "(desk) allows \"G722\""],
+        &["offered \"PCMU\"", "(desk) allows \"G722\"", "warning"],
     );
 }
 
@@ -310,7 +308,7 @@ fn encryption_required() {
     site.check(
         NUMBER,
         (488, "no-common-crypto"),
-        &["(carrier) requires encryption"],
+        &["(carrier) requires encryption", "warning"],
     );
 }
 
