@@ -13,10 +13,10 @@ use tandem_rtp_proto::{Codec, RtpHeader};
 
 /// Legs measured at once, within the default limit of file descriptors.
 const LEGS: u32 = 240;
-/// Limit for a call without media, in octets.
-const HELD: u64 = 2048;
+/// Limit for a call without media, in octets. Includes the queues and tables that grow with the first calls.
+const HELD: u64 = 3 * 1024;
 /// Limit for a call whose payloads are forwarded, in octets.
-const FORWARDED: u64 = 10 * 1024;
+const FORWARDED: u64 = 8 * 1024;
 /// Limit for a call that is mixed, in octets.
 const MIXED: u64 = 14 * 1024;
 /// Attempts, of which one must succeed. On a busy machine packets queue up in the legs, and that memory is never

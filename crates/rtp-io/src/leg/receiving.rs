@@ -1,7 +1,9 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use tandem_rtp_proto::{AudioLevel, COMFORT_NOISE, Codec, Latched, RtpPacket, audio_level};
+use tandem_rtp_proto::{
+    AudioLevel, COMFORT_NOISE, Codec, Latched, RtpHeader, RtpPacket, audio_level,
+};
 
 use super::{Leg, NOT_AGREED, Place, Received};
 use crate::dropped::DropReason;
@@ -64,12 +66,7 @@ impl Leg {
                 false => Received::Dropped(DropReason::PayloadType),
             };
         };
-        let stream = Some((source, header.ssrc));
-        let is_known = self.latch.locked_stream() == stream;
-        let judged = self
-            .latch
-            .judge_at(source, header.sequence, header.ssrc, now);
-        match judged {
+        match self.judge(source, header, now) {
             Latched::Peer => {}
             Latched::Candidate => return Received::Dropped(DropReason::UnprovenSource),
             Latched::Foreign => {
@@ -80,6 +77,19 @@ impl Leg {
                 };
             }
         }
+        self.clock.mark_received(now);
+        let extension = self.stream.level_extension;
+        let level = extension.and_then(|number| audio_level(&octets[..length], number));
+        self.take(&packet, (kind, level), now, is_punctual)
+    }
+
+    /// Verifies the source of a packet. A shared port learns each new source and SSRC.
+    fn judge(&mut self, source: SocketAddr, header: RtpHeader, now: Instant) -> Latched {
+        let stream = Some((source, header.ssrc));
+        let is_known = self.latch.locked_stream() == stream;
+        let judged = self
+            .latch
+            .judge_at(source, header.sequence, header.ssrc, now);
         if !is_known
             && self.latch.locked_stream() == stream
             && let Some(claim) = self.claim()
@@ -89,10 +99,7 @@ impl Leg {
                 .directory()
                 .verify(self.id, (source, header.ssrc), now);
         }
-        self.clock.mark_received(now);
-        let extension = self.stream.level_extension;
-        let level = extension.and_then(|number| audio_level(&octets[..length], number));
-        self.take(&packet, (kind, level), now, is_punctual)
+        judged
     }
 
     /// The kind of a payload type. Comfort noise is recognized by its static number, even if it was not negotiated.
