@@ -21,6 +21,17 @@ pub(super) fn age(time: &str) -> String {
     )
 }
 
+/// Shortens a time in RFC 3339 to milliseconds, and adds its age. Any other text stays as it is.
+pub(super) fn with_age(text: String) -> String {
+    text.parse().map_or(text, |time: DateTime<Utc>| {
+        format!(
+            "{} ({})",
+            time.to_rfc3339_opts(SecondsFormat::Millis, true),
+            span(now() - time)
+        )
+    })
+}
+
 /// Rounds down to the largest unit that fits twice, so that 90 minutes do not read as one hour.
 pub(super) fn span(span: TimeDelta) -> String {
     let seconds = span.num_seconds().unsigned_abs();

@@ -120,6 +120,10 @@ impl ClientError {
             Self::Refused {
                 is_conflict: true, ..
             } => "look at the conflicting object or change, adjust it or yours, and try again",
+            // LiveKit's text, which names no remedy.
+            Self::Refused { message, .. } if message == "missing rule" => {
+                "choose the room with --direct, --individual or --callee, or set `rule` in the file"
+            }
             Self::Refused { code, .. } => return remedy_for_code(code, command),
         };
         Some(text.to_owned())

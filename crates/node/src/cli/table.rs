@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 
-use super::age::age;
+use super::age::{age, with_age};
 use super::output::Format;
 use super::style::Style;
 
@@ -23,6 +23,7 @@ pub(super) struct Table {
     is_wide: bool,
     /// The widest cell of each column so far.
     widths: Vec<usize>,
+    has_titles: bool,
 }
 
 impl Table {
@@ -34,7 +35,16 @@ impl Table {
             widths: vec![0; columns.len()],
             columns,
             is_wide,
+            has_titles: false,
         }
+    }
+
+    /// Reserves room in the first columns, for rows that are not known yet.
+    pub(super) fn with_widths(mut self, widths: &[usize]) -> Self {
+        for (width, reserved) in self.widths.iter_mut().zip(widths) {
+            *width = *reserved;
+        }
+        self
     }
 
     /// Renders the next rows. The titles precede them at first, and again whenever a column has grown.
@@ -57,7 +67,9 @@ impl Table {
                 *width = cell.width().max(*width);
             }
         }
-        let titles = (self.widths != before).then(|| Style::Bold.paint(self.line(&titles)));
+        let had_titles = std::mem::replace(&mut self.has_titles, true);
+        let titles =
+            (!had_titles || self.widths != before).then(|| Style::Bold.paint(self.line(&titles)));
         let lines = titles
             .into_iter()
             .chain(rows.iter().map(|row| self.line(row)));
@@ -137,6 +149,11 @@ fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) | Value::Array(_) => {
             let text = plain(value);
+            let text = if path.ends_with("_at") {
+                with_age(text)
+            } else {
+                text
+            };
             if !text.is_empty() {
                 fields.push((path.to_owned(), text));
             }

@@ -33,6 +33,9 @@ const COLUMNS: &[Column] = &[
     ("STARTED", "started_at"),
 ];
 
+/// The room that the first columns need for most calls.
+const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
+
 const WIDE: &[Column] = &[
     ("DIRECTION", "direction"),
     ("TRUNK", "trunk_id"),
@@ -159,7 +162,7 @@ fn follow(
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let output = &view.common.output;
-    let mut table = Table::new(output.format(), COLUMNS, WIDE);
+    let mut table = Table::new(output.format(), COLUMNS, WIDE).with_widths(USUAL_WIDTHS);
     let key = |call: &Value| (call["call_id"].clone(), call["state"].clone());
     let began = time(&page["listed_at"]);
     let (mut known, mut not_before) = (HashSet::new(), None);

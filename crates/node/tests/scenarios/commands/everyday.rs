@@ -166,7 +166,10 @@ fn contexts_and_tokens() {
     assert_eq!(status("livekit.RoomService/ListRooms"), 200);
     assert_eq!(status("livekit.SIP/ListSIPDispatchRule"), 401);
     for shell in ["bash", "zsh", "fish"] {
-        assert!(user.run(&format!("completion {shell}")).contains("hangup"));
+        assert!(
+            user.run(&format!("completion {shell}"))
+                .contains("allowed-addresses")
+        );
     }
 }
 
