@@ -105,7 +105,7 @@ impl Resolver {
     /// Starts the thread.
     ///
     /// # Errors
-    /// If the system's configuration cannot be read, or the thread cannot be started.
+    /// If the thread cannot be started.
     pub fn start(mut config: ResolverConfig, locals: Locals) -> io::Result<(Self, ResolverOwner)> {
         config.refused = config.refused.with_own_ports(locals.own_ports());
         let runtime = tokio::runtime::Builder::new_current_thread()
@@ -174,9 +174,7 @@ impl ResolverOwner {
 
 fn dns(config: &ResolverConfig) -> io::Result<TokioResolver> {
     let provider = TokioRuntimeProvider::default();
-    let mut builder = if config.name_servers.is_empty() {
-        TokioResolver::builder(provider).map_err(io::Error::other)?
-    } else {
+    let with_servers = |addresses: &[SocketAddr]| {
         let server = |address: &SocketAddr| {
             let connections = [ProtocolConfig::Udp, ProtocolConfig::Tcp].map(|protocol| {
                 let mut connection = ConnectionConfig::new(protocol);
@@ -185,9 +183,18 @@ fn dns(config: &ResolverConfig) -> io::Result<TokioResolver> {
             });
             NameServerConfig::new(address.ip(), true, connections.into())
         };
-        let servers = config.name_servers.iter().map(server).collect();
+        let servers = addresses.iter().map(server).collect();
         let servers = hickory_resolver::config::ResolverConfig::from_parts(None, vec![], servers);
-        TokioResolver::builder_with_config(servers, provider)
+        TokioResolver::builder_with_config(servers, provider.clone())
+    };
+    let mut builder = if config.name_servers.is_empty() {
+        TokioResolver::builder(provider.clone()).unwrap_or_else(|error| {
+            // The default of resolv.conf(5). Trunks with IP addresses need no name server at all.
+            tracing::warn!(%error, "/etc/resolv.conf is unusable; using the name server on this machine");
+            with_servers(&[SocketAddr::from(([127, 0, 0, 1], 53))])
+        })
+    } else {
+        with_servers(&config.name_servers)
     };
     let options = builder.options_mut();
     options.timeout = config.timeout;
