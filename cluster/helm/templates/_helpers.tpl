@@ -1,0 +1,41 @@
+{{- define "tandem.selector" -}}
+{app.kubernetes.io/name: tandem, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
+{{- end }}
+
+{{- define "tandem.domain" -}}
+{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{- define "tandem.secret" -}}
+{{ .Values.existingSecret | default .Release.Name }}
+{{- end }}
+
+{{/* Ends in the list of variables, so that a container can add its own. */}}
+{{- define "tandem.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+securityContext:
+  runAsNonRoot: true
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+env:
+  - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: api-key}}}
+  - {name: LIVEKIT_API_SECRET, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: api-secret}}}
+{{- end }}
+
+{{/* The only item of a list as a TOML value. Helm's toToml would write whole numbers as floats. */}}
+{{- define "tandem.toml" -}}
+{{- $value := first . }}
+{{- $parts := list }}
+{{- if kindIs "map" $value }}
+  {{- range $key, $item := $value }}
+    {{- $parts = append $parts (printf "%s = %s" (toJson $key) (include "tandem.toml" (list $item))) }}
+  {{- end }}
+  {{- printf "{%s}" (join ", " $parts) }}
+{{- else if kindIs "slice" $value }}
+  {{- range $value }}{{ $parts = append $parts (include "tandem.toml" (list .)) }}{{ end }}
+  {{- printf "[%s]" (join ", " $parts) }}
+{{- else }}
+  {{- toJson $value }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,78 @@
+{{- if not (has (int .Values.voters) (list 1 3 5)) }}
+{{- fail (printf "voters is %v: set it to 1, 3 or 5" .Values.voters) }}
+{{- end }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "tandem.selector" . }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  serviceName: {{ .Release.Name }}-nodes
+  replicas: {{ .Values.replicas }}
+  # No node is ready before a majority runs.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ include "tandem.selector" . }}
+  template:
+    metadata:
+      labels: {{ include "tandem.selector" . }}
+      annotations:
+        checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }}
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "7880"
+    spec:
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: {{ add .Values.drainSeconds 60 }}
+      securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch}
+      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      containers:
+        - name: tandem
+          command: [sh, /etc/tandem/config/start.sh]
+          {{- include "tandem.container" . | nindent 10 }}
+            - {name: TANDEM_VAULT_KEY, valueFrom: {secretKeyRef: {name: {{ include "tandem.secret" . }}, key: vault.key}}}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: LIVEKIT_URL, value: "http://$(POD_IP):7880"}
+            - {name: VOTERS, value: {{ quote .Values.voters }}}
+            {{- range .Values.env }}
+            - {{ toJson . }}
+            {{- end }}
+          # These are ports of the host, so the scheduler gives each node its own.
+          ports:
+            - {name: http, containerPort: 7880}
+            - {name: sip, containerPort: 5060, protocol: UDP}
+          # A long log takes time to load.
+          startupProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 2, failureThreshold: 300}
+          livenessProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 5, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2}
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/tandem}
+            - {name: tmp, mountPath: /tmp}
+            - {name: config, mountPath: /etc/tandem/config, readOnly: true}
+            - {name: secret, mountPath: /etc/tandem/secret, readOnly: true}
+      volumes:
+        - {name: tmp, emptyDir: {medium: Memory}}
+        - {name: config, configMap: {name: {{ .Release.Name }}}}
+        - {name: secret, secret: {secretName: {{ include "tandem.secret" . }}, defaultMode: 0440}}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}
