@@ -7,19 +7,16 @@ const END: u32 = u32::MAX;
 
 /// The memory of all messages, in chains of blocks.
 ///
-/// The memory is allocated and touched once, so that it does not grow with the number of recorded calls, and a message
-/// needs no allocation.
+/// The memory is reserved once, so that a message needs no allocation. The kernel provides its pages as they are written.
 pub(crate) struct Arena {
-    blocks: Box<[Block]>,
-    /// The chain of free blocks.
+    /// The blocks that have been used.
+    blocks: Vec<[u8; PAYLOAD]>,
+    /// The link of each block. Apart from the blocks, so that dropping an old message reads none of them.
+    links: Vec<u32>,
+    /// The chain of free blocks, without those that were never used.
     free: u32,
+    count: usize,
     count_of_free: usize,
-}
-
-#[derive(Clone)]
-struct Block {
-    next: u32,
-    octets: [u8; PAYLOAD],
 }
 
 /// The chain of blocks with one message.
@@ -40,19 +37,12 @@ impl Arena {
     /// Creates an arena of this many octets, rounded down to whole blocks; at most a terabyte.
     pub(crate) fn new(octets: usize) -> Self {
         let count = (octets / BLOCK).min(END as usize);
-        let block = |next| Block {
-            next,
-            octets: [0; PAYLOAD],
-        };
-        let links = 1..=u32::try_from(count).expect("at most as many as links tell apart");
-        let mut blocks: Box<[Block]> = links.map(block).collect();
-        if let Some(last) = blocks.last_mut() {
-            last.next = END;
-        }
         Self {
-            free: if count == 0 { END } else { 0 },
+            blocks: Vec::with_capacity(count),
+            links: Vec::new(),
+            free: END,
+            count,
             count_of_free: count,
-            blocks,
         }
     }
 
@@ -62,7 +52,7 @@ impl Arena {
 
     /// Octets in use, in whole blocks.
     pub(crate) fn used(&self) -> usize {
-        (self.blocks.len() - self.count_of_free) * BLOCK
+        (self.count - self.count_of_free) * BLOCK
     }
 
     /// Stores octets. `None` if there is no room.
@@ -71,27 +61,29 @@ impl Arena {
         if !self.has_room(octets.len()) {
             return None;
         }
-        let first = if length == 0 { END } else { self.free };
-        let mut last = None;
-        for piece in octets.chunks(PAYLOAD) {
-            let at = self.free;
-            let block = &mut self.blocks[at as usize];
-            block.octets[..piece.len()].copy_from_slice(piece);
-            self.free = block.next;
-            self.count_of_free -= 1;
-            last = Some(at);
-        }
-        if let Some(last) = last {
-            self.blocks[last as usize].next = END;
+        let mut first = END;
+        for piece in octets.chunks(PAYLOAD).rev() {
+            let at = self.take_block();
+            self.blocks[at as usize][..piece.len()].copy_from_slice(piece);
+            self.links[at as usize] = std::mem::replace(&mut first, at);
         }
         Some(Run { first, length })
+    }
+
+    fn take_block(&mut self) -> u32 {
+        self.count_of_free -= 1;
+        if let Some(next) = self.links.get(self.free as usize) {
+            return std::mem::replace(&mut self.free, *next);
+        }
+        self.blocks.push([0; PAYLOAD]);
+        self.links.push(END);
+        u32::try_from(self.links.len() - 1).expect("at most as many as links tell apart")
     }
 
     pub(crate) fn give_back(&mut self, run: Run) {
         let mut at = run.first;
         while at != END {
-            let block = &mut self.blocks[at as usize];
-            let next = std::mem::replace(&mut block.next, self.free);
+            let next = std::mem::replace(&mut self.links[at as usize], self.free);
             self.free = at;
             self.count_of_free += 1;
             at = next;
@@ -123,8 +115,8 @@ impl Arena {
             let block = &self.blocks[at as usize];
             let length = left.min(PAYLOAD);
             left -= length;
-            at = block.next;
-            Some(&block.octets[..length])
+            at = self.links[at as usize];
+            Some(&block[..length])
         })
     }
 }

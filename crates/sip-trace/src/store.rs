@@ -16,6 +16,8 @@ use crate::call_trace::CallTrace;
 const MAX_SKIPPED: usize = 64;
 /// The most records to drop for one message. If that is not enough, the message is not recorded.
 const MAX_DROPPED_AT_ONCE: usize = 64;
+/// The most dropped traces that keep their memory for the next `Call-ID`.
+const MAX_SPARE: usize = 8;
 /// The longest `Call-ID` in octets. Messages with a longer one are not recorded.
 const LONGEST_CALL_ID: usize = 1024;
 /// Share of each bound for messages outside the gateway's calls, as a divisor: a flood of refused INVITEs displaces
@@ -30,7 +32,7 @@ const SHARE_OF_INDEX: usize = 5;
 pub struct Bounds {
     /// The most `Call-ID`s; 10,000 by default. 0 turns the capture off.
     pub calls: usize,
-    /// Octets of memory; 16 MiB by default, enough for about 2,500 answered calls. Four fifths are allocated at the
+    /// Octets of memory; 16 MiB by default, enough for about 2,500 answered calls. Four fifths are reserved at the
     /// start for messages, and the rest is for their index. Ended calls, and messages outside calls, are dropped first.
     pub octets: usize,
     /// The most messages of one call; 200 by default. The first ones are always kept.
@@ -57,6 +59,8 @@ pub(crate) struct Store {
     by_call_id: HashMap<Arc<[u8]>, u32, RandomState>,
     traces: Vec<CallTrace>,
     free: Vec<u32>,
+    /// Free traces that have kept their memory.
+    spare: Vec<u32>,
     /// Traces of the gateway's calls, oldest first.
     calls: VecDeque<TraceRef>,
     /// Traces of other messages, oldest first.
@@ -109,18 +113,16 @@ impl Usage {
 impl Store {
     pub(crate) fn new(bounds: Bounds) -> Self {
         let octets = if bounds.calls == 0 { 0 } else { bounds.octets };
-        // More traces would not fit in the index.
-        let traces = bounds
-            .calls
-            .min(octets / SHARE_OF_INDEX / size_of::<CallTrace>());
+
         Self {
             bounds,
             arena: Arena::new(octets - octets / SHARE_OF_INDEX),
-            by_call_id: HashMap::with_capacity_and_hasher(traces, RandomState::default()),
-            traces: Vec::with_capacity(traces),
-            free: Vec::with_capacity(traces),
-            calls: VecDeque::with_capacity(traces),
-            others: VecDeque::with_capacity(traces),
+            by_call_id: HashMap::default(),
+            traces: Vec::new(),
+            free: Vec::new(),
+            spare: Vec::new(),
+            calls: VecDeque::new(),
+            others: VecDeque::new(),
             usage_of_others: Usage::default(),
             index_octets: 0,
         }
@@ -183,7 +185,7 @@ impl Store {
             if is_met(self) {
                 return;
             }
-            self.forget_one(Some(spared), CallTrace::release);
+            self.forget_one(Some(spared));
         }
     }
 
@@ -213,13 +215,17 @@ impl Store {
 
     fn create_trace(&mut self, call_id: &[u8]) -> u32 {
         if self.by_call_id.len() >= self.bounds.calls {
-            self.forget_one(None, |trace, arena| trace.reset(Arc::default(), arena));
+            self.forget_one(None);
         }
-        let index = self.free.pop().unwrap_or_else(|| {
-            self.traces.push(CallTrace::default());
-            self.index_octets += size_of::<CallTrace>();
-            u32::try_from(self.traces.len() - 1).expect("calls are bounded")
-        });
+        let index = self
+            .spare
+            .pop()
+            .or_else(|| self.free.pop())
+            .unwrap_or_else(|| {
+                self.traces.push(CallTrace::default());
+                self.index_octets += size_of::<CallTrace>();
+                u32::try_from(self.traces.len() - 1).expect("calls are bounded")
+            });
         let call_id: Arc<[u8]> = call_id.into();
         let trace = &mut self.traces[index as usize];
         let before = trace.size();
@@ -244,7 +250,7 @@ impl Store {
 
     /// Drops one trace other than `spared`. Messages outside calls go first if they exceed their share, then ended
     /// calls, and live calls last.
-    fn forget_one(&mut self, spared: Option<u32>, clear: impl FnOnce(&mut CallTrace, &mut Arena)) {
+    fn forget_one(&mut self, spared: Option<u32>) {
         let is_call = !self.exceeds_share_of_others() && !self.calls.is_empty();
         for skipped in 0..=MAX_SKIPPED {
             let Some(trace_ref) = self.pop_oldest(is_call) else {
@@ -261,12 +267,17 @@ impl Store {
             }
             self.by_call_id.remove(&trace.call_id);
             let before = Usage::of(trace);
-            clear(trace, &mut self.arena);
+            if self.spare.len() < MAX_SPARE {
+                trace.reset(Arc::default(), &mut self.arena);
+                self.spare.push(trace_ref.trace);
+            } else {
+                trace.release(&mut self.arena);
+                self.free.push(trace_ref.trace);
+            }
             self.index_octets = self.index_octets + trace.size() - before.index;
             if !is_call {
                 self.usage_of_others.subtract(before);
             }
-            self.free.push(trace_ref.trace);
             return;
         }
     }

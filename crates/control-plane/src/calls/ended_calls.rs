@@ -9,13 +9,13 @@ const TEXT_OCTETS_PER_CALL: usize = 256;
 
 /// A ring of the last ended calls.
 ///
-/// The memory is allocated and touched at the start, so that the node's memory use does not grow with the number of
-/// records, and no record keeps an otherwise empty page in use.
+/// The memory is reserved at the start, so that no record keeps an otherwise empty page in use. The kernel provides its
+/// pages as they are written.
 pub(super) struct EndedCalls {
     /// The ring. The latest call is before `next`.
-    calls: Box<[Option<CompactRecord>]>,
+    calls: Vec<Option<CompactRecord>>,
+    most: usize,
     next: usize,
-    len: usize,
     texts: Texts,
 }
 
@@ -23,23 +23,25 @@ impl EndedCalls {
     /// Makes a ring for `most` calls.
     pub(super) fn new(most: usize) -> Self {
         Self {
-            calls: std::iter::repeat_with(|| None).take(most).collect(),
+            calls: Vec::with_capacity(most),
+            most,
             next: 0,
-            len: 0,
             texts: Texts::new(most * TEXT_OCTETS_PER_CALL),
         }
     }
 
     /// Adds a call, and returns the one that it displaces.
     pub(super) fn push(&mut self, record: &CallRecord) -> Option<CompactRecord> {
+        if self.calls.len() < self.most {
+            self.calls.push(None);
+        }
         let slot = self.calls.get_mut(self.next)?;
         let forgotten = slot.take();
         if let Some(range) = forgotten.as_ref().and_then(CompactRecord::range) {
             self.texts.take(range);
         }
         *slot = Some(CompactRecord::new(record, &mut self.texts));
-        self.next = (self.next + 1) % self.calls.len();
-        self.len += usize::from(forgotten.is_none());
+        self.next = (self.next + 1) % self.most;
         forgotten
     }
 

@@ -1,6 +1,8 @@
-/// A ring buffer of texts, removed in the order in which they were added. The memory is allocated and touched once.
+/// A ring buffer of texts, removed in the order in which they were added. The memory is reserved once.
 pub(super) struct Texts {
-    octets: Box<[u8]>,
+    /// Grows up to `size`.
+    octets: Vec<u8>,
+    size: usize,
     /// The start of the oldest text and the end of the latest, counted in octets since the first text ever.
     begin: usize,
     end: usize,
@@ -16,8 +18,8 @@ pub(super) struct TextRange {
 impl Texts {
     pub(super) fn new(octets: usize) -> Self {
         Self {
-            // Zeroed memory would not be touched by the allocation.
-            octets: std::iter::repeat_n(b' ', octets).collect(),
+            octets: Vec::with_capacity(octets),
+            size: octets,
             begin: 0,
             end: 0,
         }
@@ -25,7 +27,7 @@ impl Texts {
 
     /// Adds the pieces as one text; `None` if there is no room.
     pub(super) fn put(&mut self, pieces: &[&str]) -> Option<TextRange> {
-        let size = self.octets.len();
+        let size = self.size;
         let length = pieces.iter().map(|piece| piece.len()).sum();
         let until_edge = size - self.end.checked_rem(size)?;
         // A text must be contiguous, so the rest of the buffer is skipped if it is too short.
@@ -35,6 +37,7 @@ impl Texts {
             return None;
         }
         let mut at = begin % size;
+        self.octets.resize(self.octets.len().max(at + length), 0);
         for piece in pieces {
             self.octets[at..at + piece.len()].copy_from_slice(piece.as_bytes());
             at += piece.len();
@@ -49,7 +52,7 @@ impl Texts {
     }
 
     pub(super) fn get(&self, range: TextRange) -> &str {
-        let at = range.begin.checked_rem(self.octets.len()).unwrap_or(0);
+        let at = range.begin.checked_rem(self.size).unwrap_or(0);
         let octets = &self.octets[at..at + range.length];
         std::str::from_utf8(octets).expect("texts are put whole")
     }
