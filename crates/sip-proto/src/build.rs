@@ -86,10 +86,11 @@ pub(crate) struct Builder {
 const TYPICAL_OCTETS: usize = 640;
 
 impl Builder {
-    pub(crate) fn status(status: u16, reason: &str) -> Self {
-        let mut octets = Vec::with_capacity(TYPICAL_OCTETS);
+    /// Begins a response in a buffer that [`Self::finish_with_buffer`] returns.
+    pub(crate) fn status(mut octets: Vec<u8>, status: u16, reason: &str) -> Self {
+        octets.clear();
         octets.extend_from_slice(b"SIP/2.0 ");
-        push_display(&mut octets, status);
+        push_number(&mut octets, status);
         octets.push(b' ');
         octets.extend(reason.bytes().filter(|octet| !octet.is_ascii_control()));
         octets.extend_from_slice(b"\r\n");
@@ -110,8 +111,8 @@ impl Builder {
     /// control characters (RFC 3261 §25.1, `quoted-pair`).
     pub(crate) fn header(&mut self, name: &str, value: impl AsRef<[u8]>) {
         let value = value.as_ref();
-        let is_one_line = !value.iter().any(|octet| matches!(octet, b'\r' | b'\n'));
-        if is_one_line && check_header(name, "").is_ok() {
+        let is_one_line = memchr::memchr2(b'\r', b'\n', value).is_none();
+        if is_one_line && !name.is_empty() && name.bytes().all(is_token) {
             self.raw_header(name, value);
         }
     }
@@ -119,27 +120,37 @@ impl Builder {
     /// Copies a value. Line ends, which a malformed request may contain, become spaces, so that the response is
     /// well-formed.
     pub(crate) fn raw_header(&mut self, name: &str, value: &[u8]) {
+        self.joined_header(name, &[value]);
+    }
+
+    /// [`Self::raw_header`] for a value in pieces.
+    pub(crate) fn joined_header(&mut self, name: &str, pieces: &[&[u8]]) {
         self.octets.extend_from_slice(name.as_bytes());
         self.octets.extend_from_slice(b": ");
         let from = self.octets.len();
-        self.octets.extend_from_slice(value);
-        // A request with a stray NUL is refused, and the response copies its fields.
-        let has_stray_nul = has_stray_nul(value);
-        let is_stray =
-            |octet: &u8| matches!(octet, b'\r' | b'\n') || (has_stray_nul && *octet == 0);
-        let copied = self.octets[from..].iter_mut();
-        copied
-            .filter(|octet| is_stray(octet))
-            .for_each(|octet| *octet = b' ');
+        for piece in pieces {
+            self.octets.extend_from_slice(piece);
+        }
+        let value = &mut self.octets[from..];
+        if memchr::memchr3(b'\r', b'\n', 0, value).is_some() {
+            // A request with a stray NUL is refused, and the response copies its fields.
+            let has_stray_nul = has_stray_nul(value);
+            let is_stray =
+                |octet: &u8| matches!(octet, b'\r' | b'\n') || (has_stray_nul && *octet == 0);
+            value
+                .iter_mut()
+                .filter(|octet| is_stray(octet))
+                .for_each(|octet| *octet = b' ');
+        }
         self.octets.extend_from_slice(b"\r\n");
     }
 
     /// Copies all Vias of a request. The topmost one gets `received` and `rport` (RFC 3261 §18.2.1, RFC 3581 §4).
     pub(crate) fn vias(&mut self, request: &Message, source: SocketAddr) {
-        if request.top_via().is_err() {
+        let Ok(top) = request.top_via() else {
             // The request is refused for this Via. Its sender may still recognise a verbatim copy.
             return self.copy_all(request, HeaderName::Via);
-        }
+        };
         let mut is_top = true;
         for line in request.headers(HeaderName::Via) {
             if !is_top {
@@ -149,7 +160,7 @@ impl Builder {
             is_top = false;
             for (index, value) in list(line).enumerate() {
                 if index == 0 {
-                    self.top_via(value, source);
+                    self.top_via(&top, source);
                 } else {
                     self.raw_header("Via", value);
                 }
@@ -157,10 +168,8 @@ impl Builder {
         }
     }
 
-    fn top_via(&mut self, value: &[u8], source: SocketAddr) {
-        let Ok(via) = Via::parse(value) else {
-            return self.raw_header("Via", value);
-        };
+    fn top_via(&mut self, via: &Via<'_>, source: SocketAddr) {
+        let value = via.text;
         let ip = source.ip().to_canonical();
         let asked = via.rport() == Rport::Requested;
         let matches_source = via.ip().is_some_and(|sent_by| sent_by.to_canonical() == ip);
@@ -205,18 +214,27 @@ impl Builder {
         }
     }
 
-    pub(crate) fn finish(mut self, body: Option<(&str, &[u8])>) -> Bytes {
+    pub(crate) fn finish(self, body: Option<(&str, &[u8])>) -> Bytes {
+        self.finish_with_buffer(body).0
+    }
+
+    /// Returns the message, and the buffer for the next one.
+    pub(crate) fn finish_with_buffer(mut self, body: Option<(&str, &[u8])>) -> (Bytes, Vec<u8>) {
         let (content_type, body) = body.unwrap_or(("", b""));
         if !body.is_empty() {
             self.header("Content-Type", content_type);
         }
         self.octets.extend_from_slice(b"Content-Length: ");
-        push_display(&mut self.octets, body.len());
+        push_number(&mut self.octets, body.len());
         self.octets.extend_from_slice(b"\r\n\r\n");
         self.octets.extend_from_slice(body);
-        // The message may be kept for 32 s to be retransmitted: release the spare capacity.
-        Bytes::from(self.octets.into_boxed_slice())
+        // The message may be kept for 32 s to be retransmitted, so it gets no spare capacity.
+        (Bytes::copy_from_slice(&self.octets), self.octets)
     }
+}
+
+fn push_number(octets: &mut Vec<u8>, number: impl itoa::Integer) {
+    octets.extend_from_slice(itoa::Buffer::new().format(number).as_bytes());
 }
 
 fn push_display(octets: &mut Vec<u8>, value: impl fmt::Display) {

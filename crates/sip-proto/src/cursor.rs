@@ -53,11 +53,13 @@ impl<'a> Cursor<'a> {
     }
 
     pub(crate) fn take_while(&mut self, fits: impl Fn(u8) -> bool) -> &'a [u8] {
-        let start = self.at;
-        while self.peek().is_some_and(&fits) {
-            self.at += 1;
-        }
-        &self.text[start..self.at]
+        let rest = self.rest();
+        let length = rest
+            .iter()
+            .position(|octet| !fits(*octet))
+            .unwrap_or(rest.len());
+        self.at += length;
+        &rest[..length]
     }
 
     pub(crate) fn token(&mut self) -> Result<&'a [u8], HeaderError> {
@@ -98,22 +100,33 @@ pub(crate) fn is_token(octet: u8) -> bool {
     TOKEN[usize::from(octet)]
 }
 
-/// A table, because nearly every octet of a message is checked: a lookup takes a third of the time of comparisons.
-static TOKEN: [bool; 256] = {
+static TOKEN: [bool; 256] = alphanumeric_and(b"-.!%*_+`'~");
+
+/// The octets that end the value of a parameter without quotes.
+static VALUE_END: [bool; 256] = class(b" \t;,\"<>");
+
+/// A class of octets as a table. Nearly every octet of a message is checked, and a lookup takes a third of the time of
+/// comparisons.
+pub(crate) const fn class(members: &[u8]) -> [bool; 256] {
     let mut table = [false; 256];
-    let mut octet = 0;
-    while octet < 256 {
-        table[octet] = (octet as u8).is_ascii_alphanumeric();
-        octet += 1;
-    }
-    let others = b"-.!%*_+`'~";
     let mut index = 0;
-    while index < others.len() {
-        table[others[index] as usize] = true;
+    while index < members.len() {
+        table[members[index] as usize] = true;
         index += 1;
     }
     table
-};
+}
+
+/// A [`class`] with all letters and digits.
+pub(crate) const fn alphanumeric_and(others: &[u8]) -> [bool; 256] {
+    let mut table = class(others);
+    let mut octet = 0;
+    while octet < 256 {
+        table[octet] |= (octet as u8).is_ascii_alphanumeric();
+        octet += 1;
+    }
+    table
+}
 
 pub(crate) fn trim(text: &[u8]) -> &[u8] {
     let text = text.trim_ascii_start();
@@ -204,18 +217,20 @@ pub(crate) struct Params<'a>(pub(crate) &'a [u8]);
 impl<'a> Params<'a> {
     /// Parses the rest of a value as parameters. Empty parameters (`;;`) are skipped.
     pub(crate) fn parse(cursor: &mut Cursor<'a>) -> Result<Self, HeaderError> {
+        Self::parse_each(cursor, |_| {})
+    }
+
+    /// Like [`Self::parse`], and passes each parameter to `visit`: `None` for an empty one.
+    pub(crate) fn parse_each(
+        cursor: &mut Cursor<'a>,
+        mut visit: impl FnMut(Option<Parameter<'a>>),
+    ) -> Result<Self, HeaderError> {
         cursor.skip_space();
         let all = cursor.rest();
         while !cursor.is_at_end() {
-            Self::one(cursor)?;
+            visit(Self::one(cursor)?);
         }
         Ok(Self(all))
-    }
-
-    /// Whether there is an empty parameter (`;;`).
-    pub(crate) fn has_empty(&self) -> bool {
-        let mut parameters = split_unquoted(self.0, b';').skip(1);
-        parameters.any(|parameter| trim(parameter).is_empty())
     }
 
     pub(crate) fn get(&self, name: &[u8]) -> Option<Option<&'a [u8]>> {
@@ -250,7 +265,7 @@ impl<'a> Params<'a> {
                 cursor.quoted()?
             } else {
                 // Accept IPv6 references and other values that phones fail to quote.
-                cursor.take_while(|octet| !b" \t;,\"<>".contains(&octet))
+                cursor.take_while(|octet| !VALUE_END[usize::from(octet)])
             };
             Some(value)
         } else {

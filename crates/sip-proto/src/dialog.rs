@@ -81,7 +81,7 @@ impl Dialog {
             call_id: invite.call_id()?.into(),
             local_tag: local_tag.as_bytes().into(),
             remote_tag: from.tag().unwrap_or_default().into(),
-            local: with_tag(to, local_tag).into(),
+            local: with_tag(to, local_tag).concat().into(),
             remote: invite.header(HeaderName::From).unwrap_or_default().into(),
             remote_target: target.as_target().into(),
             route_set: routes(invite),
@@ -182,15 +182,12 @@ impl Dialog {
     /// Whether a request has the Call-ID and tags of this dialog.
     #[must_use]
     pub fn is_named_by(&self, request: &Message) -> bool {
-        let tag = |value: Result<NameAddr<'_>, HeaderError>| {
-            value
-                .ok()
-                .and_then(|value| value.tag().map(<[u8]>::to_vec))
-                .unwrap_or_default()
+        let has_tag = |value: Result<NameAddr<'_>, HeaderError>, tag: &[u8]| {
+            value.ok().and_then(|value| value.tag()).unwrap_or_default() == tag
         };
         request.call_id().is_ok_and(|id| *id == *self.call_id)
-            && *tag(request.to()) == *self.local_tag
-            && *tag(request.from()) == *self.remote_tag
+            && has_tag(request.to(), &self.local_tag)
+            && has_tag(request.from(), &self.remote_tag)
     }
 
     /// Checks a request from the peer, and records its CSeq number (RFC 3261 §12.2.2).
@@ -228,12 +225,15 @@ impl Dialog {
     /// The host names in the peer's Contact and the route set, with their ports.
     pub fn host_names(&self) -> Vec<(String, Option<u16>)> {
         let routes = self.route_set.iter().map(|route| route_uri(route));
-        let uris = std::iter::once(self.remote_target.to_vec()).chain(routes);
-        let host = |uri: Vec<u8>| {
-            let uri = Uri::parse(&uri).ok().filter(|uri| uri.ip().is_none())?;
+
+        let host = |uri: &[u8]| {
+            let uri = Uri::parse(uri).ok().filter(|uri| uri.ip().is_none())?;
             Some((String::from_utf8_lossy(uri.host()).into_owned(), uri.port()))
         };
-        let mut hosts: Vec<_> = uris.filter_map(host).collect();
+        let mut hosts: Vec<_> = host(&self.remote_target)
+            .into_iter()
+            .chain(routes.filter_map(|uri| host(&uri)))
+            .collect();
         hosts.dedup();
         hosts
     }
@@ -378,11 +378,11 @@ fn is_secure(invite: &Message, flow: Flow) -> bool {
     let named = |value: Result<NameAddr<'_>, HeaderError>| {
         value.is_ok_and(|value| is_sips(value.uri().as_target()))
     };
-    let last_hop = match invite.list(HeaderName::RecordRoute).next() {
+    let last_hop = || match invite.list(HeaderName::RecordRoute).next() {
         Some(route) => named(NameAddr::parse(route)),
         None => invite.contact().is_some_and(named),
     };
-    flow.transport == Transport::Tls && (is_sips(invite.request_uri()) || last_hop)
+    flow.transport == Transport::Tls && (is_sips(invite.request_uri()) || last_hop())
 }
 
 pub(crate) fn is_sips(uri: &[u8]) -> bool {
@@ -402,8 +402,11 @@ fn routes(message: &Message) -> Vec<Box<[u8]>> {
 /// The addresses of all hops of a request, both as they name themselves and as the next hop saw them. A caller behind a
 /// proxy without Record-Route sends its later requests directly.
 fn via_addresses(request: &Message) -> Vec<IpAddr> {
-    let vias = request.list(HeaderName::Via).take(MAX_VIAS);
-    let vias = vias.filter_map(|value| Via::parse(value).ok());
+    let vias = request.list(HeaderName::Via).take(MAX_VIAS).skip(1);
+    let vias = request
+        .top_via()
+        .into_iter()
+        .chain(vias.filter_map(|value| Via::parse(value).ok()));
     let addresses = vias.flat_map(|via| [via.ip(), via.received()]);
     addresses.flatten().map(|ip| ip.to_canonical()).collect()
 }

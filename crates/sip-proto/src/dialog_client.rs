@@ -46,7 +46,6 @@ struct Open {
 
 /// The outcome of a request.
 #[derive(Debug)]
-#[expect(clippy::large_enum_variant, reason = "consumed where it is made")]
 pub enum RequestOutcome {
     /// The final response. 481 and 408 mean that the dialog is gone (RFC 3261 §12.2.1.2). 491 means that both sides
     /// sent a request at the same time: see [`glare_wait`].

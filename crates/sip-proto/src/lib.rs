@@ -18,6 +18,7 @@ mod dtmf_info;
 mod endpoint;
 mod flow;
 mod header_name;
+mod headers;
 mod host_name;
 mod invitation;
 mod limits;

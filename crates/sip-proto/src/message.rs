@@ -1,14 +1,13 @@
 use std::fmt;
+use std::sync::Arc;
 
 use bytes::Bytes;
-use smallvec::SmallVec;
 
 use crate::cursor::{HeaderError, list, number, trim};
+use crate::headers::{Headers, Parsed};
+use crate::name_addr::NameAddrParts;
 use crate::scan::{Span, Start, scan};
 use crate::{CSeq, HeaderName, Limits, Malformed, MalformedKind, Method, NameAddr, Via};
-
-/// Header lines that are stored without a heap allocation.
-pub(crate) const INLINE_HEADERS: usize = 20;
 
 /// A SIP message: a buffer and the positions of its parts. Cheap to clone.
 ///
@@ -17,18 +16,10 @@ pub(crate) const INLINE_HEADERS: usize = 20;
 pub struct Message {
     pub(crate) bytes: Bytes,
     pub(crate) start: Start,
-    pub(crate) headers: SmallVec<[Header; INLINE_HEADERS]>,
+    pub(crate) headers: Arc<Headers>,
     pub(crate) body: Span,
     /// The syntax error in the start line or line ends that was tolerated.
     pub(crate) repaired: Option<&'static str>,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Header {
-    pub(crate) name: HeaderName,
-    /// The field name as written.
-    pub(crate) text: Span,
-    pub(crate) value: Span,
 }
 
 impl Message {
@@ -37,12 +28,8 @@ impl Message {
     ///
     /// # Errors
     /// [`Malformed`], with the readable part of the message.
-    #[expect(
-        clippy::needless_pass_by_value,
-        reason = "the message keeps the octets"
-    )]
     pub fn parse(datagram: Bytes, limits: &Limits) -> Result<Self, Malformed> {
-        let (mut message, fault) = scan(&datagram, limits)?;
+        let (mut message, fault) = scan(datagram, limits)?;
         let available = message.body.length();
         let declared = match message.content_length() {
             Ok(length) => length.unwrap_or(available),
@@ -125,15 +112,13 @@ impl Message {
 
     /// The values of all lines of a field, as written and in order.
     pub fn headers(&self, name: HeaderName) -> impl Iterator<Item = &[u8]> {
-        self.headers
-            .iter()
-            .filter(move |header| header.name == name)
-            .map(|header| header.value.of(&self.bytes))
+        self.headers.values(name).map(|value| value.of(&self.bytes))
     }
 
     /// The names and values of all header lines, as written.
     pub fn all_headers(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         self.headers
+            .lines()
             .iter()
             .map(|header| (header.text.of(&self.bytes), header.value.of(&self.bytes)))
     }
@@ -141,9 +126,13 @@ impl Message {
     /// The first value of the field with this name, ignoring case.
     #[must_use]
     pub fn header_by_text(&self, name: &[u8]) -> Option<&[u8]> {
-        self.all_headers()
-            .find(|(other, _)| other.eq_ignore_ascii_case(name))
-            .map(|(_, value)| value)
+        let mut lines = self
+            .headers
+            .lines()
+            .iter()
+            .filter(|line| line.text.length() == name.len());
+        let found = lines.find(|line| line.text.of(&self.bytes).eq_ignore_ascii_case(name))?;
+        Some(found.value.of(&self.bytes))
     }
 
     /// The elements of a list field, across all its lines.
@@ -168,33 +157,39 @@ impl Message {
     ///
     /// # Errors
     /// [`HeaderError`] if the field is missing or malformed. The same applies to the accessors below.
+    #[inline]
     pub fn top_via(&self) -> Result<Via<'_>, HeaderError> {
-        let value = self
-            .header(HeaderName::Via)
-            .and_then(|line| list(line).next());
-        Via::parse(value.ok_or(HeaderError("Via is missing"))?)
+        let (span, parts) = self.headers.top_via?;
+        let text = span.of(&self.bytes);
+        Ok(Via { text, parts })
     }
 
     /// From.
     ///
     /// # Errors
     /// See [`Self::top_via`].
+    #[inline]
     pub fn from(&self) -> Result<NameAddr<'_>, HeaderError> {
-        NameAddr::parse(
-            self.header(HeaderName::From)
-                .ok_or(HeaderError("From is missing"))?,
-        )
+        self.address(&self.headers.from)
     }
 
     /// To.
     ///
     /// # Errors
     /// See [`Self::top_via`].
+    #[inline]
     pub fn to(&self) -> Result<NameAddr<'_>, HeaderError> {
-        NameAddr::parse(
-            self.header(HeaderName::To)
-                .ok_or(HeaderError("To is missing"))?,
-        )
+        self.address(&self.headers.to)
+    }
+
+    #[inline]
+    pub(crate) fn address(
+        &self,
+        parsed: &Parsed<NameAddrParts>,
+    ) -> Result<NameAddr<'_>, HeaderError> {
+        let (span, parts) = (*parsed)?;
+        let text = span.of(&self.bytes);
+        Ok(NameAddr { text, parts })
     }
 
     /// Call-ID.
@@ -214,18 +209,20 @@ impl Message {
     /// # Errors
     /// See [`Self::top_via`].
     pub fn cseq(&self) -> Result<CSeq<'_>, HeaderError> {
-        CSeq::parse(
-            self.header(HeaderName::CSeq)
-                .ok_or(HeaderError("CSeq is missing"))?,
-        )
+        let (method, sequence) = self.headers.cseq?;
+        let method = Method::of(method.of(&self.bytes));
+        Ok(CSeq { sequence, method })
     }
 
     /// The first valid Contact, or the error of the first one if all are malformed. `None` without Contact.
     #[must_use]
     pub fn contact(&self) -> Option<Result<NameAddr<'_>, HeaderError>> {
-        let mut contacts = self.list(HeaderName::Contact).map(NameAddr::parse);
-        let first = contacts.next()?;
-        Some(first.or_else(|error| contacts.find_map(Result::ok).ok_or(error)))
+        let first = self.address(self.headers.contact.as_ref()?);
+        let valid = || {
+            self.list(HeaderName::Contact)
+                .find_map(|value| NameAddr::parse(value).ok())
+        };
+        Some(first.or_else(|error| valid().ok_or(error)))
     }
 
     /// Max-Forwards; the lowest value if the field is repeated. `None` if it is missing.

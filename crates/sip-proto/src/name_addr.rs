@@ -2,13 +2,27 @@ use std::borrow::Cow;
 
 use crate::Uri;
 use crate::cursor::{Cursor, HeaderError, Params, is_token, trim};
+use crate::scan::Span;
+use crate::uri::UriParts;
 
 /// The value of From, To, Contact, Route or Record-Route (RFC 3261 §20.10).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct NameAddr<'a> {
-    display: &'a [u8],
-    uri: Uri<'a>,
-    params: Params<'a>,
+    pub(crate) text: &'a [u8],
+    pub(crate) parts: NameAddrParts,
+}
+
+/// Positions in the value of an address.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct NameAddrParts {
+    display: Span,
+    uri: Span,
+    uri_parts: UriParts,
+    params: Span,
+    /// The value of the first `tag` parameter.
+    tag: Option<Span>,
+    /// The number of `tag` parameters.
+    pub(crate) tags: u8,
     is_repaired: bool,
 }
 
@@ -28,7 +42,7 @@ impl<'a> NameAddr<'a> {
                 .until(b'>')
                 .ok_or(HeaderError("a < has no matching >"))?,
             None => {
-                let uri = cursor.take_while(|octet| !b"; \t".contains(&octet));
+                let uri = cursor.take_while(|octet| !matches!(octet, b';' | b' ' | b'\t'));
                 if uri.contains(&b'?') || uri.contains(&b',') {
                     return Err(HeaderError("a URI with ? or , must be enclosed in <>"));
                 }
@@ -36,16 +50,27 @@ impl<'a> NameAddr<'a> {
             }
         };
         let uri = Uri::parse(trim(written))?;
-        let params = Params::parse(&mut cursor)?;
+        let (mut tag, mut tags, mut has_empty) = (None, 0_u8, false);
+        let params = Params::parse_each(&mut cursor, |parameter| match parameter {
+            Some((name, value)) if name.eq_ignore_ascii_case(b"tag") => {
+                tag.get_or_insert(value);
+                tags = tags.saturating_add(1);
+            }
+            Some(_) => {}
+            None => has_empty = true,
+        })?;
         let display = display.unwrap_or_default();
-        Ok(Self {
-            display: display.text,
-            uri,
-            params,
-            is_repaired: display.is_repaired
-                || written.len() > uri.raw().len()
-                || params.has_empty(),
-        })
+        let span = |part| Span::within(text, part);
+        let parts = NameAddrParts {
+            display: span(display.text),
+            uri: span(uri.raw),
+            uri_parts: uri.parts,
+            params: span(params.0),
+            tag: tag.flatten().map(span),
+            tags,
+            is_repaired: display.is_repaired || written.len() > uri.raw.len() || has_empty,
+        };
+        Ok(Self { text, parts })
     }
 
     /// Parses the values of one line of a list field.
@@ -56,14 +81,14 @@ impl<'a> NameAddr<'a> {
     /// The display name as written, with its quotes; empty if there is none.
     #[must_use]
     pub fn display(&self) -> &'a [u8] {
-        self.display
+        self.parts.display.of(self.text)
     }
 
     /// The display name without quotes and escapes.
     #[must_use]
     pub fn display_text(&self) -> Cow<'a, str> {
         let inner = self
-            .display
+            .display()
             .strip_prefix(b"\"")
             .and_then(|rest| rest.strip_suffix(b"\""));
         match inner {
@@ -79,45 +104,50 @@ impl<'a> NameAddr<'a> {
                 Cow::Owned(String::from_utf8_lossy(&octets).into_owned())
             }
             Some(inner) => String::from_utf8_lossy(inner),
-            None => String::from_utf8_lossy(self.display),
+            None => String::from_utf8_lossy(self.display()),
         }
     }
 
     #[must_use]
+    #[inline]
     pub fn uri(&self) -> Uri<'a> {
-        self.uri
+        Uri {
+            raw: self.parts.uri.of(self.text),
+            parts: self.parts.uri_parts,
+        }
     }
 
     /// The `tag` parameter.
     #[must_use]
+    #[inline]
     pub fn tag(&self) -> Option<&'a [u8]> {
-        self.param(b"tag").flatten()
+        self.parts.tag.map(|tag| tag.of(self.text))
     }
 
     /// Whether a syntax error was tolerated.
     pub(crate) fn is_repaired(&self) -> bool {
-        self.is_repaired
+        self.parts.is_repaired
     }
 
     /// The parameters, starting at the first `;`.
     pub(crate) fn params(&self) -> Params<'a> {
-        self.params
+        Params(self.parts.params.of(self.text))
     }
 
     /// A parameter. The outer `None` means that it is missing, the inner one that it has no value.
     #[must_use]
     pub fn param(&self, name: &[u8]) -> Option<Option<&'a [u8]>> {
-        self.params.get(name)
+        self.params().get(name)
     }
 }
 
-/// Appends a tag to a From or To value. Removes trailing semicolons, which some senders leave, as they would form an
+/// The pieces of From or To with a tag. Removes trailing semicolons, which some senders leave, as they would form an
 /// empty parameter.
-pub(crate) fn with_tag(address: &[u8], tag: &str) -> Vec<u8> {
+pub(crate) fn with_tag<'a>(address: &'a [u8], tag: &'a str) -> [&'a [u8]; 3] {
     let is_end = |octet: &u8| matches!(octet, b';' | b' ' | b'\t');
     let length = address.iter().rposition(|octet| !is_end(octet));
     let address = &address[..length.map_or(0, |last| last + 1)];
-    [address, b";tag=", tag.as_bytes()].concat()
+    [address, b";tag=", tag.as_bytes()]
 }
 
 /// The display name: the text before `<`.

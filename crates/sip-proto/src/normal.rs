@@ -51,7 +51,7 @@ impl HeaderField<'_> {
 impl Message {
     /// The header fields in order. A line with several Vias, Contacts or routes gives one field for each.
     pub fn fields(&self) -> impl Iterator<Item = HeaderField<'_>> {
-        self.headers.iter().flat_map(|header| {
+        self.headers.lines().iter().flat_map(|header| {
             let text = header.text.of(&self.bytes);
             let value = header.value.of(&self.bytes);
             let name = match (header.name, text) {

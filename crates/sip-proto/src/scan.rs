@@ -1,12 +1,13 @@
-use bytes::{Bytes, BytesMut};
-use smallvec::SmallVec;
+use std::sync::Arc;
+
+use bytes::{Buf as _, Bytes, BytesMut};
 
 use crate::cursor::{is_token, number, trim};
-use crate::message::Header;
+use crate::headers::{Header, Headers};
 use crate::{HeaderName, Limits, Malformed, MalformedKind, Message};
 
 /// The position of a part of a message. 32 bits suffice, as [`Limits`] keep messages below 4 GiB.
-#[derive(Clone, Copy, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(crate) struct Span {
     start: u32,
     end: u32,
@@ -21,12 +22,17 @@ impl Span {
         }
     }
 
-    /// The span of a slice of `whole`.
-    fn within(whole: &[u8], part: &[u8]) -> Self {
+    /// The span of a slice of `whole`, or of any empty slice.
+    #[inline]
+    pub(crate) fn within(whole: &[u8], part: &[u8]) -> Self {
+        if part.is_empty() {
+            return Self::default();
+        }
         let start = part.as_ptr().addr() - whole.as_ptr().addr();
         Self::new(start, start + part.len())
     }
 
+    #[inline]
     pub(crate) fn of(self, whole: &[u8]) -> &[u8] {
         &whole[self.start as usize..self.end as usize]
     }
@@ -54,7 +60,7 @@ pub(crate) type Fault = Option<(MalformedKind, &'static str)>;
 /// Finds the parts of a message. The body extends to the end of the octets.
 ///
 /// Datagrams and streams share this scanner, so that they agree about where a message ends.
-pub(crate) fn scan(octets: &Bytes, limits: &Limits) -> Result<(Message, Fault), Malformed> {
+pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault), Malformed> {
     let unreadable = |kind, reason| Malformed {
         kind,
         reason,
@@ -64,7 +70,7 @@ pub(crate) fn scan(octets: &Bytes, limits: &Limits) -> Result<(Message, Fault), 
         .iter()
         .take_while(|octet| matches!(octet, b'\r' | b'\n'))
         .count();
-    let octets = octets.slice(begin..);
+    octets.advance(begin);
     if octets.is_empty() {
         return Err(unreadable(MalformedKind::Empty, "Empty"));
     }
@@ -82,14 +88,16 @@ pub(crate) fn scan(octets: &Bytes, limits: &Limits) -> Result<(Message, Fault), 
     let (first, rest) = line(&octets[..head.end]);
     let first =
         StartLine::read(&octets, first).map_err(|(kind, reason)| unreadable(kind, reason))?;
+    let (mut headers, mut repaired) = (Headers::default(), first.repaired);
+    let broken = read_lines(&octets, rest, limits, &mut headers, &mut repaired);
+    headers.parse_values(&octets);
     let mut message = Message {
-        bytes: octets.clone(),
         start: first.start,
-        headers: SmallVec::new(),
+        headers: Arc::new(headers),
         body: Span::new(head.end, octets.len()),
-        repaired: first.repaired,
+        bytes: octets,
+        repaired,
     };
-    let broken = message.read_lines(rest, limits);
     let mut fault = first.fault.or(misfolded).or(broken).or(stray);
     if found.is_none() {
         fault = fault.or(message.end_header());
@@ -100,35 +108,41 @@ pub(crate) fn scan(octets: &Bytes, limits: &Limits) -> Result<(Message, Fault), 
     Ok((message, fault))
 }
 
-impl Message {
-    /// Parses the header lines.
-    fn read_lines(&mut self, mut rest: &[u8], limits: &Limits) -> Fault {
-        let mut fault = None;
-        while !rest.is_empty() {
-            let (text, after) = line(rest);
-            rest = after;
-            if text.is_empty() {
-                continue;
-            }
-            match header_line(&self.bytes, text) {
-                Some(header) if self.headers.len() < limits.header_lines => {
-                    self.headers.push(header);
-                }
-                Some(_) => {
-                    fault = fault.or(Some((MalformedKind::HeaderTooLarge, "Too Many Headers")));
-                }
-                None if names_known_field(text) => {
-                    fault = fault.or(Some((
-                        MalformedKind::HeaderLine,
-                        "A header line is malformed",
-                    )));
-                }
-                None => self.repaired = Some("a line of the header is not a header field"),
-            }
+/// Parses the header lines in `rest`, a part of `whole`.
+fn read_lines(
+    whole: &[u8],
+    mut rest: &[u8],
+    limits: &Limits,
+    headers: &mut Headers,
+    repaired: &mut Option<&'static str>,
+) -> Fault {
+    let mut fault = None;
+    while !rest.is_empty() {
+        let (text, after) = line(rest);
+        rest = after;
+        if text.is_empty() {
+            continue;
         }
-        fault
+        match header_line(whole, text) {
+            Some(header) if headers.lines().len() < limits.header_lines => {
+                headers.push(header);
+            }
+            Some(_) => {
+                fault = fault.or(Some((MalformedKind::HeaderTooLarge, "Too Many Headers")));
+            }
+            None if names_known_field(text) => {
+                fault = fault.or(Some((
+                    MalformedKind::HeaderLine,
+                    "A header line is malformed",
+                )));
+            }
+            None => *repaired = Some("a line of the header is not a header field"),
+        }
     }
+    fault
+}
 
+impl Message {
     /// Checks a header without an empty line after it. The end of a datagram may end the header, unless the datagram
     /// was truncated.
     fn end_header(&mut self) -> Fault {
@@ -208,6 +222,9 @@ fn unfold(octets: &[u8], head_end: usize) -> (Bytes, Fault) {
 /// Finds octets that other parsers may treat as the end of a line or of the text. They would be copied into our
 /// responses.
 fn stray_octet(head: &[u8]) -> Fault {
+    if has_only_line_ends(head) {
+        return None;
+    }
     let reason = if has_stray_return(head) {
         "A CR has no LF"
     } else if has_stray_newline(head) {
@@ -218,6 +235,14 @@ fn stray_octet(head: &[u8]) -> Fault {
         return None;
     };
     Some((MalformedKind::HeaderLine, reason))
+}
+
+/// Whether there is no NUL, and CR and LF occur only as CRLF. Has no early exit, so that the compiler vectorises it.
+fn has_only_line_ends(head: &[u8]) -> bool {
+    let pairs = head.iter().zip(head.get(1..).unwrap_or_default());
+    let is_stray =
+        |(octet, next): (&u8, &u8)| (*octet == 0) | ((*octet == b'\r') != (*next == b'\n'));
+    head.ends_with(b"\n") && !pairs.fold(false, |found, pair| found | is_stray(pair))
 }
 
 fn has_stray_return(head: &[u8]) -> bool {
@@ -262,12 +287,9 @@ fn line(octets: &[u8]) -> (&[u8], &[u8]) {
 }
 
 fn header_line(whole: &[u8], text: &[u8]) -> Option<Header> {
-    let colon = memchr::memchr(b':', text)?;
-    let name = text[..colon].trim_ascii_end();
-    if name.is_empty() || !name.iter().all(|octet| is_token(*octet)) {
-        return None;
-    }
-    let value = trim(&text[colon + 1..]);
+    let length = text.iter().position(|octet| !is_token(*octet));
+    let (name, rest) = text.split_at(length.filter(|length| *length > 0)?);
+    let value = trim(rest.trim_ascii_start().strip_prefix(b":")?);
     Some(Header {
         name: HeaderName::of(name),
         text: Span::within(whole, name),
@@ -337,7 +359,7 @@ impl StartLine {
         Ok(Self {
             start: Start::Request {
                 method: Span::within(whole, method),
-                uri: span_or_empty(whole, uri),
+                uri: Span::within(whole, uri),
             },
             fault,
             repaired: is_repaired.then_some("the request line has extra spaces or brackets"),
@@ -354,14 +376,6 @@ fn target(written: &[u8]) -> &[u8] {
     inner.unwrap_or(uri)
 }
 
-fn span_or_empty(whole: &[u8], part: &[u8]) -> Span {
-    if part.is_empty() {
-        Span::default()
-    } else {
-        Span::within(whole, part)
-    }
-}
-
 fn status_line(whole: &[u8], text: &[u8]) -> Result<Start, StartFault> {
     let broken = (MalformedKind::StartLine, "The status line is malformed");
     let rest = text
@@ -375,6 +389,6 @@ fn status_line(whole: &[u8], text: &[u8]) -> Result<Start, StartFault> {
     let status = status
         .filter(|code| (100..700).contains(code))
         .ok_or(broken)?;
-    let reason = span_or_empty(whole, rest.get(end + 1..).unwrap_or_default());
+    let reason = Span::within(whole, rest.get(end + 1..).unwrap_or_default());
     Ok(Start::Response { status, reason })
 }

@@ -214,10 +214,19 @@ fn is_multipart(kind: &[u8]) -> bool {
 }
 
 /// The value without parameters and white space: `type / subtype` is valid.
-fn without_parameters(value: &[u8]) -> Vec<u8> {
-    let first = value.split(|octet| *octet == b';').next();
-    let first = first.unwrap_or_default().iter().copied();
-    first.filter(|octet| !octet.is_ascii_whitespace()).collect()
+fn without_parameters(value: &[u8]) -> Cow<'_, [u8]> {
+    let first = value
+        .split(|octet| *octet == b';')
+        .next()
+        .unwrap_or_default();
+    match first.iter().any(u8::is_ascii_whitespace) {
+        true => first
+            .iter()
+            .copied()
+            .filter(|octet| !octet.is_ascii_whitespace())
+            .collect(),
+        false => Cow::Borrowed(first),
+    }
 }
 
 /// The value of a parameter, without its quotes. Unquoted values may contain any character, as many senders do not

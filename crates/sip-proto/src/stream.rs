@@ -21,10 +21,6 @@ const PING: &[u8] = b"\r\n\r\n";
 
 /// The next element of a stream.
 #[derive(Debug)]
-#[expect(
-    clippy::large_enum_variant,
-    reason = "a frame is consumed where it is made"
-)]
 pub enum Framed {
     Message(Message),
     /// A double CRLF, to be answered with one CRLF (RFC 5626 §3.5.1).
@@ -84,7 +80,7 @@ impl StreamFramer {
             return Ok(None);
         };
         let header = Bytes::copy_from_slice(&self.buffer[..head.end]);
-        let (message, fault) = scan(&header, &self.limits)?;
+        let (message, fault) = scan(header, &self.limits)?;
         if let Some((kind, reason)) = fault {
             return Err(message.refused(kind, reason));
         }

@@ -3,21 +3,17 @@ use std::hash::Hash;
 
 use ahash::RandomState;
 
-/// The initial capacity, which is never released. Enough for the transactions of 100 calls a second, each of which is
-/// kept for about 32 s. Below that load, no message waits for a table to grow, and growth does not fragment the heap.
-const MIN_CAPACITY: usize = 7168;
+/// The capacity below which a table does not shrink.
+const MIN_CAPACITY: usize = 896;
 /// A table shrinks when fewer than one in this many slots is used.
-const SHRINK_RATIO: usize = 8;
+pub(crate) const SHRINK_RATIO: usize = 8;
 
 /// A hash map that releases memory after a load peak. Transactions come in thousands, and end half a minute later.
 pub(crate) struct Table<K, V>(HashMap<K, V, RandomState>);
 
 impl<K, V> Default for Table<K, V> {
     fn default() -> Self {
-        Self(HashMap::with_capacity_and_hasher(
-            MIN_CAPACITY,
-            RandomState::default(),
-        ))
+        Self(HashMap::default())
     }
 }
 

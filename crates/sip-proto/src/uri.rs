@@ -1,18 +1,29 @@
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv6Addr};
 
-use crate::cursor::{Cursor, HeaderError, Params, number};
+use crate::cursor::{Cursor, HeaderError, Params, alphanumeric_and, class, number};
+use crate::scan::Span;
+
+static HOST: [bool; 256] = alphanumeric_and(b"-._");
+/// Octets that no URI contains.
+static FOREIGN: [bool; 256] = class(b" \t\n\x0c\r<>\"\0");
 
 /// A URI and its parts (RFC 3261 §19.1). Escapes are not decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Uri<'a> {
-    raw: &'a [u8],
-    scheme: &'a [u8],
-    user: &'a [u8],
-    host: &'a [u8],
+    pub(crate) raw: &'a [u8],
+    pub(crate) parts: UriParts,
+}
+
+/// Positions in a URI.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) struct UriParts {
+    scheme: Span,
+    user: Span,
+    host: Span,
     port: Option<u16>,
-    params: &'a [u8],
-    headers: &'a [u8],
+    params: Span,
+    headers: Span,
 }
 
 impl<'a> Uri<'a> {
@@ -22,42 +33,42 @@ impl<'a> Uri<'a> {
     /// [`HeaderError`] if there is no scheme, or a `sip` URI has white space, an invalid host or a port above 65535.
     pub fn parse(raw: &'a [u8]) -> Result<Self, HeaderError> {
         let mut cursor = Cursor::new(raw);
-        let scheme = cursor
-            .until(b':')
-            .filter(|scheme| is_scheme(scheme))
-            .ok_or(HeaderError("a URI has no scheme"))?;
-        let is_foreign =
-            |octet: &u8| octet.is_ascii_whitespace() || matches!(*octet, b'<' | b'>' | b'"' | 0);
-        if raw.iter().any(is_foreign) {
+        let scheme = cursor.take_while(|octet| octet != b':');
+        if !cursor.take(b':') || !is_scheme(scheme) {
+            return Err(HeaderError("a URI has no scheme"));
+        }
+        if raw
+            .iter()
+            .fold(false, |found, octet| found | FOREIGN[usize::from(*octet)])
+        {
             return Err(HeaderError("a URI has white space or brackets"));
         }
-        let empty: &[u8] = b"";
-        let mut uri = Self {
-            raw,
-            scheme,
-            user: empty,
-            host: empty,
-            port: None,
-            params: empty,
-            headers: empty,
+        let parts = UriParts {
+            scheme: Span::within(raw, scheme),
+            ..UriParts::default()
         };
+        let mut uri = Self { raw, parts };
         if uri.is_sip() {
             uri.read_sip(cursor.rest())?;
         } else if uri.is_tel() {
             let rest = cursor.rest();
             let end = memchr::memchr(b';', rest).unwrap_or(rest.len());
-            (uri.user, uri.params) = rest.split_at(end);
+            uri.parts.user = Span::within(raw, &rest[..end]);
+            uri.parts.params = Span::within(raw, &rest[end..]);
         }
         Ok(uri)
     }
 
     fn read_sip(&mut self, rest: &'a [u8]) -> Result<(), HeaderError> {
-        let rest = match memchr::memchr(b'@', rest) {
+        let rest = match rest.iter().position(|octet| *octet == b'@') {
             Some(0) => return Err(HeaderError("a SIP URI has an empty user")),
             Some(at) => {
                 let userinfo = &rest[..at];
-                let end = memchr::memchr(b':', userinfo).unwrap_or(at);
-                self.user = &userinfo[..end];
+                let end = userinfo
+                    .iter()
+                    .position(|octet| *octet == b':')
+                    .unwrap_or(at);
+                self.parts.user = Span::within(self.raw, &userinfo[..end]);
                 &rest[at + 1..]
             }
             None => rest,
@@ -66,11 +77,11 @@ impl<'a> Uri<'a> {
             Some(b'[') => memchr::memchr(b']', rest).map_or(0, |end| end + 1),
             _ => rest
                 .iter()
-                .position(|octet| b":;?".contains(octet))
+                .position(|octet| matches!(octet, b':' | b';' | b'?'))
                 .unwrap_or(rest.len()),
         };
         let (host, rest) = rest.split_at(host_end);
-        self.host = host;
+        self.parts.host = Span::within(self.raw, host);
         if !is_host(host) {
             return Err(HeaderError("a SIP URI has no valid host"));
         }
@@ -78,17 +89,22 @@ impl<'a> Uri<'a> {
             Some(rest) => {
                 let end = rest
                     .iter()
-                    .position(|octet| b";?".contains(octet))
+                    .position(|octet| matches!(octet, b';' | b'?'))
                     .unwrap_or(rest.len());
                 let (port, rest) = rest.split_at(end);
                 (Some(read_port(port)?), rest)
             }
             None => (None, rest),
         };
-        self.port = port;
-        let headers_at = memchr::memchr(b'?', rest).unwrap_or(rest.len());
-        (self.params, self.headers) = rest.split_at(headers_at);
-        if !self.params.is_empty() && !self.params.starts_with(b";") {
+        self.parts.port = port;
+        let headers_at = rest
+            .iter()
+            .position(|octet| *octet == b'?')
+            .unwrap_or(rest.len());
+        let (params, headers) = rest.split_at(headers_at);
+        self.parts.params = Span::within(self.raw, params);
+        self.parts.headers = Span::within(self.raw, headers);
+        if !params.is_empty() && !params.starts_with(b";") {
             return Err(HeaderError("a SIP URI has text after the host"));
         }
         Ok(())
@@ -102,38 +118,38 @@ impl<'a> Uri<'a> {
 
     /// The URI without its header fields, which a Request-URI must not have (RFC 3261 §19.1.1).
     pub(crate) fn as_target(&self) -> &'a [u8] {
-        &self.raw[..self.raw.len() - self.headers.len()]
+        &self.raw[..self.raw.len() - self.parts.headers.length()]
     }
 
     /// The scheme, as written.
     #[must_use]
     pub fn scheme(&self) -> &'a [u8] {
-        self.scheme
+        self.parts.scheme.of(self.raw)
     }
 
     /// Whether it is a `sip` or `sips` URI.
     #[must_use]
     pub fn is_sip(&self) -> bool {
-        self.scheme.eq_ignore_ascii_case(b"sip") || self.scheme.eq_ignore_ascii_case(b"sips")
+        self.scheme().eq_ignore_ascii_case(b"sip") || self.scheme().eq_ignore_ascii_case(b"sips")
     }
 
     /// Whether it is a `tel` URI (RFC 3966). The number is then the user part.
     #[must_use]
     pub fn is_tel(&self) -> bool {
-        self.scheme.eq_ignore_ascii_case(b"tel")
+        self.scheme().eq_ignore_ascii_case(b"tel")
     }
 
     /// The user part, with its escapes; empty if there is none.
     #[must_use]
     pub fn user(&self) -> &'a [u8] {
-        self.user
+        self.parts.user.of(self.raw)
     }
 
     /// The user part without parameters, with its escapes decoded.
     #[must_use]
     pub fn user_decoded(&self) -> Cow<'a, str> {
         let user = self
-            .user
+            .user()
             .split(|octet| *octet == b';')
             .next()
             .unwrap_or_default();
@@ -143,31 +159,31 @@ impl<'a> Uri<'a> {
     /// The host, with the brackets of an IPv6 reference.
     #[must_use]
     pub fn host(&self) -> &'a [u8] {
-        self.host
+        self.parts.host.of(self.raw)
     }
 
     /// The host, if it is an IP address.
     #[must_use]
     pub fn ip(&self) -> Option<IpAddr> {
-        host_ip(self.host)
+        host_ip(self.host())
     }
 
     /// The explicit port.
     #[must_use]
     pub fn port(&self) -> Option<u16> {
-        self.port
+        self.parts.port
     }
 
     /// A parameter. The outer `None` means that it is missing, the inner one that it has no value.
     #[must_use]
     pub fn param(&self, name: &[u8]) -> Option<Option<&'a [u8]>> {
-        Params(self.params).get(name)
+        Params(self.parts.params.of(self.raw)).get(name)
     }
 
     /// The header fields after `?`, which have no meaning in a Request-URI (RFC 3261 §19.1.1).
     #[must_use]
     pub fn headers(&self) -> &'a [u8] {
-        self.headers
+        self.parts.headers.of(self.raw)
     }
 }
 
@@ -183,10 +199,7 @@ pub(crate) fn is_host(text: &[u8]) -> bool {
     if text.first() == Some(&b'[') {
         return host_ip(text).is_some();
     }
-    !text.is_empty()
-        && text
-            .iter()
-            .all(|octet| octet.is_ascii_alphanumeric() || b"-._".contains(octet))
+    !text.is_empty() && text.iter().all(|octet| HOST[usize::from(*octet)])
 }
 
 pub(crate) fn host_ip(host: &[u8]) -> Option<IpAddr> {

@@ -54,9 +54,16 @@ impl Message {
         let is_repaired = |value: Result<NameAddr<'_>, HeaderError>| {
             !value.is_ok_and(|value| !value.is_repaired())
         };
-        let contacts = || self.list(HeaderName::Contact);
-        let is_broken_contact = |value: &[u8]| value != b"*" && is_repaired(NameAddr::parse(value));
-        let has_headers = |uri: &[u8]| Uri::parse(uri).is_ok_and(|uri| !uri.headers().is_empty());
+        let contacts = || self.list(HeaderName::Contact).enumerate();
+        let parsed = |index, value| match &self.headers.contact {
+            Some(first) if index == 0 => self.address(first),
+            Some(_) | None => NameAddr::parse(value),
+        };
+        let is_broken_contact =
+            |(index, value)| value != b"*".as_slice() && is_repaired(parsed(index, value));
+        let has_headers = |uri: &[u8]| {
+            uri.contains(&b'?') && Uri::parse(uri).is_ok_and(|uri| !uri.headers().is_empty())
+        };
         let date = self.header(HeaderName::Date);
         if self.repaired.is_some() {
             self.repaired
@@ -82,21 +89,17 @@ impl Message {
     }
 
     fn is_repeated(&self, name: HeaderName) -> bool {
-        self.headers(name).nth(1).is_some()
+        self.headers.is_repeated(name)
     }
 }
 
 impl NameAddr<'_> {
     /// The tag identifies the dialog: there must be at most one, and it must be possible to send it back unchanged.
     fn check_tag(&self) -> Result<(), HeaderError> {
-        let is_tag = |(name, _): &(&[u8], Option<&[u8]>)| name.eq_ignore_ascii_case(b"tag");
-        let params = self.params();
-        let mut tags = params.iter().filter(is_tag);
-        let (first, second) = (tags.next(), tags.next());
-        if second.is_some() {
+        if self.parts.tags > 1 {
             return Err(HeaderError("From or To has two tags"));
         }
-        if first.is_some_and(|(_, value)| value.is_none()) {
+        if self.parts.tags == 1 && self.tag().is_none() {
             return Err(HeaderError("the tag of From or To has no value"));
         }
         check_name(self.tag().unwrap_or_default())

@@ -1,15 +1,26 @@
 use std::net::IpAddr;
 
 use crate::cursor::{Cursor, HeaderError, Params, trim};
+use crate::scan::Span;
 use crate::uri::{host_ip, is_host, read_port};
 
 /// One Via value (RFC 3261 §20.42).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Via<'a> {
-    transport: &'a [u8],
-    host: &'a [u8],
+    pub(crate) text: &'a [u8],
+    pub(crate) parts: ViaParts,
+}
+
+/// Positions in a Via value, and the parts that each response needs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct ViaParts {
+    transport: Span,
+    host: Span,
+    ip: Option<IpAddr>,
     port: Option<u16>,
-    params: Params<'a>,
+    params: Span,
+    branch: Option<Span>,
+    rport: Rport,
 }
 
 /// The `rport` parameter of RFC 3581.
@@ -21,6 +32,13 @@ pub enum Rport {
     Requested,
     /// The source port.
     Value(u16),
+}
+
+impl Rport {
+    fn of(value: Option<&[u8]>) -> Self {
+        let port = value.and_then(|value| read_port(value).ok());
+        port.map_or(Self::Requested, Self::Value)
+    }
 }
 
 impl<'a> Via<'a> {
@@ -49,7 +67,7 @@ impl<'a> Via<'a> {
             cursor.until(b']');
             &rest[..length]
         } else {
-            cursor.take_while(|octet| !b" \t:;".contains(&octet))
+            cursor.take_while(|octet| !matches!(octet, b' ' | b'\t' | b':' | b';'))
         };
         if !is_host(host) {
             return Err(HeaderError("a Via has no valid host"));
@@ -61,62 +79,71 @@ impl<'a> Via<'a> {
         } else {
             None
         };
-        let params = Params::parse(&mut cursor)?;
-        if params.has_empty() {
+        let (mut branch, mut rport, mut has_empty) = (None, None, false);
+        let params = Params::parse_each(&mut cursor, |parameter| match parameter {
+            Some((name, value)) if name.eq_ignore_ascii_case(b"branch") => {
+                branch = branch.or(Some(value))
+            }
+            Some((name, value)) if name.eq_ignore_ascii_case(b"rport") => {
+                rport = rport.or(Some(value))
+            }
+            Some(_) => {}
+            None => has_empty = true,
+        })?;
+        if has_empty {
             return Err(HeaderError("a Via has a semicolon without a parameter"));
         }
-        Ok(Self {
-            transport,
-            host,
+        let span = |part| Span::within(text, part);
+        let parts = ViaParts {
+            transport: span(transport),
+            host: span(host),
+            ip: host_ip(host),
             port,
-            params,
-        })
+            params: span(params.0),
+            branch: branch.flatten().map(span),
+            rport: rport.map_or(Rport::Absent, Rport::of),
+        };
+        Ok(Self { text, parts })
     }
 
     /// The transport, as written.
     #[must_use]
     pub fn transport(&self) -> &'a [u8] {
-        self.transport
+        self.parts.transport.of(self.text)
     }
 
     /// The host in sent-by.
     #[must_use]
     pub fn host(&self) -> &'a [u8] {
-        self.host
+        self.parts.host.of(self.text)
     }
 
     /// The host in sent-by, if it is an IP address.
     #[must_use]
     pub fn ip(&self) -> Option<IpAddr> {
-        host_ip(self.host)
+        self.parts.ip
     }
 
     /// The port in sent-by.
     #[must_use]
     pub fn port(&self) -> Option<u16> {
-        self.port
+        self.parts.port
     }
 
     #[must_use]
     pub fn branch(&self) -> Option<&'a [u8]> {
-        self.params.get(b"branch").flatten()
+        self.parts.branch.map(|branch| branch.of(self.text))
     }
 
     #[must_use]
     pub fn rport(&self) -> Rport {
-        match self.params.get(b"rport") {
-            None => Rport::Absent,
-            Some(value) => match value.map(read_port) {
-                Some(Ok(port)) => Rport::Value(port),
-                Some(Err(_)) | None => Rport::Requested,
-            },
-        }
+        self.parts.rport
     }
 
     /// The `received` parameter: the source address that the next hop saw (RFC 3261 §18.2.1).
     #[must_use]
     pub fn received(&self) -> Option<IpAddr> {
-        let value = self.params.get(b"received").flatten()?;
+        let value = self.params().get(b"received").flatten()?;
         let bare = || std::str::from_utf8(value).ok()?.parse().ok();
         host_ip(value).or_else(bare)
     }
@@ -124,7 +151,7 @@ impl<'a> Via<'a> {
     /// The parameters, starting at the first `;`.
     #[must_use]
     pub(crate) fn params(&self) -> Params<'a> {
-        self.params
+        Params(self.parts.params.of(self.text))
     }
 }
 

@@ -1,6 +1,7 @@
 //! The transaction layer of one thread.
 
 mod client;
+mod finished;
 mod outgoing;
 mod policy;
 mod reachability;
@@ -26,6 +27,7 @@ use crate::timer::Deadlines;
 use crate::transaction::{Key, Keys, ServerDue, Timing};
 use crate::{Flow, HeaderName, Limits, Malformed, Message, RefusedNetworks, Transmit};
 use client::Client;
+use finished::Finished;
 use outgoing::NoTcp;
 use reachability::UnresponsiveTargets;
 use server::Server;
@@ -40,6 +42,7 @@ pub struct Endpoint {
     server_by_key: Table<Key, u64>,
     server_by_merge_key: Table<Key, u64>,
     server_by_ack_key: Table<Key, u64>,
+    finished: Finished,
     clients: Table<u64, Box<Client>>,
     client_by_key: Table<Key, u64>,
     /// TCP and TLS transactions, by connection.
@@ -53,6 +56,8 @@ pub struct Endpoint {
     deadlines: Deadlines<u64>,
     transmits: VecDeque<Transmit>,
     events: VecDeque<Event>,
+    /// Responses are written here.
+    buffer: Vec<u8>,
     next_id: u64,
     counters: Counters,
 }
@@ -63,11 +68,10 @@ pub struct EndpointConfig {
     pub timing: Timing,
     /// Size limits of messages.
     pub limits: Limits,
-    /// The maximum number of transactions; further requests get 503. 400,000 by default, enough for 6,000 calls a
+    /// The maximum number of transactions; further requests get 503. 1,000,000 by default, enough for 15,000 calls a
     /// second.
     pub max_transactions: usize,
-    /// The maximum total size of the messages that transactions hold; further requests get 503. 512 MiB by default,
-    /// which is 1,342 octets for each of `max_transactions`.
+    /// The maximum total size of the messages that transactions hold; further requests get 503. 512 MiB by default.
     pub max_held_octets: usize,
     /// Part of branches and tags. Must differ between endpoints, so that these are unique.
     pub seed: u64,
@@ -83,7 +87,7 @@ impl Default for EndpointConfig {
         Self {
             timing: Timing::default(),
             limits: Limits::default(),
-            max_transactions: 400_000,
+            max_transactions: 1_000_000,
             max_held_octets: 512 << 20,
             seed: 0,
             tcp_port: None,
@@ -174,7 +178,7 @@ pub struct Counters {
     pub merged: u64,
     /// Malformed messages, answered or not.
     pub malformed: u64,
-    /// Requests refused because of `max_transactions` or `max_held_octets`.
+    /// Requests refused because of `max_transactions` or `max_held_octets`, or because they had waited too long.
     pub overloaded: u64,
     /// Final responses to INVITEs that were never acknowledged.
     pub unconfirmed: u64,
@@ -184,7 +188,28 @@ pub struct Counters {
     pub client_transactions: u64,
 }
 
+impl std::ops::AddAssign for Counters {
+    fn add_assign(&mut self, other: Self) {
+        self.retransmissions_in += other.retransmissions_in;
+        self.retransmissions_out += other.retransmissions_out;
+        self.merged += other.merged;
+        self.malformed += other.malformed;
+        self.overloaded += other.overloaded;
+        self.unconfirmed += other.unconfirmed;
+        self.server_transactions += other.server_transactions;
+        self.client_transactions += other.client_transactions;
+    }
+}
+
 impl Endpoint {
+    /// The [`EndpointConfig::seed`] of the endpoint that has sent the request of this response.
+    #[must_use]
+    pub fn seed_of(response: &Message) -> Option<u64> {
+        let branch = std::str::from_utf8(response.top_via().ok()?.branch()?).ok()?;
+        let (seed, _) = branch.strip_prefix("z9hG4bK")?.split_once('-')?;
+        u64::from_str_radix(seed, 16).ok()
+    }
+
     #[must_use]
     pub fn new(config: EndpointConfig) -> Self {
         Self {
@@ -194,6 +219,7 @@ impl Endpoint {
             server_by_key: Table::default(),
             server_by_merge_key: Table::default(),
             server_by_ack_key: Table::default(),
+            finished: Finished::default(),
             clients: Table::default(),
             client_by_key: Table::default(),
             by_connection: BTreeSet::new(),
@@ -204,6 +230,7 @@ impl Endpoint {
             deadlines: Deadlines::default(),
             transmits: VecDeque::new(),
             events: VecDeque::new(),
+            buffer: Vec::new(),
             next_id: 0,
             counters: Counters::default(),
         }
@@ -211,11 +238,21 @@ impl Endpoint {
 
     /// Handles a received message.
     pub fn handle_message(&mut self, message: Message, flow: Flow, now: Instant) {
+        self.receive(message, flow, false, now);
+    }
+
+    /// Handles a message that has waited too long, because the thread is overloaded. A new call gets 503 without a
+    /// transaction. All other messages are handled as usual, because they complete or end calls.
+    pub fn handle_late_message(&mut self, message: Message, flow: Flow, now: Instant) {
+        self.receive(message, flow, true, now);
+    }
+
+    fn receive(&mut self, message: Message, flow: Flow, is_late: bool, now: Instant) {
         if let Err(malformed) = message.validate() {
             return self.handle_malformed(&malformed, flow);
         }
         if message.is_request() {
-            self.handle_request(message, flow, now);
+            self.handle_request(message, flow, is_late, now);
         } else {
             self.handle_response(message, flow, now);
         }
@@ -283,12 +320,14 @@ impl Endpoint {
     }
 
     fn is_full(&self) -> bool {
-        self.servers.len() + self.clients.len() >= self.config.max_transactions
+        self.servers.len() + self.finished.len() + self.clients.len()
+            >= self.config.max_transactions
             || self.held_octets >= self.config.max_held_octets
     }
 
     /// Handles all deadlines that have passed.
     pub fn handle_timeout(&mut self, now: Instant) {
+        self.finished.handle_timeout(now);
         while let Some((_, id)) = self.deadlines.pop_due(now) {
             if self.servers.contains_key(&id) {
                 self.server_due(id, now);
@@ -301,7 +340,10 @@ impl Endpoint {
     /// When to call [`Self::handle_timeout`] next.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
-        self.deadlines.earliest()
+        [self.deadlines.earliest(), self.finished.poll_timeout()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// The next message to send.
@@ -334,7 +376,7 @@ impl Endpoint {
     /// The number of server and of client transactions.
     #[must_use]
     pub fn held(&self) -> (usize, usize) {
-        (self.servers.len(), self.clients.len())
+        (self.servers.len() + self.finished.len(), self.clients.len())
     }
 
     /// The total size of the messages that transactions hold.

@@ -4,7 +4,7 @@ use super::{Endpoint, Reply};
 use crate::cursor::{list, trim};
 use crate::endpoint::reply::{reply_flow, reply_port};
 use crate::session_description::BodyRefusal;
-use crate::{Flow, HeaderName, Message, Method, Transmit, Uri};
+use crate::{Flow, HeaderName, Message, Method, Transmit};
 
 /// The supported methods; the value of `Allow`.
 pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, PRACK, UPDATE, NOTIFY, INFO, REFER";
@@ -68,7 +68,10 @@ impl Endpoint {
     /// Answers without creating a transaction. Each retransmission of the request gets the same tag.
     pub(super) fn answer_statelessly(&mut self, request: &Message, flow: Flow, reply: &Reply<'_>) {
         let tag = self.stateless_tag(request);
-        let bytes = reply.clone().or_to_tag(&tag).write(request, flow.peer);
+        let bytes = reply
+            .clone()
+            .or_to_tag(&tag)
+            .write(request, flow.peer, &mut self.buffer);
         self.transmits.push_back(Transmit {
             flow: reply_flow(flow, reply_port(request, flow)),
             bytes,
@@ -94,12 +97,19 @@ fn has_no_hop_left(request: &Message) -> bool {
         && request.max_forwards() == Some(Ok(0))
 }
 
-fn is_outside_dialog(request: &Message) -> bool {
+pub(super) fn is_outside_dialog(request: &Message) -> bool {
     request.to().is_ok_and(|to| to.tag().is_none())
 }
 
 fn has_served_scheme(request: &Message) -> bool {
-    Uri::parse(request.request_uri()).is_ok_and(|uri| uri.is_sip() || uri.is_tel())
+    let scheme = request
+        .request_uri()
+        .split(|octet| *octet == b':')
+        .next()
+        .unwrap_or_default();
+    ["sip", "sips", "tel"]
+        .iter()
+        .any(|served| scheme.eq_ignore_ascii_case(served.as_bytes()))
 }
 
 /// The refusal of a body that is not understood (RFC 3261 §8.2.3), or of a caller that does not accept SDP (§21.4.7).

@@ -90,8 +90,13 @@ impl<'a> Reply<'a> {
     }
 
     /// Writes the response to a request that came from `source` (RFC 3261 §8.2.6, §12.1.1).
-    pub(crate) fn write(&self, request: &Message, source: SocketAddr) -> Bytes {
-        let mut builder = Builder::status(self.status, self.reason);
+    pub(crate) fn write(
+        &self,
+        request: &Message,
+        source: SocketAddr,
+        buffer: &mut Vec<u8>,
+    ) -> Bytes {
+        let mut builder = Builder::status(std::mem::take(buffer), self.status, self.reason);
         builder.vias(request, source);
         if (101..300).contains(&self.status) {
             builder.copy_all(request, HeaderName::RecordRoute);
@@ -109,7 +114,9 @@ impl<'a> Reply<'a> {
         for (name, value) in &self.headers {
             builder.header(name, value);
         }
-        builder.finish(self.body)
+        let (response, used) = builder.finish_with_buffer(self.body);
+        *buffer = used;
+        response
     }
 
     fn write_to(&self, builder: &mut Builder, request: &Message) {
@@ -121,7 +128,7 @@ impl<'a> Reply<'a> {
         if has_tag || self.to_tag.is_empty() || self.status == 100 {
             return builder.raw_header("To", to);
         }
-        builder.raw_header("To", &with_tag(to, self.to_tag));
+        builder.joined_header("To", &with_tag(to, self.to_tag));
     }
 
     /// The tag that the response will have in To.

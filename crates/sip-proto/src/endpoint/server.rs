@@ -2,6 +2,8 @@ use std::time::Instant;
 
 use bytes::Bytes;
 
+use super::finished::Repetition;
+use super::policy::is_outside_dialog;
 use super::reply::{reply_flow, reply_port};
 use super::{Endpoint, Event, Reply, ServerTx};
 use crate::transaction::{Key, ServerDue, ServerInvite, ServerNonInvite, Timing};
@@ -9,17 +11,21 @@ use crate::{Flow, Limits, Message, Method, Transmit};
 
 /// `Retry-After` for requests that are refused because of overload, in seconds.
 const RETRY_AFTER_S: &str = "10";
+/// `Retry-After` for INVITEs that have waited too long, in seconds. The queue is empty again within a second.
+const RETRY_LATE_AFTER_S: &str = "1";
 
 /// A server transaction and its keys.
 pub(super) struct Server {
     state_machine: StateMachine,
-    /// Kept until the final response, which copies its fields. Boxed, because the transaction exists for another 32 s.
-    request: Option<Box<Message>>,
+    /// Kept until the final response, which copies its fields.
+    request: Option<Message>,
     flow: Flow,
     reply_port: u16,
     /// The CSeq number of the request.
     sequence: u32,
     key: Key,
+    /// Finds the transaction once it is [`Finished`](super::Finished).
+    request_key: Option<u64>,
     /// Detects the same request arriving by another path (RFC 3261 §8.2.2.2).
     merge_key: Option<Key>,
     /// Matches the ACK of our 2xx, which normally has a new branch.
@@ -106,7 +112,13 @@ impl Server {
 
 impl Endpoint {
     /// Handles a validated request, which may be a retransmission, an ACK or a CANCEL.
-    pub(super) fn handle_request(&mut self, request: Message, flow: Flow, now: Instant) {
+    pub(super) fn handle_request(
+        &mut self,
+        request: Message,
+        flow: Flow,
+        is_late: bool,
+        now: Instant,
+    ) {
         let Some(key) = self.keys.server(&request, false) else {
             return;
         };
@@ -118,6 +130,10 @@ impl Endpoint {
         match request.method() {
             Method::Ack => self.handle_ack(request, flow),
             Method::Cancel => self.handle_cancel(request, key, flow, now),
+            Method::Invite | Method::Bye if self.handle_repetition(&request, key, flow) => {}
+            Method::Invite if is_late && is_outside_dialog(&request) => {
+                self.refuse_overloaded(&request, flow, RETRY_LATE_AFTER_S)
+            }
             Method::Invite
             | Method::Bye
             | Method::Options
@@ -131,6 +147,53 @@ impl Endpoint {
                 self.handle_new(request, key, flow, now);
             }
         }
+    }
+
+    /// Handles a request whose transaction has finished. Returns `false` for other requests.
+    fn handle_repetition(&mut self, request: &Message, key: Key, flow: Flow) -> bool {
+        match self.repetition(request, request.method(), key) {
+            Some(Repetition::Retransmission) => {
+                self.counters.retransmissions_in += 1;
+                // An INVITE gets no response, as its 2xx has been acknowledged (RFC 6026 §7.1).
+                if request.method() == Method::Bye {
+                    self.counters.retransmissions_out += 1;
+                    self.answer_statelessly(request, flow, &Reply::new(200));
+                }
+            }
+            Some(Repetition::OtherPath) if is_outside_dialog(request) => {
+                self.refuse_merged(request, flow)
+            }
+            Some(Repetition::OtherPath) | None => return false,
+        }
+        true
+    }
+
+    fn repetition(&self, request: &Message, method: Method<'_>, key: Key) -> Option<Repetition> {
+        self.finished.find(self.keys.request(request, method)?, key)
+    }
+
+    /// Replaces a transaction by its entry in [`Finished`](super::Finished).
+    fn finish_server(&mut self, id: u64) {
+        if let Some(server) = self.servers.get(&id)
+            && let Some((request, ends_at)) = server.request_key.zip(server.poll_timeout())
+            && self.finished.insert(request, server.key, ends_at)
+        {
+            self.drop_server(id);
+        }
+    }
+
+    fn refuse_merged(&mut self, request: &Message, flow: Flow) {
+        self.counters.merged += 1;
+        self.answer_statelessly(request, flow, &Reply::new(482).reason("Merged Request"));
+    }
+
+    fn refuse_overloaded(&mut self, request: &Message, flow: Flow, retry_after_s: &str) {
+        self.counters.overloaded += 1;
+        self.answer_statelessly(
+            request,
+            flow,
+            &Reply::new(503).header("Retry-After", retry_after_s),
+        );
     }
 
     /// Whether a request with the branch of this transaction has another CSeq number. Some programs answer a challenge
@@ -202,6 +265,7 @@ impl Endpoint {
                 message: ack,
                 flow,
             });
+            self.finish_server(id);
         }
         self.update_server(id);
     }
@@ -209,15 +273,19 @@ impl Endpoint {
     /// Answers a CANCEL (RFC 3261 §9.2). A CANCEL has its own transaction, so that its retransmissions get the same
     /// answer even after the INVITE has ended.
     fn handle_cancel(&mut self, cancel: Message, key: Key, flow: Flow, now: Instant) {
-        let id = self
-            .keys
-            .server(&cancel, true)
-            .and_then(|key| self.server_by_key.get(&key).copied());
+        let invite_key = self.keys.server(&cancel, true);
+        let id = invite_key.and_then(|key| self.server_by_key.get(&key).copied());
         let found = id.and_then(|id| Some((id, self.servers.get_mut(&id)?)));
         // CANCEL is hop by hop (§9.1), so it must come from the host that sent the INVITE.
         let found = found.filter(|(_, server)| server.flow.peer.ip() == flow.peer.ip());
         let Some((id, server)) = found else {
-            return self.answer_statelessly(&cancel, flow, &Reply::new(481));
+            let finished = invite_key.and_then(|key| self.repetition(&cancel, Method::Invite, key));
+            let status = if finished == Some(Repetition::Retransmission) {
+                200
+            } else {
+                481
+            };
+            return self.answer_statelessly(&cancel, flow, &Reply::new(status));
         };
         let is_proceeding = match &server.state_machine {
             StateMachine::Invite(state_machine) => state_machine.is_proceeding(),
@@ -243,8 +311,7 @@ impl Endpoint {
     }
 
     fn handle_new(&mut self, request: Message, key: Key, flow: Flow, now: Instant) {
-        let is_outside_dialog = request.to().is_ok_and(|to| to.tag().is_none());
-        let merge_key = if is_outside_dialog {
+        let merge_key = if is_outside_dialog(&request) {
             self.keys.merge(&request)
         } else {
             None
@@ -253,20 +320,13 @@ impl Endpoint {
             .as_ref()
             .is_some_and(|key| self.server_by_merge_key.contains_key(key))
         {
-            self.counters.merged += 1;
-            return self.answer_statelessly(
-                &request,
-                flow,
-                &Reply::new(482).reason("Merged Request"),
-            );
+            return self.refuse_merged(&request, flow);
         }
         if self.refuse_unserved(&request, flow) {
             return;
         }
         if self.is_full() {
-            self.counters.overloaded += 1;
-            let busy = Reply::new(503).header("Retry-After", RETRY_AFTER_S);
-            return self.answer_statelessly(&request, flow, &busy);
+            return self.refuse_overloaded(&request, flow, RETRY_AFTER_S);
         }
         let tx = self.begin(request.clone(), key, merge_key, flow, now);
         self.events.push_back(Event::Request {
@@ -300,7 +360,8 @@ impl Endpoint {
             state_machine,
             reply_port: reply_port(&request, flow),
             sequence: request.cseq().map_or(0, |cseq| cseq.sequence),
-            request: Some(Box::new(request)),
+            request_key: self.keys.request(&request, request.method()),
+            request: Some(request),
             flow,
             key,
             merge_key,
@@ -325,7 +386,12 @@ impl Endpoint {
             return;
         };
         let status = reply.status();
-        let bytes = reply.write(request, server.flow.peer);
+        let bytes = reply.write(request, server.flow.peer, &mut self.buffer);
+        // This response can be written again from a retransmission of the request.
+        let is_reproducible = request.method() == Method::Bye
+            && *reply == Reply::new(200)
+            && !is_outside_dialog(request)
+            && !server.flow.transport.is_reliable();
         let is_sent = match &mut server.state_machine {
             StateMachine::Invite(state_machine) => {
                 if (200..300).contains(&status) {
@@ -359,6 +425,9 @@ impl Endpoint {
                 flow: server.reply_flow(),
                 bytes,
             });
+        }
+        if is_reproducible {
+            self.finish_server(tx.0);
         }
         self.update_server(tx.0);
     }

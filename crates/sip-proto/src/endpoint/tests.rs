@@ -82,7 +82,10 @@ fn step(endpoint: &mut Endpoint, rng: &mut Rng, now: Instant) {
 
 fn assert_consistent(endpoint: &Endpoint) {
     let (servers, clients) = endpoint.held();
-    assert_eq!(endpoint.server_by_key.len(), servers);
+    assert_eq!(
+        endpoint.server_by_key.len() + endpoint.finished.len(),
+        servers
+    );
     assert_eq!(endpoint.client_by_key.len(), clients);
     assert!(endpoint.server_by_merge_key.len() <= servers);
     assert!(endpoint.server_by_ack_key.len() <= servers);

@@ -14,6 +14,13 @@ const INLINE_HOST: usize = 48;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Key(u64, u64);
 
+impl Key {
+    /// Half of the key. Enough to compare it with one other key.
+    pub(crate) fn short(self) -> u64 {
+        self.0
+    }
+}
+
 /// Computes keys. The hash seeds are random, so that an attacker cannot construct collisions.
 #[derive(Default)]
 pub(crate) struct Keys(RandomState, RandomState);
@@ -54,6 +61,16 @@ impl Keys {
             &port,
             method.as_bytes(),
         ]))
+    }
+
+    /// Identifies a request, or with another `method` the request that it cancels, whichever path it has taken.
+    pub(crate) fn request(&self, request: &Message, method: Method<'_>) -> Option<u64> {
+        let tags = (request.from().ok()?.tag(), request.to().ok()?.tag());
+        let sequence = request.cseq().ok()?.sequence;
+        Some(
+            self.0
+                .hash_one((request.call_id().ok()?, tags, sequence, method.as_bytes())),
+        )
     }
 
     /// The key of a response's client transaction (RFC 3261 §17.1.3).

@@ -1,0 +1,61 @@
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use crate::table::Table;
+use crate::transaction::Key;
+
+/// Server transactions that only wait for retransmissions: INVITEs with an acknowledged 2xx, and BYEs with a plain 200.
+///
+/// Each call leaves two of them for 32 s, so they are most of the memory of a busy node. Each takes 40 octets here, and
+/// 700 as a whole transaction.
+#[derive(Default)]
+pub(super) struct Finished {
+    /// The transaction's short key, by [`Keys::request`](crate::transaction::Keys::request).
+    key_by_request: Table<u64, u64>,
+    /// In the order of insertion. An entry that a later deadline precedes stays longer, which does no harm.
+    deadlines: VecDeque<(Instant, u64)>,
+}
+
+/// How a request relates to a finished transaction.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Repetition {
+    Retransmission,
+    /// The same request has arrived with another Via.
+    OtherPath,
+}
+
+impl Finished {
+    /// Returns `false` if the request already has a finished transaction.
+    pub(super) fn insert(&mut self, request: u64, key: Key, ends_at: Instant) -> bool {
+        let is_new = !self.key_by_request.contains_key(&request);
+        if is_new {
+            self.key_by_request.insert(request, key.short());
+            self.deadlines.push_back((ends_at, request));
+        }
+        is_new
+    }
+
+    pub(super) fn find(&self, request: u64, key: Key) -> Option<Repetition> {
+        Some(match *self.key_by_request.get(&request)? == key.short() {
+            true => Repetition::Retransmission,
+            false => Repetition::OtherPath,
+        })
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.deadlines.len()
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        self.deadlines.front().map(|(at, _)| *at)
+    }
+
+    pub(super) fn handle_timeout(&mut self, now: Instant) {
+        while let Some((_, request)) = self.deadlines.pop_front_if(|(at, _)| *at <= now) {
+            self.key_by_request.remove(&request);
+        }
+        if self.len() < self.deadlines.capacity() / crate::table::SHRINK_RATIO {
+            self.deadlines.shrink_to(2 * self.len());
+        }
+    }
+}
