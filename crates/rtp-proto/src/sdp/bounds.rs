@@ -72,7 +72,7 @@ mod tests {
     const LINES_OF_HEAD: usize = 5;
 
     fn refused(description: &str) -> Option<SdpError> {
-        Description::parse(description.as_bytes()).err()
+        Description::parse(description).err()
     }
 
     #[test]

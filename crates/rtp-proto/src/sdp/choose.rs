@@ -27,7 +27,7 @@ pub(super) struct Choice {
 
 /// Chooses the first audio section that we can accept, preferably one with keys, and our preferred codec in it.
 pub(super) fn choose(
-    offer: &Description,
+    offer: &Description<'_>,
     policy: &Policy,
     seed: &Seed,
 ) -> Result<Choice, Rejected> {
@@ -49,8 +49,8 @@ pub(super) fn choose(
 }
 
 fn accept_section(
-    offer: &Description,
-    (section, media): (usize, &Media),
+    offer: &Description<'_>,
+    (section, media): (usize, &Media<'_>),
     policy: &Policy,
     seed: &Seed,
 ) -> Result<Choice, Rejected> {
@@ -89,8 +89,8 @@ fn accept_section(
 
 /// Reads the answer to our section. The codec is the first in the answer that we offered (RFC 3264 §7).
 pub(super) fn read_answer(
-    answer: &Description,
-    media: &Media,
+    answer: &Description<'_>,
+    media: &Media<'_>,
     ours: &Formats,
     policy: &Policy,
     offered: &[Crypto],
@@ -197,8 +197,8 @@ fn keys(theirs: &Crypto, local: MasterKey) -> SrtpKeys {
 }
 
 fn stream(
-    description: &Description,
-    media: &Media,
+    description: &Description<'_>,
+    media: &Media<'_>,
     codec: Codec,
     types: Types,
     srtp: Option<SrtpKeys>,
@@ -209,7 +209,7 @@ fn stream(
         return Err(Rejected::NoAudio);
     }
     let attribute = description.attribute(media, &["sendrecv", "sendonly", "recvonly", "inactive"]);
-    let signalled = Direction::from_peer(attribute.map(|attribute| attribute.name.as_str()));
+    let signalled = Direction::from_peer(attribute.map(|attribute| &*attribute.name));
     // The address 0.0.0.0 puts a call on hold (RFC 2543).
     let direction = if named.is_some() && remote.ip().is_unspecified() {
         signalled.and(Direction::RecvOnly)
@@ -237,24 +237,31 @@ fn stream(
     })
 }
 
-fn is_audio(media: &Media) -> bool {
+fn is_audio(media: &Media<'_>) -> bool {
     media.kind.eq_ignore_ascii_case("audio")
 }
 
 /// Whether the profile uses SRTP.
-fn is_secure(media: &Media) -> Result<bool, Rejected> {
-    match media.profile.to_ascii_uppercase().as_str() {
-        "RTP/AVP" | "RTP/AVPF" => Ok(false),
-        "RTP/SAVP" | "RTP/SAVPF" => Ok(true),
-        _ => Err(Rejected::Profile),
-    }
+fn is_secure(media: &Media<'_>) -> Result<bool, Rejected> {
+    let profiles = [
+        ("RTP/AVP", false),
+        ("RTP/AVPF", false),
+        ("RTP/SAVP", true),
+        ("RTP/SAVPF", true),
+    ];
+    let found = profiles
+        .into_iter()
+        .find(|(name, _)| media.profile.eq_ignore_ascii_case(name));
+    found
+        .map(|(_, is_secure)| is_secure)
+        .ok_or(Rejected::Profile)
 }
 
-fn cryptos(media: &Media) -> impl Iterator<Item = Crypto> {
+fn cryptos(media: &Media<'_>) -> impl Iterator<Item = Crypto> {
     let lines = media.attributes.iter();
     lines
         .filter(|one| one.name == "crypto")
-        .filter_map(|one| Crypto::parse(one.value.as_deref()?))
+        .filter_map(|one| Crypto::parse(one.value?))
 }
 
 /// Whether the address is a single host. The network would multiply media that is sent to a group.
@@ -264,9 +271,9 @@ fn is_one_host(ip: IpAddr) -> bool {
 }
 
 /// The packet time that the peer asks for, if we support it.
-fn ptime_ms(description: &Description, media: &Media) -> u8 {
+fn ptime_ms(description: &Description<'_>, media: &Media<'_>) -> u8 {
     let value = |name| -> Option<u8> {
-        let value = description.attribute(media, &[name])?.value.as_deref()?;
+        let value = description.attribute(media, &[name])?.value?;
         value.trim().parse().ok()
     };
     let most = value("maxptime").unwrap_or(*PTIMES_MS.end());
@@ -277,11 +284,11 @@ fn ptime_ms(description: &Description, media: &Media) -> u8 {
 
 /// The ID of the extension for audio levels (RFC 8285 §5). Only IDs that fit a one-octet header count, and only if the
 /// peer sends the extension.
-fn level_extension(description: &Description, media: &Media) -> Option<u8> {
+fn level_extension(description: &Description<'_>, media: &Media<'_>) -> Option<u8> {
     let attributes = description.attributes(media);
     let mut maps = attributes.filter(|one| one.name == "extmap");
     maps.find_map(|one| {
-        let mut words = one.value.as_deref()?.split_ascii_whitespace();
+        let mut words = one.value?.split_ascii_whitespace();
         let (number, name) = (words.next()?, words.next()?);
         let (number, direction) = number.split_once('/').unwrap_or((number, "sendrecv"));
         let number = number
@@ -293,11 +300,15 @@ fn level_extension(description: &Description, media: &Media) -> Option<u8> {
 }
 
 /// The RTCP address: that of `a=rtcp` (RFC 3605), or else the next port.
-fn rtcp_address(description: &Description, media: &Media, remote: SocketAddr) -> SocketAddr {
+fn rtcp_address(
+    description: &Description<'_>,
+    media: &Media<'_>,
+    remote: SocketAddr,
+) -> SocketAddr {
     let above = SocketAddr::new(remote.ip(), remote.port().saturating_add(1));
     let value = description
         .attribute(media, &["rtcp"])
-        .and_then(|attribute| attribute.value.as_deref());
+        .and_then(|attribute| attribute.value);
     let Some(mut words) = value.map(str::split_ascii_whitespace) else {
         return above;
     };

@@ -1,4 +1,6 @@
+use std::borrow::Cow;
 use std::net::{IpAddr, SocketAddr};
+use std::str::SplitAsciiWhitespace;
 
 use super::bounds::Bound;
 use super::grammar::Grammar;
@@ -21,41 +23,41 @@ pub enum SdpError {
 ///
 /// Phones send many invalid variants of the other lines. They are only checked for [`Self::is_regular`].
 #[derive(Clone, Default, Debug)]
-pub(super) struct Description {
+pub(super) struct Description<'t> {
     /// The `c=` line of the session.
     connection: Option<Host>,
     /// The attributes of the session.
-    attributes: Vec<Attribute>,
+    attributes: Vec<Attribute<'t>>,
     /// The media sections, in their order.
-    pub(super) sections: Vec<Media>,
+    pub(super) sections: Vec<Media<'t>>,
     /// Whether every line follows RFC 8866.
     pub(super) is_regular: bool,
 }
 
 /// A media section.
-#[derive(Clone, Default, Debug)]
-pub(super) struct Media {
+#[derive(Clone, Debug)]
+pub(super) struct Media<'t> {
     /// The kind of media, such as `audio`.
-    pub(super) kind: String,
+    pub(super) kind: &'t str,
     /// 0 if the section is declined, or its port is invalid.
     pub(super) port: u16,
     /// The transport profile, such as `RTP/AVP`.
-    pub(super) profile: String,
+    pub(super) profile: &'t str,
     /// The formats: for RTP, payload types.
-    pub(super) formats: Vec<String>,
+    pub(super) formats: SplitAsciiWhitespace<'t>,
     /// The section's own `c=` line.
     connection: Option<Host>,
     /// The attributes of the section.
-    pub(super) attributes: Vec<Attribute>,
+    pub(super) attributes: Vec<Attribute<'t>>,
 }
 
 /// An `a=` line.
 #[derive(Clone, Debug)]
-pub(super) struct Attribute {
+pub(super) struct Attribute<'t> {
     /// In lower case, because some peers capitalise names.
-    pub(super) name: String,
+    pub(super) name: Cow<'t, str>,
     /// The text after the colon.
-    pub(super) value: Option<String>,
+    pub(super) value: Option<&'t str>,
 }
 
 /// The host in a `c=` line.
@@ -66,25 +68,25 @@ enum Host {
     Name(Box<str>),
 }
 
-impl Description {
+impl<'t> Description<'t> {
     /// Parses a description. Lines may end with CR, LF or both; blanks around them are ignored.
     ///
     /// # Errors
     /// [`SdpError`].
-    pub(super) fn parse(octets: &[u8]) -> Result<Self, SdpError> {
-        Bound::Octets.check(octets.len())?;
+    pub(super) fn parse(text: &'t str) -> Result<Self, SdpError> {
+        Bound::Octets.check(text.len())?;
         let mut description = Self::default();
-        let mut grammar = Grammar::new(octets);
+        let mut grammar = Grammar::new(text);
         let (mut lines, mut unreadable) = (0, 0);
-        for line in octets.split(|octet| matches!(octet, b'\r' | b'\n')) {
+        for line in split(text, |octet| matches!(octet, b'\r' | b'\n')) {
             if line.trim_ascii().is_empty() {
                 continue;
             }
             lines += 1;
             Bound::Lines.check(lines)?;
-            let line = String::from_utf8_lossy(line);
-            grammar.read(&line);
-            match field(&line) {
+            let field = field(line);
+            grammar.read(line, field);
+            match field {
                 Some((kind, value)) => description.take(kind, value)?,
                 None => unreadable += 1,
             }
@@ -96,7 +98,7 @@ impl Description {
         Ok(description)
     }
 
-    fn take(&mut self, kind: char, value: &str) -> Result<(), SdpError> {
+    fn take(&mut self, kind: char, value: &'t str) -> Result<(), SdpError> {
         match kind {
             'm' => {
                 Bound::Sections.check(self.sections.len() + 1)?;
@@ -123,7 +125,7 @@ impl Description {
     }
 
     /// The address for a section's media: its own, or else the session's. `None` if there is no IP address.
-    pub(super) fn address(&self, media: &Media) -> Option<SocketAddr> {
+    pub(super) fn address(&self, media: &Media<'_>) -> Option<SocketAddr> {
         match self.host(media)? {
             Host::Ip(ip) => Some(SocketAddr::new(*ip, media.port)),
             Host::Name(_) => None,
@@ -131,38 +133,38 @@ impl Description {
     }
 
     /// The host name of a section, if it has no IP address (RFC 8866 §5.7).
-    pub(super) fn host_name<'a>(&'a self, media: &'a Media) -> Option<&'a str> {
+    pub(super) fn host_name<'a>(&'a self, media: &'a Media<'a>) -> Option<&'a str> {
         match self.host(media)? {
             Host::Name(name) if (1..=MAX_HOST_NAME).contains(&name.len()) => Some(name),
             Host::Name(_) | Host::Ip(_) => None,
         }
     }
 
-    fn host<'a>(&'a self, media: &'a Media) -> Option<&'a Host> {
+    fn host<'a>(&'a self, media: &'a Media<'a>) -> Option<&'a Host> {
         media.connection.as_ref().or(self.connection.as_ref())
     }
 
     /// The first of these attributes in the section, or else in the session.
     pub(super) fn attribute<'a>(
         &'a self,
-        media: &'a Media,
+        media: &'a Media<'a>,
         names: &[&str],
-    ) -> Option<&'a Attribute> {
+    ) -> Option<&'a Attribute<'a>> {
         self.attributes(media)
-            .find(|attribute| names.contains(&attribute.name.as_str()))
+            .find(|attribute| names.contains(&&*attribute.name))
     }
 
     /// The attributes of a section, then those of the session.
     pub(super) fn attributes<'a>(
         &'a self,
-        media: &'a Media,
-    ) -> impl Iterator<Item = &'a Attribute> {
+        media: &'a Media<'a>,
+    ) -> impl Iterator<Item = &'a Attribute<'a>> {
         media.attributes.iter().chain(&self.attributes)
     }
 }
 
-impl Media {
-    fn parse(value: &str) -> Result<Self, SdpError> {
+impl<'t> Media<'t> {
+    fn parse(value: &'t str) -> Result<Self, SdpError> {
         let mut words = value.split_ascii_whitespace();
         let mut word = || words.next().unwrap_or_default();
         let (kind, port, profile) = (word(), word(), word());
@@ -170,26 +172,28 @@ impl Media {
         let port = port.split('/').next().and_then(|port| port.parse().ok());
         Bound::Formats.check(words.clone().count())?;
         Ok(Self {
-            kind: kind.to_owned(),
+            kind,
             port: port.unwrap_or(0),
-            profile: profile.to_owned(),
-            formats: words.map(str::to_owned).collect(),
+            profile,
+            formats: words,
             connection: None,
             attributes: Vec::new(),
         })
     }
 }
 
-impl Attribute {
-    fn parse(text: &str) -> Self {
+impl<'t> Attribute<'t> {
+    fn parse(text: &'t str) -> Self {
         let (name, value) = match text.split_once(':') {
-            Some((name, value)) => (name, Some(value.trim().to_owned())),
+            Some((name, value)) => (name, Some(value.trim_ascii())),
             None => (text, None),
         };
-        Self {
-            name: name.trim().to_ascii_lowercase(),
-            value,
-        }
+        let name = name.trim_ascii();
+        let name = match name.bytes().any(|octet| octet.is_ascii_uppercase()) {
+            true => Cow::Owned(name.to_ascii_lowercase()),
+            false => Cow::Borrowed(name),
+        };
+        Self { name, value }
     }
 }
 
@@ -215,12 +219,20 @@ impl Host {
 }
 
 /// The type of a line, in lower case, and its value.
-pub(super) fn field(line: &str) -> Option<(char, &str)> {
-    let (kind, value) = line.split_once('=')?;
-    let mut letters = kind.trim().chars();
+fn field(line: &str) -> Option<(char, &str)> {
+    let mut letters = line.trim_ascii_start().chars();
     let kind = letters.next().filter(char::is_ascii_alphabetic)?;
-    letters
-        .next()
-        .is_none()
-        .then_some((kind.to_ascii_lowercase(), value.trim()))
+    let value = letters.as_str().trim_ascii_start().strip_prefix('=')?;
+    Some((kind.to_ascii_lowercase(), value.trim_ascii()))
+}
+
+/// Splits at ASCII separators. For short pieces, this takes a third of the time of [`str::split`].
+pub(super) fn split(text: &str, is_separator: impl Fn(u8) -> bool) -> impl Iterator<Item = &str> {
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let text = rest?;
+        let end = text.bytes().position(&is_separator).unwrap_or(text.len());
+        rest = text.get(end + 1..);
+        Some(&text[..end])
+    })
 }

@@ -1,4 +1,4 @@
-use super::description::{Attribute, Media};
+use super::description::{Attribute, Media, split};
 use crate::{COMFORT_NOISE, Codec};
 
 /// The number of RTP payload types, which have seven bits (RFC 3550 §5.1).
@@ -21,22 +21,23 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// The text after the payload type in `rtpmap`.
-    pub(super) fn rtpmap(self) -> String {
-        match self {
-            Self::Audio(codec) if codec.channels() > 1 => {
-                format!("{}/{}/{}", codec.name(), codec.clock(), codec.channels())
-            }
-            Self::Audio(codec) => format!("{}/{}", codec.name(), codec.clock()),
-            Self::Events(clock) => format!("telephone-event/{clock}"),
-            Self::ComfortNoise => "CN/8000".to_owned(),
+    /// Writes the text after the payload type in `rtpmap`.
+    pub(super) fn write_rtpmap(self, text: &mut String) {
+        let (name, clock, channels) = match self {
+            Self::Audio(codec) => (codec.name(), codec.clock(), codec.channels()),
+            Self::Events(clock) => ("telephone-event", clock, 1),
+            Self::ComfortNoise => ("CN", USUAL_CLOCK, 1),
+        };
+        text.extend([name, "/", itoa::Buffer::new().format(clock)]);
+        if channels > 1 {
+            text.extend(["/", itoa::Buffer::new().format(channels)]);
         }
     }
 
     /// Parses `NAME/CLOCK[/CHANNELS]` in any case. Accepts common mistakes: no clock, the sampling rate of G.722 as its
     /// clock, and Opus without its two channels.
     fn from_rtpmap(map: &str) -> Option<Self> {
-        let mut parts = map.split('/').map(str::trim);
+        let mut parts = split(map, |octet| octet == b'/').map(str::trim_ascii);
         let name = parts.next()?;
         let clock: Option<u32> = parts.next().and_then(|clock| clock.parse().ok());
         let channels = parts.next().unwrap_or("1");
@@ -78,9 +79,9 @@ pub(super) struct Formats(pub(super) Vec<Format>);
 
 impl Formats {
     /// Reads the supported formats of a section.
-    pub(super) fn read(media: &Media) -> Self {
+    pub(super) fn read(media: &Media<'_>) -> Self {
         let maps = maps_by_payload_type(media.attributes.iter());
-        let numbers = media.formats.iter();
+        let numbers = media.formats.clone();
         let numbers = numbers.filter_map(|number| number.parse::<u8>().ok());
         let known = numbers.filter_map(|payload_type| {
             let map = *maps.get(usize::from(payload_type))?;
@@ -180,11 +181,11 @@ impl Formats {
 
 /// The `rtpmap` of each payload type, read in one pass. The first one counts if there are several.
 fn maps_by_payload_type<'a>(
-    attributes: impl Iterator<Item = &'a Attribute>,
+    attributes: impl Iterator<Item = &'a Attribute<'a>>,
 ) -> [Option<&'a str>; PAYLOAD_TYPES] {
     let mut maps = [None; PAYLOAD_TYPES];
     for attribute in attributes.filter(|attribute| attribute.name == "rtpmap") {
-        let value = attribute.value.as_deref();
+        let value = attribute.value;
         let Some((number, map)) = value.and_then(|value| value.split_once([' ', '\t'])) else {
             continue;
         };
@@ -204,11 +205,16 @@ mod tests {
 
     #[test]
     fn rtpmaps_are_read_in_one_pass() {
-        let attribute = |payload_type: usize| Attribute {
-            name: "rtpmap".to_owned(),
-            value: Some(format!("{} PCMU/8000", payload_type % PAYLOAD_TYPES)),
-        };
-        let attributes: Vec<Attribute> = (0..512).map(attribute).collect();
+        let values: Vec<_> = (0..512)
+            .map(|number| format!("{} PCMU/8000", number % PAYLOAD_TYPES))
+            .collect();
+        let attributes: Vec<_> = values
+            .iter()
+            .map(|value| Attribute {
+                name: "rtpmap".into(),
+                value: Some(value),
+            })
+            .collect();
         let looks = Cell::new(0);
         let maps = maps_by_payload_type(attributes.iter().inspect(|_| looks.set(looks.get() + 1)));
         assert_eq!(looks.get(), attributes.len());

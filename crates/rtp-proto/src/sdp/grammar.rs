@@ -1,4 +1,4 @@
-use super::description::field;
+use super::description::split;
 
 /// The line types of a session, in the order of RFC 8866 §5.
 const SESSION: &str = "vosiuepcbtrzka";
@@ -13,28 +13,30 @@ const REQUIRED: &str = "vost";
 pub(super) struct Grammar {
     /// The line types that may follow, from that of the last line on.
     may_follow: &'static str,
-    /// The line types seen in the session.
-    seen: String,
+    /// The required line types that have not been seen, in their order.
+    missing: &'static str,
     is_followed: bool,
 }
 
 impl Grammar {
-    /// Checks the line ends, each of which must be CRLF.
-    pub(super) fn new(octets: &[u8]) -> Self {
-        let count = |end: &[u8]| octets.windows(end.len()).filter(|two| *two == end).count();
-        let pairs = count(b"\r\n");
+    /// Checks the encoding and the line ends, each of which must be CRLF.
+    pub(super) fn new(text: &str) -> Self {
+        let octets = text.as_bytes();
+        let pairs = octets.iter().zip(octets.get(1..).unwrap_or_default());
+        let has_half_end = pairs.fold(text.starts_with('\n'), |found, (octet, next)| {
+            found | ((*octet == b'\r') != (*next == b'\n'))
+        });
+        let is_utf8 = text.is_ascii() || !text.contains(char::REPLACEMENT_CHARACTER);
         Self {
             may_follow: SESSION,
-            seen: String::new(),
-            is_followed: octets.ends_with(b"\r\n")
-                && count(b"\r") == pairs
-                && count(b"\n") == pairs,
+            missing: REQUIRED,
+            is_followed: octets.ends_with(b"\r\n") && !has_half_end && is_utf8,
         }
     }
 
-    /// Takes the next line, without its end.
-    pub(super) fn read(&mut self, line: &str) {
-        let is_followed = field(line).is_some_and(|(kind, value)| {
+    /// Takes the next line, without its end, and its type and value.
+    pub(super) fn read(&mut self, line: &str, field: Option<(char, &str)>) {
+        let is_followed = field.is_some_and(|(kind, value)| {
             let has_exact_prefix = line.starts_with(kind) && line[1..].starts_with('=');
             has_exact_prefix && self.is_in_order(kind) && is_valid_value(kind, value, &line[2..])
         });
@@ -43,7 +45,7 @@ impl Grammar {
 
     /// Whether all lines follow the grammar, and no required line is missing.
     pub(super) fn is_followed(&self) -> bool {
-        self.is_followed && REQUIRED.chars().all(|kind| self.seen.contains(kind))
+        self.is_followed && self.missing.is_empty()
     }
 
     fn is_in_order(&mut self, kind: char) -> bool {
@@ -51,27 +53,34 @@ impl Grammar {
             self.may_follow = &MEDIA[1..];
             return true;
         }
-        let Some(place) = self.may_follow.find(kind) else {
+        let Some(place) = self
+            .may_follow
+            .bytes()
+            .position(|other| char::from(other) == kind)
+        else {
             return false;
         };
         // A line type that must not be repeated is no longer allowed.
-        let used = usize::from(!REPEATED.contains(kind));
+        let used = usize::from(!REPEATED.bytes().any(|other| char::from(other) == kind));
         self.may_follow = &self.may_follow[place + used..];
-        self.seen.push(kind);
+        self.missing = self.missing.strip_prefix(kind).unwrap_or(self.missing);
         true
     }
 }
 
 /// Whether a value has the form of its line type. `raw` includes the blanks around it.
 fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
-    if value.contains(char::REPLACEMENT_CHARACTER) {
-        return false;
-    }
     // Text may have blanks around it: a session without a name usually has `s= `.
     let is_text = matches!(kind, 's' | 'i' | 'u' | 'e' | 'p');
-    let words: Vec<&str> = value.split(' ').collect();
+    // One more than the longest form below.
+    let mut words = [""; 7];
+    let mut count = 0;
+    for (place, word) in words.iter_mut().zip(split(value, |octet| octet == b' ')) {
+        *place = word;
+        count += 1;
+    }
     let is_number = |word: &str| word.parse::<u64>().is_ok();
-    let has_form = match (kind, words.as_slice()) {
+    let has_form = match (kind, &words[..count]) {
         ('v', _) => value == "0",
         ('o', [_, id, version, "IN", "IP4" | "IP6", _]) => is_number(id) && is_number(version),
         ('t', [start, stop]) => is_number(start) && is_number(stop),
@@ -83,7 +92,7 @@ fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
         ('o' | 't' | 'b' | 'c' | 'm', _) => false,
         _ => true,
     };
-    has_form && (is_text || raw == value)
+    has_form && (is_text || raw.len() == value.len())
 }
 
 #[cfg(test)]
@@ -95,7 +104,7 @@ mod tests {
     #[test]
     fn departures_from_the_grammar() {
         let is_regular = |text: &str| {
-            let read = Description::parse(text.as_bytes());
+            let read = Description::parse(text.as_ref());
             read.expect("it has a media section").is_regular
         };
         assert!(is_regular(USUAL));

@@ -1,6 +1,6 @@
 use std::net::SocketAddr;
 
-use super::write::{head, preamble};
+use super::write::{head, network, write_preamble};
 use super::{AudioStream, NotAgreed, Policy, Session};
 use crate::srtp::Seed;
 
@@ -40,8 +40,10 @@ impl RecordingSdp {
     /// Our offer, or our answer after [`Self::take_offer`].
     #[must_use]
     pub fn description(&self) -> String {
-        let ip = self.streams[0].1.ip();
-        head(ip, self.session_id, self.version) + &preamble(ip) + &self.sections
+        let network = network(self.streams[0].1.ip());
+        let mut text = head(&network, self.session_id, self.version);
+        write_preamble(&mut text, &network);
+        text + &self.sections
     }
 
     /// Takes the recorder's answer.

@@ -1,3 +1,4 @@
+use std::borrow::Cow;
 use std::fmt;
 use std::net::SocketAddr;
 
@@ -5,7 +6,7 @@ use super::choose::{choose, other_codec, read_answer};
 use super::crypto::Crypto;
 use super::description::{Description, Media};
 use super::formats::{Format, Formats, Kind};
-use super::write::{Audio, Section, body, head};
+use super::write::{Audio, Section, body, head, network};
 use super::{AudioStream, Direction, Encryption, Policy, SdpError};
 use crate::COMFORT_NOISE;
 use crate::srtp::{Mki, Seed};
@@ -219,7 +220,8 @@ impl Session {
             Exchange::Offered(audio) | Exchange::Answered(audio) => audio,
             Exchange::None | Exchange::Taken(_) => return Err(NotAgreed::NoOffer),
         };
-        let answer = read(octets)?;
+        let text = text(octets)?;
+        let answer = Description::parse(&text)?;
         // The answer may have more or fewer sections than our offer; ours keeps its index.
         let media = answer.sections.get(self.audio_index);
         let media = media.ok_or(Rejected::NoAudio)?;
@@ -257,7 +259,8 @@ impl Session {
         if self.is_offering() {
             return Err(NotAgreed::Glare);
         }
-        let offer = read(octets)?;
+        let text = text(octets)?;
+        let offer = Description::parse(&text)?;
         let choice = choose(&offer, &self.policy, &self.seed)?;
         let direction = choice.stream.direction.and(self.own_direction());
         let stream = AudioStream {
@@ -327,8 +330,9 @@ impl Session {
 
     /// Writes a description. The version increases with each change (RFC 3264 §8).
     fn describe(&mut self, local: SocketAddr, audio: &Audio) -> String {
+        let network = network(local.ip());
         let text = body(
-            local,
+            (&network, local.port()),
             (&self.sections, self.audio_index),
             audio,
             &self.policy,
@@ -336,9 +340,9 @@ impl Session {
         if !self.sent.is_empty() && self.sent != text {
             self.version += 1;
         }
-        let head = head(local.ip(), self.session_id, self.version);
+        let head = head(&network, self.session_id, self.version);
         self.sent = text;
-        format!("{head}{}", self.sent)
+        head + &self.sent
     }
 }
 
@@ -351,11 +355,12 @@ impl fmt::Debug for Session {
     }
 }
 
-fn read(octets: &[u8]) -> Result<Description, NotAgreed> {
+fn text(octets: &[u8]) -> Result<Cow<'_, str>, NotAgreed> {
     if octets.is_empty() {
         return Err(NotAgreed::Missing);
     }
-    Ok(Description::parse(octets)?)
+    // The strict check is the faster one.
+    Ok(str::from_utf8(octets).map_or_else(|_| String::from_utf8_lossy(octets), Cow::Borrowed))
 }
 
 /// The formats of our answer: one codec with the peer's payload type, and its telephone events and comfort noise.
@@ -377,14 +382,14 @@ fn answered_formats(stream: &AudioStream) -> Vec<Format> {
 
 /// A section for our descriptions. Parts that are missing in the peer's get a usual value, because the grammar requires
 /// them.
-fn section(media: &Media) -> Section {
-    let or = |word: &str, usual: &str| match word {
-        "" => usual.into(),
-        word => word.into(),
+fn section(media: &Media<'_>) -> Section {
+    let or = |word: &str, usual: &'static str| match word.is_empty() || word == usual {
+        true => Cow::Borrowed(usual),
+        false => Cow::Owned(word.to_owned()),
     };
     Section {
-        media: or(&media.kind, "audio"),
-        proto: or(&media.profile, "RTP/AVP"),
-        format: or(media.formats.first().map_or("", String::as_str), "0"),
+        media: or(media.kind, "audio"),
+        proto: or(media.profile, "RTP/AVP"),
+        format: or(media.formats.clone().next().unwrap_or_default(), "0"),
     }
 }

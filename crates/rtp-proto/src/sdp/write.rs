@@ -1,5 +1,8 @@
+use std::borrow::Cow;
 use std::fmt::Write as _;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
+
+use itoa::Buffer;
 
 use super::crypto::Crypto;
 use super::formats::{Format, Kind};
@@ -13,12 +16,15 @@ const EVENTS: &str = "0-15";
 /// The Opus that we accept and send (RFC 7587 §6.1): mono, with the full bandwidth and in-band FEC.
 const OPUS: &str = "useinbandfec=1;stereo=0;sprop-stereo=0;maxplaybackrate=48000";
 
+/// Initial capacity, enough for a typical answer.
+const TYPICAL_OCTETS: usize = 256;
+
 /// The `m=` line of a section, which all later descriptions of both sides must repeat (RFC 3264 §8).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Section {
-    pub(super) media: Box<str>,
-    pub(super) proto: Box<str>,
-    pub(super) format: Box<str>,
+    pub(super) media: Cow<'static, str>,
+    pub(super) proto: Cow<'static, str>,
+    pub(super) format: Cow<'static, str>,
 }
 
 /// The contents of our audio section.
@@ -33,54 +39,60 @@ pub(super) struct Audio {
 
 /// The lines after `o=`: every section in its order, with port 0 for all but the audio section in use (RFC 3264 §6).
 pub(super) fn body(
-    local: SocketAddr,
+    (network, port): (&str, u16),
     (sections, audio_index): (&[Section], usize),
     audio: &Audio,
     policy: &Policy,
 ) -> String {
-    let mut text = String::with_capacity(512);
-    text.push_str(&preamble(local.ip()));
+    let mut text = String::with_capacity(TYPICAL_OCTETS);
+    write_preamble(&mut text, network);
     for (index, section) in sections.iter().enumerate() {
         let Section {
             media,
             proto,
             format,
         } = section;
-        // Writing into a string cannot fail.
         if index == audio_index {
-            let _ = write!(text, "m=audio {} {proto}", local.port());
+            text.extend(["m=audio ", Buffer::new().format(port), " ", proto]);
             write_audio(&mut text, audio, policy);
         } else {
-            let _ = write!(text, "m={media} 0 {proto} {format}\r\n");
+            text.extend(["m=", media, " 0 ", proto, " ", format, "\r\n"]);
         }
     }
     text
 }
 
 /// The first lines of a description, up to `o=`.
-pub(super) fn head(local: IpAddr, session_id: u64, version: u64) -> String {
-    format!("v=0\r\no=- {session_id} {version} {}\r\n", network(local))
+pub(super) fn head(network: &str, session_id: u64, version: u64) -> String {
+    let mut text = String::with_capacity(TYPICAL_OCTETS);
+    text.extend(["v=0\r\no=- ", Buffer::new().format(session_id), " "]);
+    text.extend([Buffer::new().format(version), " ", network, "\r\n"]);
+    text
 }
 
-/// The lines between `o=` and the first media section.
-pub(super) fn preamble(local: IpAddr) -> String {
-    format!("s=Tandem\r\nc={}\r\nt=0 0\r\n", network(local))
+/// Writes the lines between `o=` and the first media section.
+pub(super) fn write_preamble(text: &mut String, network: &str) {
+    text.extend(["s=Tandem\r\nc=", network, "\r\nt=0 0\r\n"]);
 }
 
-fn network(ip: IpAddr) -> String {
-    match ip {
-        IpAddr::V4(ip) => format!("IN IP4 {ip}"),
-        IpAddr::V6(ip) => format!("IN IP6 {ip}"),
-    }
+/// An address as in `o=` and `c=`.
+pub(super) fn network(ip: IpAddr) -> String {
+    let mut text = String::with_capacity("IN IP4 255.255.255.255".len());
+    text.push_str(if ip.is_ipv4() { "IN IP4 " } else { "IN IP6 " });
+    // Writing into a string cannot fail.
+    let _ = write!(text, "{ip}");
+    text
 }
 
 fn write_audio(text: &mut String, audio: &Audio, policy: &Policy) {
     for format in &audio.formats {
-        let _ = write!(text, " {}", format.payload_type);
+        text.extend([" ", Buffer::new().format(format.payload_type)]);
     }
     text.push_str("\r\n");
     for Format { payload_type, kind } in &audio.formats {
-        let _ = write!(text, "a=rtpmap:{payload_type} {}\r\n", kind.rtpmap());
+        text.extend(["a=rtpmap:", Buffer::new().format(*payload_type), " "]);
+        kind.write_rtpmap(text);
+        text.push_str("\r\n");
         let parameters = match kind {
             Kind::Events(_) => EVENTS,
             Kind::Audio(Codec::Opus) => OPUS,
@@ -94,6 +106,6 @@ fn write_audio(text: &mut String, audio: &Audio, policy: &Policy) {
     for crypto in &audio.cryptos {
         let _ = write!(text, "a=crypto:{}\r\n", crypto.value());
     }
-    let (ptime, direction) = (policy.ptime_ms, audio.direction.as_str());
-    let _ = write!(text, "a=ptime:{ptime}\r\na={direction}\r\n");
+    text.extend(["a=ptime:", Buffer::new().format(policy.ptime_ms)]);
+    text.extend(["\r\na=", audio.direction.as_str(), "\r\n"]);
 }
