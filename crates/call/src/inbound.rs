@@ -52,8 +52,10 @@ pub enum AnswerPolicy {
 }
 
 enum State {
-    /// 180 was sent, but no final response.
+    /// No final response was sent.
     Ringing {
+        /// Whether the first 180 was sent.
+        has_rung: bool,
         ring_again_at: Instant,
         gives_up_at: Instant,
     },
@@ -85,12 +87,13 @@ enum AfterPrompt {
 }
 
 impl InboundCall {
-    /// Sends 180, then joins the room, or answers to ask for a PIN.
+    /// Joins the room, or answers to ask for a PIN. Sends 180 unless the final response follows at once.
     #[must_use]
     pub fn new(config: CallConfig, now: Instant) -> Self {
         let mut call = Self {
             config,
             state: State::Ringing {
+                has_rung: false,
                 ring_again_at: now + config.ring_interval,
                 gives_up_at: now + config.ringing_timeout,
             },
@@ -99,7 +102,6 @@ impl InboundCall {
             acked: false,
             wait: None,
         };
-        call.outputs.push_back(Output::Ring);
         if config.asks_pin {
             call.outputs.push_back(Output::Answer);
             call.outputs.push_back(Output::Play(PinPrompt::EnterPin));
@@ -186,6 +188,7 @@ impl InboundCall {
             State::Ringing {
                 ring_again_at,
                 gives_up_at,
+                ..
             } => (*ring_again_at).min(*gives_up_at),
             State::Dialling {
                 timeout: DigitTimeout::Until(at),
@@ -200,6 +203,12 @@ impl InboundCall {
 
     /// The next action to carry out.
     pub fn poll_output(&mut self) -> Option<Output> {
+        if self.outputs.is_empty()
+            && let State::Ringing { has_rung, .. } = &mut self.state
+            && !std::mem::replace(has_rung, true)
+        {
+            return Some(Output::Ring);
+        }
         self.outputs.pop_front()
     }
 

@@ -59,11 +59,7 @@ fn with_pin() -> Script {
     });
     assert_eq!(
         script.outputs(),
-        [
-            Output::Ring,
-            Output::Answer,
-            Output::Play(PinPrompt::EnterPin)
-        ]
+        [Output::Answer, Output::Play(PinPrompt::EnterPin)]
     );
     assert_eq!(script.after(Input::Acked), []);
     script
@@ -72,7 +68,7 @@ fn with_pin() -> Script {
 #[test]
 fn rings_until_another_participant_enters() {
     let mut script = Script::new(CONFIG);
-    assert_eq!(script.outputs(), [Output::Ring, Output::Enter]);
+    assert_eq!(script.outputs(), [Output::Enter, Output::Ring]);
     let ringing = script.after(Input::Entered { heard: false });
     assert_eq!(ringing, [Output::Status(CallStatus::Ringing)]);
     assert_eq!(
@@ -309,5 +305,18 @@ fn wait_resumes_after_a_lost_agent() {
         script
             .wait(WAIT_TIMEOUT)
             .contains(&Output::Hangup(ReasonCode::WaitTimeout))
+    );
+}
+
+#[test]
+fn no_180_before_an_immediate_answer() {
+    let now = Instant::now();
+    let mut call = InboundCall::new(CONFIG, now);
+    assert_eq!(call.poll_output(), Some(Output::Enter));
+    call.handle_input(Input::Entered { heard: true }, now);
+    let outputs: Vec<_> = std::iter::from_fn(|| call.poll_output()).collect();
+    assert_eq!(
+        outputs,
+        [Output::Answer, Output::Status(CallStatus::Active)]
     );
 }
