@@ -193,6 +193,8 @@ impl Room {
         for (name, value) in changes {
             if value.is_empty() {
                 attributes.remove(*name);
+            } else if let Some(old) = attributes.get_mut(*name) {
+                *old = (*value).into();
             } else {
                 attributes.insert((*name).into(), (*value).into());
             }

@@ -1,8 +1,7 @@
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Instant;
 
-use ahash::RandomState;
 use tandem_model::{Attributes, InvalidId, ParticipantSid, Timestamp, TrackId};
 use tandem_room::{
     ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, ParticipantKind,
@@ -11,7 +10,7 @@ use tandem_room::{
 };
 
 use crate::recorders::{RecorderSink, Recorders};
-use crate::router::MediaRouter;
+use crate::router::{IdMap, MediaRouter};
 use crate::{
     ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomObserver,
     RoomUpdate,
@@ -21,9 +20,9 @@ use crate::{
 pub(crate) struct HostedRoom {
     state: Room,
     router: MediaRouter,
-    sink_by_participant: HashMap<ParticipantSid, Arc<dyn ParticipantSink>, RandomState>,
+    sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
     /// Receivers of messages that are not participants, by the identity that they use.
-    listeners: HashMap<Box<str>, Arc<dyn ParticipantSink>, RandomState>,
+    listeners: IdMap<Box<str>, Arc<dyn ParticipantSink>>,
     /// Recent messages of API clients, which may repeat a request.
     nonces: VecDeque<Box<[u8]>>,
     has_ended: bool,
@@ -49,8 +48,8 @@ impl HostedRoom {
         Self {
             state,
             router,
-            sink_by_participant: HashMap::default(),
-            listeners: HashMap::default(),
+            sink_by_participant: IdMap::default(),
+            listeners: IdMap::default(),
             nonces: VecDeque::new(),
             has_ended: false,
             changed,
@@ -408,7 +407,11 @@ pub(crate) fn caller_track(
     participant: &ParticipantSid,
     identity: &str,
 ) -> Result<TrackInfo, InvalidId> {
-    let id = participant.as_str().replacen("PA_", "TR_AM", 1);
+    let suffix = participant.as_str().strip_prefix(ParticipantSid::PREFIX);
+    let id = suffix.map_or_else(
+        || participant.to_string(),
+        |suffix| ["TR_AM", suffix].concat(),
+    );
     Ok(TrackInfo {
         id: TrackId::try_new(id)?,
         name: identity.into(),

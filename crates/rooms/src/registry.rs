@@ -47,7 +47,7 @@ struct Shared {
 
 #[derive(Default)]
 struct Shard {
-    rooms_by_name: HashMap<RoomName, HostedRoom, RandomState>,
+    rooms_by_name: HashMap<RoomName, Box<HostedRoom>, RandomState>,
 }
 
 /// Default settings of rooms that an API client creates.
@@ -478,17 +478,17 @@ impl Rooms {
         config: &RoomConfig,
         defaults: Timeouts,
         at: Timestamp,
-    ) -> HostedRoom {
+    ) -> Box<HostedRoom> {
         let sid = RoomSid::from_random(rand::random());
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
-        let mut room = HostedRoom::new(
+        let mut room = Box::new(HostedRoom::new(
             state,
             router,
             Arc::clone(&self.shared.changed),
             Arc::clone(&self.shared.with_subjects),
-        );
+        ));
         if let Some(observer) = self.shared.observer.get() {
             room.observe(Arc::clone(observer));
         }

@@ -4,13 +4,16 @@
 //! other. A peer is the connection of a WebRTC client.
 
 use std::collections::HashMap;
+use std::hash::BuildHasherDefault;
 use std::sync::{Arc, Weak};
 
-use ahash::RandomState;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerId, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
+
+/// A map by ids that this node has drawn. Peers cannot choose them, so a new room needs no random seeds.
+pub(crate) type IdMap<K, V> = HashMap<K, V, BuildHasherDefault<ahash::AHasher>>;
 
 /// The operations of the media engines that rooms need. Called while the room is locked: they must not call back into
 /// [`Rooms`](crate::Rooms). Those of WebRTC do nothing by default.
@@ -144,11 +147,11 @@ impl Bridge for Engines {
 pub(crate) struct MediaRouter {
     bridge: Arc<dyn Bridge>,
     mix: MixId,
-    leg_by_participant: HashMap<ParticipantSid, RoutedLeg, RandomState>,
-    peer_by_participant: HashMap<ParticipantSid, PeerId, RandomState>,
-    publisher_by_track: HashMap<TrackId, ParticipantSid, RandomState>,
+    leg_by_participant: IdMap<ParticipantSid, RoutedLeg>,
+    peer_by_participant: IdMap<ParticipantSid, PeerId>,
+    publisher_by_track: IdMap<TrackId, ParticipantSid>,
     /// The legs of those tracks of clients that are in the mix.
-    leg_by_track: HashMap<TrackId, LegId, RandomState>,
+    leg_by_track: IdMap<TrackId, LegId>,
 }
 
 struct RoutedLeg {
@@ -167,10 +170,10 @@ impl MediaRouter {
         Self {
             bridge,
             mix,
-            leg_by_participant: HashMap::default(),
-            peer_by_participant: HashMap::default(),
-            publisher_by_track: HashMap::default(),
-            leg_by_track: HashMap::default(),
+            leg_by_participant: IdMap::default(),
+            peer_by_participant: IdMap::default(),
+            publisher_by_track: IdMap::default(),
+            leg_by_track: IdMap::default(),
         }
     }
 
