@@ -41,7 +41,7 @@ impl StaleCredentials {
 
     /// Forgets a caller. Returns whether it was remembered.
     pub(crate) fn take(&mut self, call_id: &[u8]) -> bool {
-        self.call_ids.remove(&self.hasher.hash_one(call_id))
+        !self.call_ids.is_empty() && self.call_ids.remove(&self.hasher.hash_one(call_id))
     }
 }
 
@@ -75,12 +75,13 @@ impl Gateway {
             let method = request.method().as_bytes();
             let is_right = credentials.prove(&auth.username, &realm, &password, method);
             let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
-            result = match (is_right, self.nonces.check(&credentials, source, unix_s)) {
+            let mut nonces = self.shared.nonces();
+            result = match (is_right, nonces.check(&credentials, source, unix_s)) {
                 (_, Nonce::Stale) => CredentialCheck::Stale,
                 (_, Nonce::Foreign) => result,
                 (false, Nonce::Fresh) => CredentialCheck::Wrong,
                 (true, Nonce::Fresh) => {
-                    self.nonces.accept(&credentials, source, unix_s);
+                    nonces.accept(&credentials, source, unix_s);
                     return CredentialCheck::Valid;
                 }
             };
@@ -91,7 +92,7 @@ impl Gateway {
     /// The values of `Proxy-Authenticate`, one for each configured digest algorithm.
     pub(crate) fn challenges(&self, auth: &Auth, source: IpAddr, is_stale: bool) -> Vec<String> {
         let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
-        let nonce = self.nonces.issue(source, unix_s);
+        let nonce = self.shared.nonces().issue(source, unix_s);
         let realm = self.realm(auth);
         self.config
             .digests

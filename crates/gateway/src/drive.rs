@@ -15,7 +15,8 @@ use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reliable};
 use tandem_telemetry::{instruments, spans};
 
-use crate::gateway::{Gateway, sink};
+use crate::forwarders::{media_cookie, sink};
+use crate::gateway::Gateway;
 use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::take_over::MAX_ENDED;
@@ -186,7 +187,7 @@ impl Gateway {
             signalling: call.signalling(),
             media_timeout: options.media_timeout,
             detects_dtmf: options.inband_dtmf.unwrap_or_default(),
-            cookie: slot.number(),
+            cookie: media_cookie(slot, &self.command_sender),
         };
         call.media.leg = Some(self.services.media.open(reservation, config));
     }
@@ -264,6 +265,7 @@ impl Gateway {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {
                     self.slot_by_invite.remove(&invite);
+                    self.unconfirmed.remove(invite);
                 }
             }
             Side::Outbound(outbound) => {
@@ -324,6 +326,7 @@ impl Gateway {
         let Some(call) = self.calls.remove(slot) else {
             return;
         };
+        self.shared.remove_call();
         let reason = call.closing.unwrap_or(ReasonCode::Internal);
         instruments::call_ended(reason.code(), call.final_status);
         if let Some((report, mos)) = report.and_then(|report| Some((report, report.mos()?))) {

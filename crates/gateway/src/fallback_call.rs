@@ -53,7 +53,13 @@ impl Gateway {
             dtmf: "".into(),
         };
         let room = self.services.plane.calls().get(&call.id)?.room?;
-        let mut request = request_into_room(dial, room, call.hides_number(), catalog.revision());
+        let mut request = request_into_room(
+            self.new_call_id(),
+            dial,
+            room,
+            call.hides_number(),
+            catalog.revision(),
+        );
         // Several callers may wait in one room, and equal identities would replace each other.
         request.participant.identity =
             format!("{}_{}", request.participant.identity, request.call).into();

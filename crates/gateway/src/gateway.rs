@@ -6,7 +6,7 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
-use std::sync::Arc;
+use std::sync::{Arc, MutexGuard};
 use std::time::Instant;
 
 use ahash::RandomState;
@@ -14,8 +14,8 @@ use slotmap::SlotMap;
 use tandem_call::{Input, PinPrompt};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, CallId, ReasonCode};
-use tandem_rooms::{Cluster, ParticipantSink, RoomEvent, RoomUpdate, Rooms};
-use tandem_rtp_io::{Media, MediaEvent, MediaEvents};
+use tandem_rooms::{Cluster, RoomEvent, Rooms};
+use tandem_rtp_io::{Media, MediaEvent};
 use tandem_sip_io::{CommandSender, LookupResult, Resolver, TransactionUser};
 use tandem_sip_proto::digest::NonceKeeper;
 use tandem_sip_proto::{
@@ -34,11 +34,13 @@ use crate::outgoing::slot_of;
 use crate::pending_byes::PendingByes;
 use crate::refer::Referred;
 use crate::relocate::MoveOrder;
+use crate::shared::Shared;
 use crate::siprec::RecordingSessions;
 use crate::take_over::has_replaces;
 use crate::trunk_monitor::{TrunkMonitor, TrunkPlan};
+use crate::unconfirmed::Unconfirmed;
 
-/// The transaction user of the SIP stack, with all calls of this gateway.
+/// The transaction user of one SIP thread, with its calls.
 pub struct Gateway {
     pub(crate) config: GatewayConfig,
     pub(crate) services: Services,
@@ -46,15 +48,15 @@ pub struct Gateway {
     pub(crate) command_sender: CommandSender<GatewayCommand>,
     pub(crate) calls: SlotMap<Slot, Box<LiveCall>>,
     /// Calls by our dialog tag, which is the call's id.
-    pub(crate) slot_by_tag: HashMap<Box<str>, Slot, RandomState>,
+    pub(crate) slot_by_tag: HashMap<CallId, Slot, RandomState>,
     /// Calls by their received INVITEs and re-INVITEs, until the ACK arrives or times out.
     pub(crate) slot_by_invite: HashMap<ServerTx, Slot, RandomState>,
     pub(crate) deadlines: Deadlines<Slot>,
-    pub(crate) nonces: NonceKeeper,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) stale_credentials: StaleCredentials,
     /// Calls that have ended, newest first.
     pub(crate) ended: VecDeque<(Slot, CallId)>,
-    pub(crate) trunk_monitor: TrunkMonitor,
+    pub(crate) unconfirmed: Unconfirmed,
     pub(crate) byes: PendingByes,
     pub(crate) fallback_calls: FallbackCalls,
     pub(crate) siprec: RecordingSessions,
@@ -113,7 +115,7 @@ pub enum GatewayCommand {
     Referred(Box<Referred>),
     /// Look up hosts that peers name with this resolver.
     Resolver(Resolver),
-    /// Monitor and register these outbound trunks, and no others.
+    /// Monitor and register these outbound trunks, and no others. For the first thread only.
     Trunks(Vec<TrunkPlan>),
     /// Accept no new calls, and remove all registrations.
     Drain,
@@ -121,67 +123,6 @@ pub enum GatewayCommand {
     HangUpAll,
     /// Reply when every BYE has its response, or can get none any more.
     AwaitByes(oneshot::Sender<()>),
-}
-
-/// Forwards events of media legs to the gateway's mailbox.
-#[derive(Default)]
-pub struct MediaEventForwarder(std::sync::OnceLock<CommandSender<GatewayCommand>>);
-
-impl MediaEventForwarder {
-    /// Sets the mailbox. Events that come before it are lost.
-    pub fn deliver_to(&self, command_sender: CommandSender<GatewayCommand>) {
-        // There is one gateway, so a second mailbox would be a bug in the startup code.
-        let _ = self.0.set(command_sender);
-    }
-}
-
-impl MediaEvents for MediaEventForwarder {
-    fn media_event(&self, cookie: u64, event: MediaEvent) {
-        let posted = self
-            .0
-            .get()
-            .map(|command_sender| command_sender.post(GatewayCommand::Media(cookie, event)));
-        if !matches!(posted, Some(Ok(()))) {
-            tracing::error!("an event of a media leg was lost");
-        }
-    }
-}
-
-/// Forwards events of one participant to the gateway's mailbox.
-pub(crate) struct RoomEventForwarder {
-    pub(crate) slot: Slot,
-    pub(crate) command_sender: CommandSender<GatewayCommand>,
-}
-
-impl ParticipantSink for RoomEventForwarder {
-    fn room_event(&self, event: RoomEvent) {
-        if self
-            .command_sender
-            .post(GatewayCommand::Room(self.slot.number(), event))
-            .is_err()
-        {
-            tracing::error!("an event of a room was lost");
-        }
-    }
-
-    fn room_update(&self, update: &RoomUpdate) {
-        if let RoomUpdate::Data(data) = update
-            && let Some(key) = data.key
-        {
-            // If the mailbox is full, the key is lost like a message on a bad connection.
-            let _ = self
-                .command_sender
-                .post(GatewayCommand::Key(self.slot.number(), key));
-        }
-    }
-
-    fn last_attributes(&self, attributes: &Attributes) {
-        // If the mailbox is full, the BYE lacks the header fields made from attributes.
-        let _ = self.command_sender.post(GatewayCommand::LastAttributes(
-            self.slot.number(),
-            attributes.clone(),
-        ));
-    }
 }
 
 impl Gateway {
@@ -204,10 +145,10 @@ impl Gateway {
             slot_by_tag: HashMap::default(),
             slot_by_invite: HashMap::default(),
             deadlines: Deadlines::default(),
-            nonces: NonceKeeper::new(key),
+            shared: Arc::new(Shared::new(NonceKeeper::new(key), trunk_monitor)),
             stale_credentials: StaleCredentials::default(),
             ended: VecDeque::new(),
-            trunk_monitor,
+            unconfirmed: Unconfirmed::default(),
             byes: PendingByes::default(),
             fallback_calls: FallbackCalls::default(),
             siprec: RecordingSessions::default(),
@@ -221,6 +162,32 @@ impl Gateway {
     pub fn in_cluster(mut self, cluster: Cluster) -> Self {
         self.cluster = cluster;
         self
+    }
+
+    /// Returns a function that creates the part of one gateway for each SIP thread, for at most 16 threads.
+    pub fn for_threads(
+        config: GatewayConfig,
+        services: Services,
+        cluster: Cluster,
+        key: [u8; 32],
+    ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
+        let mut of_first = None;
+        move |command_sender| {
+            let mut gateway = Self::new(config.clone(), services.clone(), command_sender, key);
+            gateway.shared = Arc::clone(of_first.get_or_insert(gateway.shared));
+            gateway.in_cluster(cluster.clone())
+        }
+    }
+
+    /// The id of a new call of this thread.
+    pub(crate) fn new_call_id(&self) -> CallId {
+        self.command_sender
+            .draw_tag(|| CallId::from_random(rand::random()))
+    }
+
+    /// The trunk monitor, on the thread that sends its requests.
+    fn own_trunk_monitor(&self) -> Option<MutexGuard<'_, TrunkMonitor>> {
+        (self.command_sender.thread() == 0).then(|| self.shared.trunk_monitor())
     }
 
     fn handle_request(
@@ -280,6 +247,7 @@ impl Gateway {
         if let Some(slot) = self.slot_by_invite.get(&tx).copied() {
             if matches!(input, Input::Acked | Input::AckTimedOut) {
                 self.slot_by_invite.remove(&tx);
+                self.unconfirmed.remove(tx);
             }
             self.feed(slot, input, endpoint, now);
         }
@@ -327,11 +295,13 @@ impl TransactionUser for Gateway {
             Event::Response {
                 tx, owner, message, ..
             } if TrunkMonitor::owns(owner) => {
-                self.trunk_monitor
+                self.shared
+                    .trunk_monitor()
                     .handle_response((owner, tx), &message, endpoint, now);
             }
             Event::ClientFailed { tx, owner, .. } if TrunkMonitor::owns(owner) => {
-                self.trunk_monitor
+                self.shared
+                    .trunk_monitor()
                     .handle_failure((owner, tx), endpoint, now);
             }
             Event::Response {
@@ -411,11 +381,15 @@ impl TransactionUser for Gateway {
             GatewayCommand::Resolver(resolver) => self.resolver = Some(resolver),
             GatewayCommand::Trunks(plans) => {
                 let own = (self.services.plane.vault(), &self.config);
-                self.trunk_monitor.follow(plans, own, endpoint, now);
+                self.shared
+                    .trunk_monitor()
+                    .follow(plans, own, endpoint, now);
             }
             GatewayCommand::Drain => {
                 self.is_draining = true;
-                self.trunk_monitor.drain(endpoint, now);
+                if let Some(mut monitor) = self.own_trunk_monitor() {
+                    monitor.drain(endpoint, now);
+                }
             }
             GatewayCommand::AwaitByes(waiter) => self.byes.notify_when_done(waiter),
             GatewayCommand::HangUpAll => self.hang_up_all(endpoint, now),
@@ -423,7 +397,13 @@ impl TransactionUser for Gateway {
     }
 
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        self.trunk_monitor.handle_timeout(endpoint, now);
+        if let Some(mut monitor) = self.own_trunk_monitor() {
+            monitor.handle_timeout(endpoint, now);
+        }
+        while let Some(invite) = self.unconfirmed.pop_due(now) {
+            endpoint.abandon(invite);
+            self.feed_invite(invite, Input::AckTimedOut, endpoint, now);
+        }
         self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
             if let Some(call) = self.calls.get_mut(slot) {
@@ -446,7 +426,9 @@ impl TransactionUser for Gateway {
         [
             of_calls,
             self.siprec.poll_timeout(),
-            self.trunk_monitor.poll_timeout(),
+            self.unconfirmed.poll_timeout(),
+            self.own_trunk_monitor()
+                .and_then(|monitor| monitor.poll_timeout()),
         ]
         .into_iter()
         .flatten()
@@ -521,15 +503,4 @@ fn key_of_media(event: MediaEvent) -> Option<(DtmfSource, char)> {
         | MediaEvent::RelayLost
         | MediaEvent::Closed(_) => None,
     }
-}
-
-/// The receiver of events of a call's participant.
-pub(crate) fn sink(
-    slot: Slot,
-    command_sender: &CommandSender<GatewayCommand>,
-) -> Arc<dyn ParticipantSink> {
-    Arc::new(RoomEventForwarder {
-        slot,
-        command_sender: command_sender.clone(),
-    })
 }

@@ -15,17 +15,17 @@ pub(crate) fn attributes(
     rules: Option<&HeaderRules>,
     is_private: bool,
 ) -> Vec<(Box<str>, Box<str>)> {
-    let mut attributes = header_attributes(|| invite.all_headers(), rules);
+    let mut attributes = Vec::from_iter(header_attributes(|| invite.all_headers(), rules));
     if is_private {
-        attributes.retain(|name, _| !CALLER_IDENTITY_ATTRIBUTES.contains(&&**name));
+        attributes.retain(|(name, _)| !CALLER_IDENTITY_ATTRIBUTES.contains(&&**name));
     }
     if let Some(tag) = invite.from().ok().and_then(|from: NameAddr<'_>| from.tag()) {
-        attributes.insert("sip.callTag".into(), text(tag));
+        attributes.push(("sip.callTag".into(), text(tag)));
     }
     if let Ok(id) = invite.call_id() {
-        attributes.insert("sip.callIDFull".into(), text(id));
+        attributes.push(("sip.callIDFull".into(), text(id)));
     }
-    attributes.into_iter().collect()
+    attributes
 }
 
 /// Custom header fields of a trunk. A field made from an attribute replaces a literal one of the same name.

@@ -103,6 +103,7 @@ impl Gateway {
         }
         endpoint.respond(invite, &reply, now);
         call.final_status = 200;
+        self.unconfirmed.insert(invite, now);
         if let Some(reliable) = call.reliable() {
             reliable.settle();
         }

@@ -103,7 +103,7 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let id = CallId::from_random(rand::random());
+        let id = self.new_call_id();
         let facts = facts(invite);
         let replaces = has_replaces(invite);
         let spans = match replaces {
@@ -123,7 +123,7 @@ impl Gateway {
             // This adds no call, so the limits below do not apply.
             return self.take_over(&intake, endpoint, now);
         }
-        if self.is_draining || self.calls.len() >= self.config.max_calls {
+        if self.is_draining || self.shared.calls() >= self.config.max_calls {
             let reason = if self.is_draining {
                 ReasonCode::Draining
             } else {
@@ -337,7 +337,7 @@ impl Gateway {
         self.services.note_repair(&intake.id, intake.invite);
         instruments::call_began();
         let config = self.call_config(decision.trunk.as_deref(), asks_pin);
-        let tag = intake.id.as_str().into();
+        let tag = intake.id.clone();
         let new_call = |slot| LiveCall {
             id: intake.id,
             state_machine: Call::Inbound(InboundCall::new(config, now)),
@@ -368,6 +368,7 @@ impl Gateway {
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.services.capture_begun(&self.calls[slot]);
         self.slot_by_tag.insert(tag, slot);
+        self.shared.add_call();
         self.slot_by_invite.insert(intake.tx, slot);
         self.drive(slot, endpoint, now);
     }

@@ -44,11 +44,11 @@ impl Gateway {
             return Some(login);
         }
         let catalog = self.services.plane.catalog();
-        let kept = self.trunk_monitor.trunk_at(origin.peer);
+        let kept = self.shared.trunk_monitor().trunk_at(origin.peer).cloned();
         let mut trunks = catalog.outbound_trunks();
         let provider = trunks.find(|trunk| {
             let (host, _) = host_and_port(&trunk.spec.address);
-            let is_there = kept == Some(&trunk.id) || host.parse() == Ok(origin.peer);
+            let is_there = kept.as_ref() == Some(&trunk.id) || host.parse() == Ok(origin.peer);
             is_there && trunk.spec.auth.password.is_some()
         });
         provider.and_then(|trunk| self.open_login(&trunk.spec.auth))

@@ -106,8 +106,9 @@ impl Originate for Originator {
         request: TransferRequest,
     ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
         let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
         let order = Box::new(TransferOrder { request, requester });
-        let posted = self.command_sender.post(GatewayCommand::Transfer(order));
+        let posted = sender.post(GatewayCommand::Transfer(order));
         async move {
             posted.map_err(|_| TransferError::CallGone)?;
             outcome.await.unwrap_or(Err(TransferError::CallGone))
@@ -117,12 +118,11 @@ impl Originate for Originator {
 
     fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
         let (requester, outcome) = oneshot::channel();
-        let posted = self
-            .command_sender
-            .post(GatewayCommand::Move(Box::new(MoveOrder {
-                request,
-                requester,
-            })));
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let posted = sender.post(GatewayCommand::Move(Box::new(MoveOrder {
+            request,
+            requester,
+        })));
         async move {
             posted.map_err(|_| MoveError::CallGone)?;
             outcome.await.unwrap_or(Err(MoveError::CallGone))
@@ -140,6 +140,7 @@ impl Originate for Originator {
     fn abandon(&self, call: &CallId) {
         if self
             .command_sender
+            .to_owner_of(call.as_str())
             .post(GatewayCommand::Abandoned(call.clone()))
             .is_err()
         {
@@ -210,6 +211,7 @@ impl Originator {
             request.participant.room.clone(),
             request.participant.identity.clone(),
         );
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
         let order = CallOrder {
             request,
             targets,
@@ -221,8 +223,7 @@ impl Originator {
             },
             referral: None,
         };
-        if self
-            .command_sender
+        if sender
             .post(GatewayCommand::Originate(Box::new(order)))
             .is_err()
         {

@@ -184,13 +184,14 @@ impl Gateway {
             mut requester,
             referral,
         } = order;
-        self.trunk_monitor
+        self.shared
+            .trunk_monitor()
             .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
         if self.is_draining {
             return requester
                 .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
         }
-        if self.calls.len() >= self.config.max_calls {
+        if self.shared.calls() >= self.config.max_calls {
             return requester.report_refused(
                 ReasonCode::GatewaysFull,
                 "the gateway has reached its limit of calls",
@@ -305,7 +306,7 @@ impl Gateway {
         let entry = record::outbound(request, &sip_call_id, flow);
         self.services.plane.calls().begin(entry);
         instruments::call_began();
-        let tag = headers::tag(&id).into();
+        let tag = id.clone();
         // The span of the request must not last as long as the call.
         let requester = std::mem::replace(&mut outbound.requester.span, Span::none());
         let new_call = |slot| LiveCall {
@@ -332,6 +333,7 @@ impl Gateway {
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.services.capture_begun(&self.calls[slot]);
         self.slot_by_tag.insert(tag, slot);
+        self.shared.add_call();
         slot
     }
 

@@ -181,19 +181,45 @@ impl Gateway {
         let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
         let room = room(call).ok_or(refused)?;
         let hides_number = call.hides_number();
-        let here = self.own_uri_if_replacing(&refer_request);
+        let here = self.own_uri_if_replacing(slot, &refer_request);
         let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
-        let request = request_into_room(dial, room, hides_number, catalog.revision());
+        let request = request_into_room(
+            self.new_call_id(),
+            dial,
+            room,
+            hides_number,
+            catalog.revision(),
+        );
         Ok((refer_request, request, resolver))
     }
 
     /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
-    fn own_uri_if_replacing(&mut self, refer_request: &ReferRequest) -> Option<Box<str>> {
-        let (slot, _) = self.replaces_target(refer_request.to.replaces.as_ref()?);
-        let flow = self.calls.get_mut(slot?)?.flow;
+    fn own_uri_if_replacing(
+        &self,
+        referrer: Slot,
+        refer_request: &ReferRequest,
+    ) -> Option<Box<str>> {
+        let flow = self
+            .calls
+            .get(referrer)
+            .filter(|_| self.replaces_own_call(refer_request))?
+            .flow;
         let transport = flow.transport.as_str().to_ascii_lowercase();
         Some(format!("sip:{};transport={transport}", flow.local).into())
+    }
+
+    /// Asks the call records, because the call may belong to another SIP thread. That thread checks the peer's tag when
+    /// it receives the INVITE.
+    fn replaces_own_call(&self, refer_request: &ReferRequest) -> bool {
+        refer_request.to.replaces.as_ref().is_some_and(|replaces| {
+            let id = CallId::try_new(headers::text(&replaces.to_tag)).ok();
+            let record = id.and_then(|id| self.services.plane.calls().get(&id));
+            record.is_some_and(|record| {
+                record.times.ended.is_none()
+                    && record.sip_call_id == headers::text(&replaces.call_id)
+            })
+        })
     }
 
     fn look_up_referred(
@@ -202,11 +228,10 @@ impl Gateway {
         request: OutboundRequest,
         resolver: Resolver,
     ) {
-        let replaces = referral.refer_request.to.replaces.as_ref();
         // In an attended transfer, the call to replace may be on this node, too.
-        let lookups = match replaces.and_then(|replaces| self.replaces_target(replaces).0) {
-            Some(_) => resolver.reaching_own(),
-            None => resolver.clone(),
+        let lookups = match self.replaces_own_call(&referral.refer_request) {
+            true => resolver.reaching_own(),
+            false => resolver.clone(),
         };
         let command_sender = self.command_sender.clone();
         let referred = move |request, resolver, found| {
@@ -408,13 +433,14 @@ fn dial(
 
 /// A call that this gateway places by itself, into the room of another call.
 pub(crate) fn request_into_room(
+    call: CallId,
     dial: Dial,
     room: RoomName,
     hides_number: bool,
     revision: Revision,
 ) -> OutboundRequest {
     OutboundRequest {
-        call: CallId::from_random(rand::random()),
+        call,
         rule: None,
         participant: participant(room, &dial.number, hides_number),
         dial,

@@ -5,7 +5,8 @@ use tandem_control_plane::outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, ParticipantKind, RoomEvent};
 use tokio::sync::oneshot;
 
-use crate::gateway::{Gateway, sink};
+use crate::forwarders::sink;
+use crate::gateway::Gateway;
 use crate::live::{RoomParticipant, Slot};
 
 /// A request to move the participant of a call to another room.

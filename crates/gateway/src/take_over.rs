@@ -77,10 +77,7 @@ impl Gateway {
     }
 
     /// The call that a `Replaces` names, and whether it can be replaced.
-    pub(crate) fn replaces_target(
-        &mut self,
-        replaces: &Replaces,
-    ) -> (Option<Slot>, ReplacesTarget) {
+    fn replaces_target(&mut self, replaces: &Replaces) -> (Option<Slot>, ReplacesTarget) {
         // Our tags are ASCII, so a tag with other octets matches no call.
         let tag = std::str::from_utf8(&replaces.to_tag).unwrap_or_default();
         let Some(slot) = self.slot_by_tag.get(tag).copied() else {

@@ -92,7 +92,7 @@ impl Node {
             },
         );
         let sip = sip.expect("a port");
-        post.deliver_to(sip.command_sender());
+        post.deliver_to(&sip.command_sender());
         Self {
             id,
             sip,

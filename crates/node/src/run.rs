@@ -171,10 +171,9 @@ async fn build(config: &Config) -> Result<Node> {
     };
     let key = plane.vault().digest_nonce_key();
     let sip_config = sip_config(config, tls.clone(), &capture, refused.clone());
-    let sip = tandem_sip_io::start(sip_config, |command_sender, _| {
-        Gateway::new(gateway, services, command_sender, key).in_cluster(rooms.clone())
-    })?;
-    media_events.deliver_to(sip.command_sender());
+    let gateway = Gateway::for_threads(gateway, services, rooms.clone(), key);
+    let sip = tandem_sip_io::start_threads(sip_config, config.sip.threads, gateway)?;
+    media_events.deliver_to(&sip.command_sender());
     let resolver = Resolver::start(resolver_config(config, refused), sip.locals());
     let (resolver, resolver_owner) = resolver.context("the resolver of SIP servers")?;
     let trunk_monitor = start_calling(config, &plane, &rooms, resolver, sip.command_sender());
@@ -244,11 +243,13 @@ fn start_calling(
     }
     let originator = Originator::new(command_sender.clone(), rooms.clone(), resolver.clone());
     plane.set_gateway(Arc::new(originator));
-    if command_sender
-        .post(GatewayCommand::Resolver(resolver.clone()))
-        .is_err()
-    {
-        tracing::error!("the gateway has no resolver: transfers by REFER fail");
+    for sender in command_sender.to_each() {
+        if sender
+            .post(GatewayCommand::Resolver(resolver.clone()))
+            .is_err()
+        {
+            tracing::error!("the gateway has no resolver: transfers by REFER fail");
+        }
     }
     Some(TrunkPlanner::start(plane.clone(), resolver, command_sender))
 }
@@ -404,6 +405,7 @@ fn sip_config(
         },
         capture: Some(capture.clone()),
         receive_buffer: limits.receive_buffer_bytes,
+        max_queue_delay: limits.queue_delay,
         max_connections: limits.connections,
         max_connections_per_source: limits.connections_per_source,
         message_timeout: limits.message_timeout,

@@ -32,8 +32,11 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
     }
     match listener.transport {
         Transport::Udp => {
-            // The kernel may limit the buffer; a smaller one works, too.
-            let _ = setsockopt(&socket, sockopt::RcvBuf, &config.receive_buffer);
+            // Without the privilege, the kernel may limit the buffer; a smaller one works, too.
+            let size = &config.receive_buffer;
+            let _ = setsockopt(&socket, sockopt::RcvBufForce, size)
+                .or_else(|_| setsockopt(&socket, sockopt::RcvBuf, size));
+            setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
             bind_to(&socket, listener.address)?;
             let socket: UdpSocket = socket.into();
             icmp::listen(&socket, listener.address.is_ipv4())?;

@@ -1,16 +1,17 @@
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use crossbeam_channel::{Receiver, Sender, bounded};
-use nix::sys::eventfd::{EfdFlags, EventFd};
+use crate::inbox::{Inbox, Input};
+use crate::routing::Routing;
 
-/// The most commands that may wait in the queue.
-pub const MAX_QUEUED_COMMANDS: usize = 65_536;
-
-/// Sends commands to the thread of the transaction user. Clones share the queue.
+/// Sends commands to the transaction user of one SIP thread, and finds the senders of the other threads.
 pub struct CommandSender<M> {
-    sender: Sender<M>,
-    waker: Arc<Waker>,
+    pub(crate) threads: Arc<Threads<M>>,
+    thread: usize,
+}
+
+pub(crate) struct Threads<M> {
+    pub(crate) inboxes: Box<[Inbox<M>]>,
+    pub(crate) routing: Routing,
 }
 
 /// The queue is full, or its thread has ended. Returns the command.
@@ -18,88 +19,69 @@ pub struct CommandSender<M> {
 #[error("the command queue is full")]
 pub struct QueueFull<M>(pub M);
 
-/// Wakes the thread through an eventfd, once for all commands that it has not read.
-pub(crate) struct Waker {
-    event: EventFd,
-    is_pending: AtomicBool,
-}
-
 impl<M> Clone for CommandSender<M> {
     fn clone(&self) -> Self {
-        Self {
-            sender: self.sender.clone(),
-            waker: Arc::clone(&self.waker),
-        }
+        self.to_thread(self.thread)
     }
 }
 
 impl<M> CommandSender<M> {
-    /// Queues a command. Never blocks.
+    /// The sender for the first of these threads.
+    pub(crate) fn first(routing: Routing) -> std::io::Result<Self> {
+        let inboxes = (0..routing.threads())
+            .map(|_| Inbox::new())
+            .collect::<Result<_, _>>()?;
+        Ok(Self {
+            threads: Arc::new(Threads { inboxes, routing }),
+            thread: 0,
+        })
+    }
+
+    /// Queues a command. Never waits for the thread.
     ///
     /// # Errors
     /// [`QueueFull`].
     pub fn post(&self, command: M) -> Result<(), QueueFull<M>> {
-        self.sender
-            .try_send(command)
-            .map_err(|error| QueueFull(error.into_inner()))?;
-        self.waker.wake();
-        Ok(())
+        self.inbox()
+            .post(command, Input::Command)
+            .map_err(QueueFull)
     }
 
-    pub(crate) fn wake(&self) {
-        self.waker.wake();
+    /// The index of the thread, from 0.
+    #[must_use]
+    pub fn thread(&self) -> usize {
+        self.thread
     }
-}
 
-impl Waker {
-    fn wake(&self) {
-        if !self.is_pending.swap(true, Ordering::AcqRel) {
-            // The write only fails if the counter is full, and then the thread is awake already.
-            let _ = self.event.write(1);
+    /// A sender for each thread, in the order of their indexes.
+    pub fn to_each(&self) -> impl Iterator<Item = Self> {
+        (0..self.threads.inboxes.len()).map(|thread| self.to_thread(thread))
+    }
+
+    /// The sender for the thread that receives the requests of dialogs with this local tag.
+    #[must_use]
+    pub fn to_owner_of(&self, local_tag: &str) -> Self {
+        self.to_thread(self.threads.routing.of_tag(local_tag.as_bytes()))
+    }
+
+    /// Draws random tags until one belongs to this thread. Each dialog needs such a tag to receive its requests.
+    pub fn draw_tag<T: std::borrow::Borrow<str>>(&self, mut random_tag: impl FnMut() -> T) -> T {
+        loop {
+            let tag = random_tag();
+            if self.threads.routing.of_tag(tag.borrow().as_bytes()) == self.thread {
+                return tag;
+            }
         }
     }
 
-    /// Resets the eventfd, so that the next command wakes the thread again.
-    pub(crate) fn reset(&self) {
-        // If the sender has not written yet, the flag must stay: nothing else would read its write, and epoll would spin.
-        if self.is_pending.load(Ordering::Acquire) && self.event.read().is_ok() {
-            self.is_pending.store(false, Ordering::Release);
+    pub(crate) fn inbox(&self) -> &Inbox<M> {
+        &self.threads.inboxes[self.thread]
+    }
+
+    fn to_thread(&self, thread: usize) -> Self {
+        Self {
+            threads: Arc::clone(&self.threads),
+            thread,
         }
-    }
-
-    pub(crate) fn event(&self) -> &EventFd {
-        &self.event
-    }
-}
-
-pub(crate) fn command_queue<M>() -> std::io::Result<(CommandSender<M>, Receiver<M>, Arc<Waker>)> {
-    let (sender, receiver) = bounded(MAX_QUEUED_COMMANDS);
-    let event = EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)?;
-    let waker = Arc::new(Waker {
-        event,
-        is_pending: AtomicBool::new(false),
-    });
-    Ok((
-        CommandSender {
-            sender,
-            waker: Arc::clone(&waker),
-        },
-        receiver,
-        waker,
-    ))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn reset_in_the_middle_of_a_wake() {
-        let (_, _, waker) = command_queue::<()>().expect("an eventfd");
-        waker.is_pending.store(true, Ordering::Release);
-        waker.reset();
-        waker.event.write(1).expect("written");
-        waker.reset();
-        assert!(waker.event.read().is_err(), "the eventfd is still readable");
     }
 }

@@ -6,7 +6,11 @@ use tandem_sip_trace::Capture;
 
 use crate::{Advertised, Tls};
 
-/// The listeners and limits of the SIP thread.
+/// 100 ms, well before a caller retransmits. A build without optimisation is some twenty times slower, and gets 2 s.
+pub const MAX_QUEUE_DELAY: Duration =
+    Duration::from_millis(if cfg!(debug_assertions) { 2000 } else { 100 });
+
+/// The listeners and limits of the SIP threads.
 #[derive(Clone, Debug)]
 pub struct Config {
     /// The local addresses to listen on, at least one. Port 0 chooses a free port.
@@ -20,8 +24,10 @@ pub struct Config {
     pub endpoint: EndpointConfig,
     /// Records all messages; `None` by default.
     pub capture: Option<Capture>,
-    /// The size of the kernel's receive buffer in octets; 4 MiB by default, so that a burst of calls survives a stall.
+    /// The size of the kernel's receive buffer in octets; 16 MiB by default, so that a burst of calls survives a stall.
     pub receive_buffer: usize,
+    /// An INVITE that has waited longer for its thread gets 503; [`MAX_QUEUE_DELAY`] by default.
+    pub max_queue_delay: Duration,
     /// The most TCP and TLS connections; 4,096 by default. Additional ones are closed at once.
     pub max_connections: usize,
     /// The most TCP and TLS connections from one source address; 512 by default.
@@ -49,7 +55,8 @@ impl Config {
             tls: None,
             endpoint: EndpointConfig::default(),
             capture: None,
-            receive_buffer: 4 << 20,
+            receive_buffer: 16 << 20,
+            max_queue_delay: MAX_QUEUE_DELAY,
             max_connections: 4096,
             max_connections_per_source: 512,
             message_timeout: Duration::from_secs(10),

@@ -1,17 +1,11 @@
-//! Sends and receives datagrams with their local address, because a wildcard socket has many.
+//! Sends datagrams from their local address, because a wildcard socket has many.
 
-use std::io::{self, IoSlice, IoSliceMut};
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::io::{self, IoSlice};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd as _;
 
-use nix::cmsg_space;
 use nix::libc;
-use nix::sys::socket::{
-    ControlMessage, ControlMessageOwned, MsgFlags, SockaddrStorage, recvmsg, sendmsg, setsockopt,
-    sockopt,
-};
-
-use crate::icmp::peer;
+use nix::sys::socket::{ControlMessage, MsgFlags, SockaddrStorage, sendmsg, setsockopt, sockopt};
 
 /// Makes the kernel report the local address of each datagram.
 pub(crate) fn report_local(socket: &UdpSocket, is_ipv4: bool) -> io::Result<()> {
@@ -20,37 +14,6 @@ pub(crate) fn report_local(socket: &UdpSocket, is_ipv4: bool) -> io::Result<()> 
         false => setsockopt(socket, sockopt::Ipv6RecvPacketInfo, &true),
     };
     is_set.map_err(io::Error::from)
-}
-
-/// Receives from a socket bound to `bound`. Returns the length, the sender, and the local address.
-pub(crate) fn receive(
-    socket: &UdpSocket,
-    bound: IpAddr,
-    buffer: &mut [u8],
-) -> io::Result<(usize, SocketAddr, IpAddr)> {
-    if !bound.is_unspecified() {
-        let (count, peer) = socket.recv_from(buffer)?;
-        return Ok((count, peer, bound));
-    }
-    let mut octets = [IoSliceMut::new(buffer)];
-    let mut control = cmsg_space!(libc::in6_pktinfo);
-    let flags = MsgFlags::empty();
-    let received =
-        recvmsg::<SockaddrStorage>(socket.as_raw_fd(), &mut octets, Some(&mut control), flags)?;
-    let local = received.cmsgs()?.find_map(|message| local_of(&message));
-    let peer = received.address.and_then(peer);
-    let peer = peer.ok_or(io::ErrorKind::InvalidData)?;
-    Ok((received.bytes, peer, local.unwrap_or(bound)))
-}
-
-fn local_of(message: &ControlMessageOwned) -> Option<IpAddr> {
-    if let ControlMessageOwned::Ipv4PacketInfo(info) = message {
-        return Some(Ipv4Addr::from(info.ipi_spec_dst.s_addr.to_ne_bytes()).into());
-    }
-    if let ControlMessageOwned::Ipv6PacketInfo(info) = message {
-        return Some(Ipv6Addr::from(info.ipi6_addr.s6_addr).into());
-    }
-    None
 }
 
 /// Sends from a socket bound to `bound`. If that is a wildcard, `local` is the source address.
@@ -117,6 +80,7 @@ fn is_bad_source_address(error: &io::Error) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::datagram_reader::DatagramReader;
     use crate::icmp;
 
     /// A wildcard socket, and a peer that only accepts datagrams from `called`.
@@ -143,7 +107,10 @@ mod tests {
             phone.send(b"ask").expect("sent");
             let bound = socket.local_addr().expect("bound").ip();
             let mut buffer = [0; 16];
-            let received = receive(&socket, bound, &mut buffer);
+            let mut received = None;
+            DatagramReader::default().read(&socket, (bound, 0).into(), |one| {
+                received = Some((one.octets.len(), one.peer, one.local))
+            });
             let (count, peer, local) = received.expect("it came");
             assert_eq!((count, local), (3, called.parse().expect("an address")));
             send(&socket, (bound, local), b"answer", peer).expect("sent");

@@ -1,28 +1,36 @@
-//! The SIP thread: it owns the sockets, the transactions and the [`TransactionUser`].
+//! The SIP threads: each has its own transactions and its own [`TransactionUser`].
 //!
-//! The thread calls the transaction user directly, so that a message needs no channel, no task and no lock. Other
+//! A thread calls its transaction user directly, so that a message needs no channel, no task and no lock. Other
 //! threads send it commands through a bounded queue ([`CommandSender`]). Supports UDP, TCP and TLS over IPv4 and IPv6,
 //! with several local addresses. `tandem-sip-proto` and the transaction user handle the messages. Read
 //! [`TransactionUser`] and [`start`] first, and [`Resolver`] for outbound calls.
 
 mod advertised;
 mod bound;
+mod coalescing;
 mod commands;
 mod config;
 mod datagram;
+mod datagram_reader;
 mod icmp;
+mod inbox;
 mod local;
 mod names;
 mod resolver;
+mod routing;
 mod shard;
+mod sip_io;
 mod tcp;
 mod tls;
 mod trace;
+mod waker;
 
 pub use advertised::Advertised;
-pub use commands::{CommandSender, MAX_QUEUED_COMMANDS, QueueFull};
-pub use config::{Config, Listener};
+pub use commands::{CommandSender, QueueFull};
+pub use config::{Config, Listener, MAX_QUEUE_DELAY};
+pub use inbox::MAX_QUEUED_COMMANDS;
 pub use local::Locals;
 pub use resolver::{LookupError, LookupResult, Resolver, ResolverConfig, ResolverOwner};
-pub use shard::{SipIo, Snapshot, StartError, TransactionUser, start};
+pub use shard::TransactionUser;
+pub use sip_io::{SipIo, Snapshot, StartError, start, start_threads};
 pub use tls::{CertFiles, Tls, TlsError, TlsFiles};

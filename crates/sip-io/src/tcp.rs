@@ -65,7 +65,6 @@ struct Connecting {
 }
 
 /// A message from a connection or datagram.
-#[expect(clippy::large_enum_variant, reason = "consumed where it is made")]
 pub(crate) enum Received {
     Message(Message),
     Malformed(Malformed),

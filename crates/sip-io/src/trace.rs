@@ -1,21 +1,15 @@
 use std::time::Instant;
 
 use bytes::Bytes;
-use tandem_sip_proto::Flow;
+use tandem_sip_proto::{Flow, Message};
 use tandem_sip_trace::Capture;
-
-use crate::tcp::Received;
 
 /// Records messages, if a capture is configured.
 pub(crate) struct TraceSink(pub(crate) Option<Capture>);
 
 impl TraceSink {
-    pub(crate) fn received(&self, received: &Received, flow: Flow, now: Instant) {
-        let message = match received {
-            Received::Message(message) => Some(message),
-            Received::Malformed(malformed) => malformed.message.as_deref(),
-        };
-        if let (Some(capture), Some(message)) = (&self.0, message) {
+    pub(crate) fn received(&self, message: &Message, flow: Flow, now: Instant) {
+        if let Some(capture) = &self.0 {
             capture.received(message, flow, now);
         }
     }

@@ -88,7 +88,7 @@ impl RecordingSession {
             from: format!("<sip:tandem@{}>", host.or_ip(flow.advertised.ip())),
             to: format!("<{}>", config.uri).into(),
             call_id: format!("{:032x}", rand::random::<u128>()),
-            local_tag: local_tag(owner),
+            local_tag: gateway.command_sender.draw_tag(|| local_tag(owner)),
             headers: headers
                 .map(|(name, value)| (name.into(), value.into()))
                 .into(),

@@ -162,7 +162,7 @@ impl Bench {
             clock_offset: clock,
         });
         let sip = sip.expect("a port");
-        post.deliver_to(sip.command_sender());
+        post.deliver_to(&sip.command_sender());
         let resolver = Resolver::start(ResolverConfig::default(), sip.locals());
         let (resolver, resolver_owner) = resolver.expect("a thread");
         post_and_wait(&sip.command_sender(), GatewayCommand::Resolver(resolver));

@@ -56,6 +56,9 @@ pub struct DevArgs {
     /// Port for SIP over UDP and TCP; 0 picks free ones
     #[arg(long, value_name = "PORT", default_value_t = 5060)]
     pub sip_port: u16,
+    /// Signalling threads, 1 to 8.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
+    pub sip_threads: u8,
     /// UDP port for WebRTC; 0 picks a free one
     #[arg(long, value_name = "PORT", default_value_t = 7885)]
     pub webrtc_port: u16,

@@ -99,6 +99,8 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     }
     config.sip.listeners = listeners(&args.bind, args.sip_port);
     config.sip.answer = args.answer;
+    config.sip.threads =
+        std::num::NonZero::new(args.sip_threads.into()).unwrap_or(config.sip.threads);
     // A first call needs only a rule; calls from other machines still need a trunk.
     config.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
     for file in &args.sound {

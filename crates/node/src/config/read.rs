@@ -1,4 +1,5 @@
 use std::net::SocketAddr;
+use std::num::NonZero;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -170,6 +171,9 @@ fn grpc(mut section: Section<'_>) -> Grpc {
 fn sip(mut section: Section<'_>) -> Sip {
     let mut sip = Sip::default();
     section.set("answer", &mut sip.answer, parse_text);
+    section.set("threads", &mut sip.threads, |value| {
+        number(value, 1..=8).map(|count| NonZero::new(count).expect("at least 1"))
+    });
     section.set("hide_unmatched", &mut sip.hide_unmatched, boolean);
     section.set(
         "calls_without_trunk",
@@ -268,6 +272,9 @@ fn sip_limits(mut section: Section<'_>) -> SipLimits {
         &mut limits.connections_per_source,
         count,
     );
+    section.set("queue_delay", &mut limits.queue_delay, |value| {
+        duration(value, SECOND / 100..=30 * SECOND)
+    });
     section.set("message_timeout", &mut limits.message_timeout, timeout);
     section.set("idle_timeout", &mut limits.idle_timeout, |value| {
         duration(value, SECOND..=DAY)

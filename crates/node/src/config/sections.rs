@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::num::NonZero;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -183,6 +184,8 @@ impl Default for Grpc {
 pub struct Sip {
     /// When inbound calls are answered.
     pub answer: Answer,
+    /// Signalling threads, 1 to 8.
+    pub threads: NonZero<usize>,
     /// Drops calls that match no trunk or rule, instead of refusing them with the reason.
     pub hide_unmatched: bool,
     /// Whether a call without a matching inbound trunk may use a rule without `trunk_ids`: `false`, `true`, or
@@ -233,6 +236,7 @@ impl Default for Sip {
     fn default() -> Self {
         Self {
             answer: Answer::WhenHeard,
+            threads: NonZero::<usize>::MIN,
             hide_unmatched: false,
             calls_without_trunk: CallsWithoutTrunk::Refuse,
             drain_deadline: Duration::from_secs(30),
@@ -340,7 +344,7 @@ pub struct SipLimits {
     pub header_lines: usize,
     /// Maximum size of a body in bytes; larger ones get 413.
     pub body_bytes: usize,
-    /// Maximum concurrent transactions, about 1 kB each; further requests get 503.
+    /// Maximum concurrent transactions of each signalling thread; further requests get 503.
     pub transactions: usize,
     /// Maximum concurrent TCP connections; further ones are closed at once.
     pub connections: usize,
@@ -354,6 +358,9 @@ pub struct SipLimits {
     pub idle_timeout: Duration,
     /// Size of the kernel's receive buffer to request, in bytes.
     pub receive_buffer_bytes: usize,
+    /// How long an INVITE may wait for its thread; after that it gets 503.
+    #[serde(serialize_with = "serialize_duration")]
+    pub queue_delay: Duration,
 }
 
 impl Default for SipLimits {
@@ -363,13 +370,14 @@ impl Default for SipLimits {
             header_lines: 128,
             body_bytes: 1 << 20,
             // Enough for 6,000 calls a second.
-            transactions: 400_000,
+            transactions: 1_000_000,
             connections: 4_096,
             connections_per_source: 512,
             message_timeout: Duration::from_secs(10),
             idle_timeout: Duration::from_secs(60 * 60),
             // Holds a burst of calls while the thread stalls.
-            receive_buffer_bytes: 4 << 20,
+            receive_buffer_bytes: 16 << 20,
+            queue_delay: tandem_sip_io::MAX_QUEUE_DELAY,
         }
     }
 }

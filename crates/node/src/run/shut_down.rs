@@ -32,7 +32,7 @@ pub(super) async fn shut_down(
     node.rooms.drain();
     node.plane.nodes().drain();
     transfer_leadership(&node.plane).await;
-    if command_sender.post(GatewayCommand::Drain).is_err() {
+    if !post_to_each(&command_sender, || GatewayCommand::Drain) {
         tracing::warn!("the gateway did not receive the request to drain");
     }
     if let Some(trunk_monitor) = node.trunk_monitor {
@@ -40,10 +40,14 @@ pub(super) async fn shut_down(
     }
     wait_for_calls(&node.plane, timeout).await;
     wait_for_registrations(&node.plane).await;
-    if node.plane.calls().live() > 0 && command_sender.post(GatewayCommand::HangUpAll).is_ok() {
+    if node.plane.calls().live() > 0 && post_to_each(&command_sender, || GatewayCommand::HangUpAll)
+    {
         wait_for_calls(&node.plane, SHUTDOWN_TIMEOUT).await;
     }
-    wait_for_byes(&command_sender).await;
+    let until = tokio::time::Instant::now() + SHUTDOWN_TIMEOUT;
+    for sender in command_sender.to_each() {
+        wait_for_byes(&sender, until).await;
+    }
     node.periodic_tasks.abort();
     node.api.shutdown(SHUTDOWN_TIMEOUT).await;
     if let Some((peers, polling)) = node.peers {
@@ -81,6 +85,18 @@ pub(super) async fn shut_down(
     Ok(())
 }
 
+/// Sends a command to each SIP thread. Returns whether any has received it.
+fn post_to_each(
+    command_sender: &CommandSender<GatewayCommand>,
+    command: fn() -> GatewayCommand,
+) -> bool {
+    command_sender
+        .to_each()
+        .filter(|sender| sender.post(command()).is_ok())
+        .count()
+        > 0
+}
+
 /// Transfers leadership to the voter with the most log entries, which saves the cluster an election.
 async fn transfer_leadership(plane: &ControlPlane) {
     let status = plane.status();
@@ -107,11 +123,14 @@ async fn wait_for_registrations(plane: &ControlPlane) {
 }
 
 /// Waits until the peers have answered every BYE. A challenged one must be sent again, or the peer keeps the call.
-async fn wait_for_byes(command_sender: &CommandSender<GatewayCommand>) {
+async fn wait_for_byes(
+    command_sender: &CommandSender<GatewayCommand>,
+    until: tokio::time::Instant,
+) {
     let (done, is_done) = oneshot::channel();
     if command_sender.post(GatewayCommand::AwaitByes(done)).is_ok() {
         // Unreachable peers do not delay the shutdown.
-        let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, is_done).await;
+        let _ = tokio::time::timeout_at(until, is_done).await;
     }
 }
 

@@ -10,6 +10,7 @@ use tandem_sip_proto::{Failure, Flow, Transmit, Transport};
 use super::{Shard, TransactionUser, watch};
 use crate::bound::Bound;
 use crate::datagram;
+use crate::inbox::{Input, TransportEvent};
 use crate::tcp::Connection;
 use crate::tls::TlsLayer;
 
@@ -17,17 +18,43 @@ use crate::tls::TlsLayer;
 const SEND_AGAIN: usize = 2;
 
 impl<T: TransactionUser> Shard<T> {
-    pub(super) fn send(&mut self, transmit: &Transmit) {
+    pub(super) fn send(&mut self, transmit: Transmit) {
         match transmit.flow.transport {
-            Transport::Udp => self.send_datagram(transmit),
-            Transport::Tcp | Transport::Tls => self.send_on_connection(transmit),
+            Transport::Udp => {
+                self.trace.sent(&transmit.bytes, transmit.flow);
+                self.datagrams.push(transmit);
+            }
+            Transport::Tcp | Transport::Tls if self.sender.thread() == 0 => {
+                self.send_on_connection(&transmit)
+            }
+            Transport::Tcp | Transport::Tls => {
+                if let Err(unsent) = self.sender.threads.inboxes[0].post(transmit, Input::Transmit)
+                {
+                    self.endpoint.handle_unreachable(
+                        &unsent.flow,
+                        Failure::Unreachable,
+                        Instant::now(),
+                    );
+                }
+            }
+        }
+    }
+
+    /// Sends the waiting datagrams, and those that their failures cause.
+    pub(super) fn send_datagrams(&mut self) {
+        while !self.datagrams.is_empty() {
+            let mut datagrams = std::mem::take(&mut self.datagrams);
+            for transmit in datagrams.drain(..) {
+                self.send_datagram(&transmit);
+            }
+            self.datagrams = datagrams;
+            self.drain_endpoint(Instant::now());
         }
     }
 
     /// Sends over UDP. If the kernel drops the datagram, the transaction's timer repeats it; if there is no route, the
     /// transaction fails.
     fn send_datagram(&mut self, transmit: &Transmit) {
-        self.trace.sent(&transmit.bytes, transmit.flow);
         let is_its_socket = |(bound, address): &&(Bound, SocketAddr)| {
             matches!(bound, Bound::Udp(_))
                 && address.port() == transmit.flow.local.port()
@@ -35,7 +62,8 @@ impl<T: TransactionUser> Shard<T> {
                 && (address.ip() == transmit.flow.local.ip() || address.ip().is_unspecified())
         };
         let (local, peer) = (transmit.flow.local.ip(), transmit.flow.peer);
-        let Some((Bound::Udp(socket), bound)) = self.sockets.iter().find(is_its_socket) else {
+        let Some((Bound::Udp(socket), bound)) = self.shared.sockets.iter().find(is_its_socket)
+        else {
             return;
         };
         let send = || datagram::send(socket, (bound.ip(), local), &transmit.bytes, peer);
@@ -67,9 +95,7 @@ impl<T: TransactionUser> Shard<T> {
                 .connect(flow)
                 .is_some_and(|id| self.send_over(id, transmit));
         if !is_sent {
-            let failure = Failure::Unreachable;
-            self.endpoint
-                .handle_unreachable(&flow, failure, Instant::now());
+            self.announce(TransportEvent::Unreachable(flow, Failure::Unreachable));
         }
     }
 
@@ -82,11 +108,11 @@ impl<T: TransactionUser> Shard<T> {
             return false;
         }
         connection.notify_on_failure(transmit.flow);
-        let flow = connection.flow(id, &self.config.advertised);
+        let flow = connection.flow(id, &self.shared.config.advertised);
         self.trace.sent(&transmit.bytes, flow);
         // 0 means that the flow had no connection yet. The endpoint needs the ID to fail requests if it is lost.
         if transmit.flow.connection == 0 {
-            self.endpoint.handle_connected(&transmit.flow, id);
+            self.announce(TransportEvent::Connected(transmit.flow, id));
         }
         if let Some(connection) = self.connections.get(id)
             && connection.has_unsent()
@@ -131,7 +157,7 @@ impl<T: TransactionUser> Shard<T> {
         let has_local_ip = |(_, address): &&(Bound, SocketAddr)| {
             address.ip() == flow.local.ip() || address.ip().is_unspecified()
         };
-        let fitting = || self.sockets.iter().filter(fits);
+        let fitting = || self.shared.sockets.iter().filter(fits);
         let chosen = fitting().find(has_local_ip).or_else(|| fitting().next());
         let (bound, listener) = chosen.ok_or_else(none)?;
         let local = match listener.ip().is_unspecified() {
@@ -141,7 +167,7 @@ impl<T: TransactionUser> Shard<T> {
         let tls = match bound {
             Bound::Udp(_) | Bound::Tcp(_) => None,
             Bound::Tls(_, tls) => {
-                let name = self.names.name(flow.name).ok_or_else(none)?;
+                let name = self.shared.names.name(flow.name).ok_or_else(none)?;
                 Some(tls.opened(&name)?)
             }
         };

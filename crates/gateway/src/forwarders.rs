@@ -1,0 +1,94 @@
+//! Passes events of media legs and rooms to the SIP thread of their call.
+
+use std::sync::{Arc, OnceLock};
+
+use tandem_model::Attributes;
+use tandem_rooms::{ParticipantSink, RoomEvent, RoomUpdate};
+use tandem_rtp_io::{MediaEvent, MediaEvents};
+use tandem_sip_io::CommandSender;
+
+use crate::GatewayCommand;
+use crate::live::Slot;
+
+/// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
+/// never that large.
+const THREAD_SHIFT: u32 = 28;
+const THREAD_MASK: u64 = 0xf << THREAD_SHIFT;
+
+/// The cookie of a call's media leg.
+pub(crate) fn media_cookie(slot: Slot, command_sender: &CommandSender<GatewayCommand>) -> u64 {
+    slot.number() | (command_sender.thread() as u64) << THREAD_SHIFT
+}
+
+/// Forwards events of media legs to the gateway's mailbox.
+#[derive(Default)]
+pub struct MediaEventForwarder(OnceLock<Vec<CommandSender<GatewayCommand>>>);
+
+impl MediaEventForwarder {
+    /// Sets the mailbox. Events that come before it are lost.
+    pub fn deliver_to(&self, command_sender: &CommandSender<GatewayCommand>) {
+        // There is one gateway, so a second mailbox would be a bug in the startup code.
+        let _ = self.0.set(command_sender.to_each().collect());
+    }
+}
+
+impl MediaEvents for MediaEventForwarder {
+    fn media_event(&self, cookie: u64, event: MediaEvent) {
+        let thread = ((cookie & THREAD_MASK) >> THREAD_SHIFT) as usize;
+        // Legs without a call may have any cookie.
+        let sender = self.0.get().map(|senders| &senders[thread % senders.len()]);
+        let posted =
+            sender.map(|sender| sender.post(GatewayCommand::Media(cookie & !THREAD_MASK, event)));
+        if !matches!(posted, Some(Ok(()))) {
+            tracing::error!("an event of a media leg was lost");
+        }
+    }
+}
+
+/// Forwards events of one participant to the gateway's mailbox.
+pub(crate) struct RoomEventForwarder {
+    pub(crate) slot: Slot,
+    pub(crate) command_sender: CommandSender<GatewayCommand>,
+}
+
+impl ParticipantSink for RoomEventForwarder {
+    fn room_event(&self, event: RoomEvent) {
+        if self
+            .command_sender
+            .post(GatewayCommand::Room(self.slot.number(), event))
+            .is_err()
+        {
+            tracing::error!("an event of a room was lost");
+        }
+    }
+
+    fn room_update(&self, update: &RoomUpdate) {
+        if let RoomUpdate::Data(data) = update
+            && let Some(key) = data.key
+        {
+            // If the mailbox is full, the key is lost like a message on a bad connection.
+            let _ = self
+                .command_sender
+                .post(GatewayCommand::Key(self.slot.number(), key));
+        }
+    }
+
+    fn last_attributes(&self, attributes: &Attributes) {
+        // If the mailbox is full, the BYE lacks the header fields made from attributes.
+        let _ = self.command_sender.post(GatewayCommand::LastAttributes(
+            self.slot.number(),
+            attributes.clone(),
+        ));
+    }
+}
+
+/// The receiver of events of a call's participant.
+pub(crate) fn sink(
+    slot: Slot,
+    command_sender: &CommandSender<GatewayCommand>,
+) -> Arc<dyn ParticipantSink> {
+    Arc::new(RoomEventForwarder {
+        slot,
+        command_sender: command_sender.clone(),
+    })
+}

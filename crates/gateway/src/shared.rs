@@ -1,0 +1,47 @@
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use tandem_sip_proto::digest::NonceKeeper;
+
+use crate::trunk_monitor::TrunkMonitor;
+
+/// State of all SIP threads of a gateway.
+pub(crate) struct Shared {
+    calls: AtomicUsize,
+    /// Shared, or credentials could be replayed once on each thread.
+    nonces: Mutex<NonceKeeper>,
+    /// The first thread sends its requests, and the others only read it.
+    trunk_monitor: Mutex<TrunkMonitor>,
+}
+
+impl Shared {
+    pub(crate) fn new(nonces: NonceKeeper, trunk_monitor: TrunkMonitor) -> Self {
+        Self {
+            calls: AtomicUsize::new(0),
+            nonces: Mutex::new(nonces),
+            trunk_monitor: Mutex::new(trunk_monitor),
+        }
+    }
+
+    pub(crate) fn calls(&self) -> usize {
+        self.calls.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn add_call(&self) {
+        self.calls.fetch_add(1, Ordering::Relaxed);
+    }
+
+    pub(crate) fn remove_call(&self) {
+        self.calls.fetch_sub(1, Ordering::Relaxed);
+    }
+
+    pub(crate) fn nonces(&self) -> MutexGuard<'_, NonceKeeper> {
+        self.nonces.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn trunk_monitor(&self) -> MutexGuard<'_, TrunkMonitor> {
+        self.trunk_monitor
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+}

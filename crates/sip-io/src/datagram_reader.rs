@@ -1,0 +1,102 @@
+use std::io::IoSliceMut;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::os::fd::AsRawFd as _;
+use std::time::{Duration, Instant};
+
+use ahash::HashMap;
+use bytes::Bytes;
+use nix::sys::socket::{ControlMessageOwned, MsgFlags, MultiHeaders, SockaddrStorage, recvmmsg};
+use nix::time::ClockId;
+use nix::{cmsg_space, libc};
+
+use crate::icmp::peer;
+
+/// The most datagrams of one system call.
+pub(crate) const BATCH: usize = 64;
+/// The space for one datagram: the maximum of UDP, and an offset that spreads the buffers over the processor's cache.
+const BUFFER_OCTETS: usize = (64 << 10) + 1088;
+
+/// Reads datagrams in batches.
+#[derive(Default)]
+pub(crate) struct DatagramReader {
+    /// The datagrams since the owner has last reset this.
+    pub(crate) count: usize,
+    buffers: Vec<u8>,
+    /// The kernel shortens the space for addresses and control messages to the size that it has used. That size is the
+    /// same for all datagrams of one socket only.
+    headers_by_socket: HashMap<SocketAddr, MultiHeaders<SockaddrStorage>>,
+}
+
+pub(crate) struct Datagram {
+    pub(crate) octets: Bytes,
+    pub(crate) peer: SocketAddr,
+    /// The address that the peer has sent it to.
+    pub(crate) local: IpAddr,
+    /// When it entered the socket's queue.
+    pub(crate) arrived_at: Instant,
+}
+
+impl DatagramReader {
+    /// Passes the waiting datagrams of the socket at `bound` to `handle`, at most [`BATCH`].
+    pub(crate) fn read(
+        &mut self,
+        socket: &UdpSocket,
+        bound: SocketAddr,
+        mut handle: impl FnMut(Datagram),
+    ) {
+        if self.buffers.is_empty() {
+            self.buffers = vec![0; BATCH * BUFFER_OCTETS];
+        }
+        let control = || cmsg_space!(libc::timespec, libc::in6_pktinfo);
+        let headers = self
+            .headers_by_socket
+            .entry(bound)
+            .or_insert_with(|| MultiHeaders::preallocate(BATCH, Some(control())));
+        let mut buffers = self.buffers.chunks_mut(BUFFER_OCTETS);
+        let mut slices: [_; BATCH] =
+            std::array::from_fn(|_| [IoSliceMut::new(buffers.next().unwrap_or_default())]);
+        // An error belongs to an earlier datagram of ours. The error queue has the details.
+        let Ok(all) = recvmmsg(
+            socket.as_raw_fd(),
+            headers,
+            &mut slices,
+            MsgFlags::MSG_WAITFORONE,
+            None,
+        ) else {
+            return;
+        };
+        let wall = ClockId::CLOCK_REALTIME
+            .now()
+            .map_or(Duration::ZERO, Duration::from);
+        let now = Instant::now();
+        for received in all {
+            self.count += 1;
+            let Some(peer) = received.address.and_then(peer) else {
+                continue;
+            };
+            let (mut local, mut waited) = (bound.ip(), Duration::ZERO);
+            for message in received.cmsgs().into_iter().flatten() {
+                local = local_of(&message).unwrap_or(local);
+                if let ControlMessageOwned::ScmTimestampns(arrival) = message {
+                    waited = wall.saturating_sub(arrival.into());
+                }
+            }
+            handle(Datagram {
+                octets: Bytes::copy_from_slice(received.iovs().next().unwrap_or_default()),
+                peer,
+                local,
+                arrived_at: now.checked_sub(waited).unwrap_or(now),
+            });
+        }
+    }
+}
+
+fn local_of(message: &ControlMessageOwned) -> Option<IpAddr> {
+    if let ControlMessageOwned::Ipv4PacketInfo(info) = message {
+        return Some(Ipv4Addr::from(info.ipi_spec_dst.s_addr.to_ne_bytes()).into());
+    }
+    if let ControlMessageOwned::Ipv6PacketInfo(info) = message {
+        return Some(Ipv6Addr::from(info.ipi6_addr.s6_addr).into());
+    }
+    None
+}

@@ -1,0 +1,199 @@
+//! Reads the sockets, on the first thread.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use nix::sys::epoll::EpollFlags;
+use tandem_sip_proto::{Failure, Flow, Message, Transport};
+
+use super::{FIRST_CONNECTION, Shard, TransactionUser, WAKER, watch};
+use crate::bound::Bound;
+use crate::datagram_reader::DatagramReader;
+use crate::icmp;
+use crate::inbox::{Input, TransportEvent};
+use crate::tcp::{Received, canonical};
+
+/// The most connections or ICMP errors taken from one socket before the others have their turn.
+const SOCKET_BUDGET: usize = 64;
+
+impl<T: TransactionUser> Shard<T> {
+    pub(super) fn handle_ready(
+        &mut self,
+        token: u64,
+        flags: EpollFlags,
+        reader: &mut DatagramReader,
+    ) {
+        if token == WAKER {
+            return;
+        }
+        if token >= FIRST_CONNECTION {
+            return self.handle_connection(token, flags);
+        }
+        let index = usize::try_from(token).expect("tokens of listeners are indexes");
+        match &self.shared.sockets[index].0 {
+            Bound::Udp(_) => {
+                if flags.contains(EpollFlags::EPOLLERR) {
+                    self.read_icmp_errors(index);
+                }
+                self.read_datagrams(index, reader);
+            }
+            Bound::Tcp(_) | Bound::Tls(..) => self.accept(index),
+        }
+    }
+
+    fn read_icmp_errors(&mut self, index: usize) {
+        for _ in 0..SOCKET_BUDGET {
+            let Bound::Udp(socket) = &self.shared.sockets[index].0 else {
+                return;
+            };
+            let now = Instant::now();
+            match icmp::next(socket) {
+                Ok(Some(peer)) => self.announce(TransportEvent::Refused(canonical(peer))),
+                Ok(None) => {}
+                Err(_) => return,
+            }
+            self.drain_endpoint(now);
+        }
+    }
+
+    /// Reads one batch. If more datagrams wait, epoll reports the socket again.
+    fn read_datagrams(&mut self, index: usize, reader: &mut DatagramReader) {
+        let shared = Arc::clone(&self.shared);
+        let (Bound::Udp(socket), address) = &shared.sockets[index] else {
+            return;
+        };
+        let limits = self.endpoint.limits();
+        reader.read(socket, *address, |datagram| {
+            let peer = canonical(datagram.peer);
+            let local = SocketAddr::new(datagram.local, address.port());
+            let flow = Flow {
+                advertised: shared.config.advertised.at(local, peer.ip()),
+                ..Flow::new(Transport::Udp, local, peer)
+            };
+            let received = Message::parse(datagram.octets, &limits)
+                .map_or_else(Received::Malformed, Received::Message);
+            self.route(received, flow, datagram.arrived_at);
+        });
+        self.deliver();
+    }
+
+    /// Adds a message to the batch of its thread. A malformed one belongs to no call, and is answered here.
+    fn route(&mut self, received: Received, flow: Flow, arrived_at: Instant) {
+        match received {
+            Received::Message(message) => {
+                let thread = self.sender.threads.routing.of_message(&message);
+                self.batches[thread].push(Input::Message(message, flow, arrived_at));
+            }
+            Received::Malformed(malformed) => {
+                // Earlier messages get their responses first.
+                self.deliver();
+                if let Some(message) = &malformed.message {
+                    self.trace.received(message, flow, arrived_at);
+                }
+                self.endpoint.handle_malformed(&malformed, flow);
+                self.drain_endpoint(Instant::now());
+            }
+        }
+    }
+
+    /// Passes the batches to the other threads, then handles the own one.
+    fn deliver(&mut self) {
+        let others = self
+            .batches
+            .iter_mut()
+            .zip(&self.sender.threads.inboxes)
+            .skip(1);
+        for (batch, inbox) in others.filter(|(batch, _)| !batch.is_empty()) {
+            self.dropped += inbox.post_messages(batch) as u64;
+        }
+        self.handle_batch();
+    }
+
+    /// Notifies the endpoints of all threads.
+    pub(super) fn announce(&mut self, event: TransportEvent) {
+        for inbox in &self.sender.threads.inboxes[1..] {
+            // If the queue is full, the transactions fail by their timers.
+            let _ = inbox.post(event, Input::Transport);
+        }
+        self.handle_transport_event(event, Instant::now());
+    }
+
+    fn accept(&mut self, index: usize) {
+        for _ in 0..SOCKET_BUDGET {
+            let (listener, tls) = match &self.shared.sockets[index].0 {
+                Bound::Udp(_) => return,
+                Bound::Tcp(listener) => (listener, None),
+                Bound::Tls(listener, tls) => (listener, Some(tls)),
+            };
+            match self.connections.accept(listener, tls, Instant::now()) {
+                Ok(Some(id)) => {
+                    let watched = self
+                        .connections
+                        .get(id)
+                        .map(|connection| watch(&self.epoll, &connection.stream, id));
+                    if !matches!(watched, Some(Ok(()))) {
+                        drop(self.connections.remove(id));
+                    }
+                }
+                Ok(None) => {}
+                Err(_) => return,
+            }
+        }
+    }
+
+    fn handle_connection(&mut self, id: u64, flags: EpollFlags) {
+        let now = Instant::now();
+        let mut received = Vec::new();
+        let Some(connection) = self.connections.get_mut(id) else {
+            return;
+        };
+        let flow = connection.flow(id, &self.shared.config.advertised);
+        let flushed = if flags.contains(EpollFlags::EPOLLOUT) {
+            connection.complete()
+        } else {
+            Ok(())
+        };
+        let read = flushed.and_then(|()| connection.read(&mut received, now));
+        let failure = connection.failure(read.as_ref().err());
+        if let Err(error) = &read
+            && matches!(failure, Failure::Untrusted | Failure::Handshake)
+        {
+            let name = self.shared.names.name(flow.name).unwrap_or_default();
+            tracing::info!(%name, peer = %flow.peer, %error, "a TLS connection could not be started");
+        }
+        let mut is_over = read.is_err();
+        for one in received {
+            is_over |= matches!(one, Received::Malformed(_));
+            self.route(one, flow, now);
+        }
+        self.deliver();
+        if is_over {
+            self.close(id, failure, now);
+        } else if let Some(connection) = self
+            .connections
+            .get(id)
+            .filter(|one| flags.contains(EpollFlags::EPOLLOUT) || one.has_unsent())
+        {
+            self.set_write_interest(connection, id, connection.has_unsent());
+        }
+    }
+
+    pub(super) fn close(&mut self, id: u64, failure: Failure, now: Instant) {
+        if self.remove_connection(id, failure) {
+            self.drain_endpoint(now);
+        }
+    }
+
+    /// Removes a connection and notifies the endpoint. Returns whether the connection existed.
+    pub(super) fn remove_connection(&mut self, id: u64, failure: Failure) -> bool {
+        let Some(waiting) = self.connections.remove(id) else {
+            return false;
+        };
+        for flow in waiting {
+            self.announce(TransportEvent::Unreachable(flow, failure));
+        }
+        self.announce(TransportEvent::ConnectionLost(id, failure));
+        true
+    }
+}
