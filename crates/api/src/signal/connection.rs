@@ -2,6 +2,7 @@ use std::time::{Duration, Instant};
 
 use axum::extract::ws::{Message as Frame, WebSocket};
 use bytes::Bytes;
+use futures::SinkExt as _;
 use prost::Message as _;
 use tandem_rooms::Budget;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
@@ -69,6 +70,21 @@ impl Transport {
                 let frame = Some(NodeFrame::Message(octets));
                 in_time(to.send(Ok(SignalFrame { frame }))).await
             }
+        }
+    }
+
+    /// Like [`Self::send`], but a short message may wait for [`Self::flush`].
+    async fn feed(&mut self, octets: Bytes) -> bool {
+        match self {
+            Self::WebSocket(socket) => in_time(socket.feed(Frame::Binary(octets))).await,
+            Self::Node { .. } => self.send(octets).await,
+        }
+    }
+
+    async fn flush(&mut self) -> bool {
+        match self {
+            Self::WebSocket(socket) => in_time(socket.flush()).await,
+            Self::Node { .. } => true,
         }
     }
 
@@ -181,10 +197,19 @@ impl Connection {
         }
     }
 
-    /// Sends a message. Without a connection it is lost: the client gets the whole state when it returns.
+    /// Sends a message, at the latest with [`Self::flush`]. Without a connection it is lost: the client gets the whole
+    /// state when it returns.
     pub(super) async fn send(&mut self, message: wire::signal_response::Message) {
         if let Some(transport) = &mut self.transport
-            && !transport.send(to_wire::encoded(message).into()).await
+            && !transport.feed(to_wire::encoded(message).into()).await
+        {
+            self.transport = None;
+        }
+    }
+
+    pub(super) async fn flush(&mut self) {
+        if let Some(transport) = &mut self.transport
+            && !transport.flush().await
         {
             self.transport = None;
         }

@@ -13,7 +13,7 @@ use tandem_telemetry::instruments::{self, WebrtcLimit};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, interval, sleep_until};
+use tokio::time::{Instant, interval_at, sleep_until};
 use wire::leave_request::Action;
 use wire::signal_request::Message as Request;
 use wire::signal_response::Message;
@@ -149,7 +149,10 @@ impl Session {
 
     async fn serve(&mut self, connection: &mut Connection) -> Result<Infallible, End> {
         self.begin(connection).await?;
-        let (mut pings, mut renewals) = (interval(PING_INTERVAL), interval(TOKEN_INTERVAL));
+        self.renew_token(connection).await;
+        connection.flush().await;
+        let [mut pings, mut renewals] = [PING_INTERVAL, TOKEN_INTERVAL]
+            .map(|period| interval_at(Instant::now() + period, period));
         let connects_by = Instant::now() + CONNECT_TIMEOUT;
         let mut resumes_by = Instant::now();
         while !self.sink.has_lost_event() {
@@ -169,6 +172,10 @@ impl Session {
                 _ = renewals.tick() => self.renew_token(connection).await,
                 () = sleep_until(connects_by), if !self.has_connected => return Err(self.failed()),
                 () = sleep_until(resumes_by), if !was_open => return Err(End::Gone),
+            }
+            // The messages of one change leave in one system call.
+            if self.events.is_empty() {
+                connection.flush().await;
             }
             if was_open && !connection.is_open() {
                 resumes_by = Instant::now() + RESUME_TIMEOUT;
