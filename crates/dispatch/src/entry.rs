@@ -42,9 +42,9 @@ pub fn entry(
     };
     let room = room_name(rule, attempt, suffix)?;
     let identity = if is_hidden {
-        hashed(attempt.caller)
+        &hashed(attempt.caller)
     } else {
-        attempt.caller.to_owned()
+        attempt.caller
     };
     let mut attributes = spec.attributes.clone();
     let mut set = |name: &str, value: &str| {
@@ -66,8 +66,8 @@ pub fn entry(
     }
     Ok(Entry {
         room,
-        identity: format!("sip_{identity}").into(),
-        name: format!("Phone {shown}").into(),
+        identity: ["sip_", identity].concat().into(),
+        name: ["Phone ", shown].concat().into(),
         metadata: spec.metadata.clone(),
         attributes,
     })

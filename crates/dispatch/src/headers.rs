@@ -2,7 +2,7 @@ use std::borrow::Cow;
 
 use tandem_model::{Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders};
 
-/// Headers of providers that always become attributes.
+/// Headers of providers that always become attributes. All begin with `X-`.
 const WELL_KNOWN: [(&str, &str); 10] = [
     ("X-Twilio-AccountSid", "sip.twilio.accountSid"),
     ("X-Twilio-CallSid", "sip.twilio.callSid"),
@@ -36,7 +36,7 @@ where
     let is_included = |name: &[u8]| match rules.map_or(IncludeHeaders::None, |rules| rules.include)
     {
         IncludeHeaders::None => false,
-        IncludeHeaders::X => name.get(..2).is_some_and(|x| x.eq_ignore_ascii_case(b"x-")),
+        IncludeHeaders::X => is_extension(name),
         IncludeHeaders::All => true,
     };
     for (name, value) in fields().filter(|(name, _)| is_included(name)) {
@@ -47,7 +47,12 @@ where
     }
     let custom = rules.iter().flat_map(|rules| &rules.to_attributes);
     let custom = custom.map(|(header, name)| (&**header, &**name));
-    for (header, name) in WELL_KNOWN.into_iter().chain(custom) {
+    let well_known = if fields().any(|(name, _)| is_extension(name)) {
+        &WELL_KNOWN[..]
+    } else {
+        &[]
+    };
+    for (header, name) in well_known.iter().copied().chain(custom) {
         let found = fields().find(|(other, _)| other.eq_ignore_ascii_case(header.as_bytes()));
         if let Some((_, value)) = found {
             attributes.insert(name.into(), text(value));
@@ -74,6 +79,10 @@ pub fn header_rules<'a>(
         .to_attributes
         .extend(own.map(|(header, name)| (header.clone(), name.clone())));
     Some(Cow::Owned(merged))
+}
+
+fn is_extension(name: &[u8]) -> bool {
+    matches!(name, [b'x' | b'X', b'-', ..])
 }
 
 fn text(octets: &[u8]) -> Box<str> {

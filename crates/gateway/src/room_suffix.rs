@@ -18,7 +18,7 @@ pub(crate) fn local_room_suffix(
     attempt: &Attempt<'_>,
 ) -> IdSuffix {
     let mut suffix = IdSuffix::from_random(rand::random());
-    if !has_unique_room(rule) || !cluster.accepts_new_rooms() {
+    if !has_unique_room(rule) || !cluster.has_other_nodes() || !cluster.accepts_new_rooms() {
         return suffix;
     }
     for _ in 1..MAX_DRAWS {

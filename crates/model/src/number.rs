@@ -127,7 +127,7 @@ pub fn normalize(text: &str) -> Cow<'_, str> {
 /// Removes separators, URI parts and escapes from a number. Other texts only lose the URI parts and blanks around them.
 pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
     let rest = text.strip_prefix('+').unwrap_or(text);
-    if rest.bytes().all(|octet| octet.is_ascii_digit()) {
+    if rest.bytes().all(|octet| octet.is_ascii_alphanumeric()) {
         return Cow::Borrowed(text);
     }
     if let Some(number) = unescaped(text) {

@@ -5,7 +5,7 @@ const WINDOW: Duration = Duration::from_millis(20);
 /// From this many datagrams in a window on, the thread is busy. That is 2,000 calls a second.
 const BUSY_DATAGRAMS: usize = 120;
 /// The pause of a busy thread that has nothing left to read.
-const PAUSE: Duration = Duration::from_millis(2);
+const PAUSE: Duration = Duration::from_millis(3);
 
 /// Lets datagrams collect while the thread is busy, as a network card does with its interrupts. Waking up costs more than
 /// a message, and the first message of a batch runs on cold caches.

@@ -1,5 +1,8 @@
 use std::net::{IpAddr, SocketAddr};
 
+use smallvec::SmallVec;
+
+use crate::dialog_names::DialogNames;
 use crate::name_addr::with_tag;
 use crate::{
     Flow, HeaderError, HeaderName, HostName, Message, Method, NameAddr, OutgoingRequest,
@@ -15,13 +18,7 @@ const MAX_VIAS: usize = 8;
 /// even if they are not valid UTF-8.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Dialog {
-    call_id: Box<[u8]>,
-    local_tag: Box<[u8]>,
-    remote_tag: Box<[u8]>,
-    /// The local URI with our tag: From in our requests.
-    local: Box<[u8]>,
-    /// The remote URI with the peer's tag: To in our requests.
-    remote: Box<[u8]>,
+    names: DialogNames,
     remote_target: Box<[u8]>,
     route_set: Vec<Box<[u8]>>,
     local_sequence: u32,
@@ -29,7 +26,7 @@ pub struct Dialog {
     remote_sequence: Option<u32>,
     flow: Flow,
     /// The addresses in the Vias of the peer's INVITE.
-    via_addresses: Vec<IpAddr>,
+    via_addresses: SmallVec<[IpAddr; 2]>,
     /// Whether the dialog began with a `sips` URI over TLS, so that our Contact is a `sips` URI too.
     is_secure: bool,
     /// Whether this side created the Call-ID.
@@ -78,11 +75,14 @@ impl Dialog {
         let target = contact.map_or(from.uri(), |contact| contact.uri());
         let sequence = invite.cseq()?.sequence;
         Ok(Self {
-            call_id: invite.call_id()?.into(),
-            local_tag: local_tag.as_bytes().into(),
-            remote_tag: from.tag().unwrap_or_default().into(),
-            local: with_tag(to, local_tag).concat().into(),
-            remote: invite.header(HeaderName::From).unwrap_or_default().into(),
+            names: DialogNames::new(
+                invite.call_id()?,
+                (&with_tag(to, local_tag), local_tag.as_bytes()),
+                (
+                    invite.header(HeaderName::From).unwrap_or_default(),
+                    from.tag().unwrap_or_default(),
+                ),
+            ),
             remote_target: target.as_target().into(),
             route_set: routes(invite),
             local_sequence: sequence,
@@ -110,18 +110,21 @@ impl Dialog {
         let to = response.to()?;
         let sequence = invite.sequence();
         let mut dialog = Self {
-            call_id: invite.header("Call-ID").into(),
-            local_tag: from.tag().unwrap_or_default().into(),
-            remote_tag: to.tag().unwrap_or_default().into(),
-            local: invite.header("From").into(),
-            remote: response.header(HeaderName::To).unwrap_or_default().into(),
+            names: DialogNames::new(
+                invite.header("Call-ID"),
+                (&[invite.header("From")], from.tag().unwrap_or_default()),
+                (
+                    response.header(HeaderName::To).unwrap_or_default(),
+                    to.tag().unwrap_or_default(),
+                ),
+            ),
             remote_target: invite.uri.as_slice().into(),
             route_set: Vec::new(),
             local_sequence: sequence,
             remote_sequence: None,
             is_secure: invite.is_secure(flow),
             is_caller: true,
-            via_addresses: Vec::new(),
+            via_addresses: SmallVec::new(),
             flow,
             refused: RefusedNetworks::default(),
             host: invite.host.clone(),
@@ -159,12 +162,12 @@ impl Dialog {
 
     /// Whether this is the peer's tag.
     pub(crate) fn has_remote_tag(&self, remote_tag: &[u8]) -> bool {
-        *self.remote_tag == *remote_tag
+        *self.names.remote_tag() == *remote_tag
     }
 
     #[must_use]
     pub fn call_id(&self) -> &[u8] {
-        &self.call_id
+        self.names.call_id()
     }
 
     /// Whether this side created the Call-ID, and so waits longer after a 491 (RFC 3261 §14.1).
@@ -176,7 +179,7 @@ impl Dialog {
     /// The peer's tag; empty for RFC 2543 clients.
     #[must_use]
     pub fn remote_tag(&self) -> &[u8] {
-        &self.remote_tag
+        self.names.remote_tag()
     }
 
     /// Whether a request has the Call-ID and tags of this dialog.
@@ -185,9 +188,11 @@ impl Dialog {
         let has_tag = |value: Result<NameAddr<'_>, HeaderError>, tag: &[u8]| {
             value.ok().and_then(|value| value.tag()).unwrap_or_default() == tag
         };
-        request.call_id().is_ok_and(|id| *id == *self.call_id)
-            && has_tag(request.to(), &self.local_tag)
-            && has_tag(request.from(), &self.remote_tag)
+        request
+            .call_id()
+            .is_ok_and(|id| *id == *self.names.call_id())
+            && has_tag(request.to(), self.names.local_tag())
+            && has_tag(request.from(), self.names.remote_tag())
     }
 
     /// Checks a request from the peer, and records its CSeq number (RFC 3261 §12.2.2).
@@ -300,9 +305,9 @@ impl Dialog {
             .map(|route| ("Route".to_owned(), route))
             .collect();
         let mut add = |name: &str, value: &[u8]| headers.push((name.to_owned(), value.to_vec()));
-        add("From", &self.local);
-        add("To", &self.remote);
-        add("Call-ID", &self.call_id);
+        add("From", self.names.local());
+        add("To", self.names.remote());
+        add("Call-ID", self.names.call_id());
         add("CSeq", format!("{sequence} {method}").as_bytes());
         for (name, value) in extra {
             if !HeaderName::of(name.as_bytes()).is_written_here() {
@@ -401,7 +406,7 @@ fn routes(message: &Message) -> Vec<Box<[u8]>> {
 
 /// The addresses of all hops of a request, both as they name themselves and as the next hop saw them. A caller behind a
 /// proxy without Record-Route sends its later requests directly.
-fn via_addresses(request: &Message) -> Vec<IpAddr> {
+fn via_addresses(request: &Message) -> SmallVec<[IpAddr; 2]> {
     let vias = request.list(HeaderName::Via).take(MAX_VIAS).skip(1);
     let vias = request
         .top_via()

@@ -13,6 +13,7 @@ mod cseq;
 mod cursor;
 mod dialog;
 mod dialog_client;
+mod dialog_names;
 pub mod digest;
 mod dtmf_info;
 mod endpoint;

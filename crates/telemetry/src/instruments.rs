@@ -299,7 +299,11 @@ fn describe_trunks() {
 
 /// Records a matched call; `verdict` is one of the matcher's codes.
 pub fn call_decided(verdict: &'static str, took: Duration) {
-    counter!(CALLS, "verdict" => verdict).increment(1);
+    // A literal label needs neither an allocation nor a hash, so the usual values have arms of their own.
+    match verdict {
+        "enter" => counter!(CALLS, "verdict" => "enter").increment(1),
+        _ => counter!(CALLS, "verdict" => verdict).increment(1),
+    }
     histogram!(MATCH).record(took.as_secs_f64());
 }
 
@@ -331,7 +335,12 @@ pub fn call_answered(after: Duration) {
 /// Records the end of a call after [`call_began`].
 pub fn call_ended(reason: &'static str, status: u16) {
     gauge!(CALLS_ACTIVE).decrement(1.0);
-    call_refused(reason, status);
+    match (reason, status) {
+        ("caller-hangup", 200) => {
+            counter!(CALLS_ENDED, "reason" => "caller-hangup", "status" => "200").increment(1)
+        }
+        _ => call_refused(reason, status),
+    }
 }
 
 /// Records a call that was refused before it began.

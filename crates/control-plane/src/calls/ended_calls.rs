@@ -16,6 +16,7 @@ pub(super) struct EndedCalls {
     calls: Vec<Option<CompactRecord>>,
     most: usize,
     next: usize,
+    len: usize,
     texts: Texts,
 }
 
@@ -26,6 +27,7 @@ impl EndedCalls {
             calls: Vec::with_capacity(most),
             most,
             next: 0,
+            len: 0,
             texts: Texts::new(most * TEXT_OCTETS_PER_CALL),
         }
     }
@@ -42,6 +44,7 @@ impl EndedCalls {
         }
         *slot = Some(CompactRecord::new(record, &mut self.texts));
         self.next = (self.next + 1) % self.most;
+        self.len += usize::from(forgotten.is_none());
         forgotten
     }
 

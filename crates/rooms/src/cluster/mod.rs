@@ -195,6 +195,12 @@ impl Cluster {
         !local.is_draining() && local.view().node(local.id).is_some()
     }
 
+    /// Whether rooms may be on other nodes.
+    #[must_use]
+    pub fn has_other_nodes(&self) -> bool {
+        self.local.is_some()
+    }
+
     /// Whether this node owns a new room of this name.
     #[must_use]
     pub fn owns_room(&self, room: &RoomName) -> bool {

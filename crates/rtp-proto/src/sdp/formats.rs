@@ -1,3 +1,5 @@
+use smallvec::SmallVec;
+
 use super::description::{Attribute, Media, split};
 use crate::{COMFORT_NOISE, Codec};
 
@@ -73,9 +75,12 @@ pub(super) struct Format {
     pub(super) kind: Kind,
 }
 
+/// Needs no allocation for our usual formats.
+pub(super) type FormatList = SmallVec<[Format; 4]>;
+
 /// The supported formats of a section, in its order.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Formats(pub(super) Vec<Format>);
+pub(super) struct Formats(pub(super) FormatList);
 
 impl Formats {
     /// Reads the supported formats of a section.
@@ -99,11 +104,11 @@ impl Formats {
 
     /// The formats of our first offer, with our own payload types.
     pub(super) fn ours(codecs: &[Codec]) -> Self {
-        let mut formats = Self(Vec::new());
+        let mut formats = Self(FormatList::new());
         for codec in codecs {
             formats.add(Kind::Audio(*codec), codec.payload_type());
         }
-        let mut clocks: Vec<u32> = codecs.iter().map(|codec| codec.clock()).collect();
+        let mut clocks: SmallVec<[u32; 4]> = codecs.iter().map(|codec| codec.clock()).collect();
         clocks.sort_unstable();
         for clock in clocks {
             formats.add(Kind::Events(clock), USUAL_EVENTS);
@@ -161,7 +166,7 @@ impl Formats {
         let is_taken = self.0.iter().any(|one| one.payload_type == payload_type);
         let payload_type = match is_taken {
             true => self
-                .free_payload_type(&Self(Vec::new()))
+                .free_payload_type(&Self(FormatList::new()))
                 .unwrap_or(payload_type),
             false => payload_type,
         };
@@ -225,7 +230,7 @@ mod tests {
     fn adopted_payload_types_are_unique() {
         let format = |payload_type, kind| Format { payload_type, kind };
         let mut ours = Formats::ours(&Codec::ALL);
-        let theirs = Formats(vec![
+        let theirs = Formats(smallvec::smallvec![
             format(101, Kind::Audio(Codec::G722)),
             format(96, Kind::Audio(Codec::Pcma)),
         ]);

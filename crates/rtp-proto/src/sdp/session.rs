@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use super::choose::{choose, other_codec, read_answer};
 use super::crypto::Crypto;
 use super::description::{Description, Media};
-use super::formats::{Format, Formats, Kind};
+use super::formats::{Format, FormatList, Formats, Kind};
 use super::write::{Audio, Section, body, head, network};
 use super::{AudioStream, Direction, Encryption, Policy, SdpError};
 use crate::COMFORT_NOISE;
@@ -147,7 +147,7 @@ impl Session {
             agreed: None,
             is_regular: true,
             peer_host: None,
-            answered: Formats(Vec::new()),
+            answered: Formats(FormatList::new()),
         }
     }
 
@@ -364,7 +364,7 @@ fn text(octets: &[u8]) -> Result<Cow<'_, str>, NotAgreed> {
 }
 
 /// The formats of our answer: one codec with the peer's payload type, and its telephone events and comfort noise.
-fn answered_formats(stream: &AudioStream) -> Vec<Format> {
+fn answered_formats(stream: &AudioStream) -> FormatList {
     let audio = Format {
         payload_type: stream.receives.audio,
         kind: Kind::Audio(stream.codec),

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use itoa::Buffer;
 
 use super::crypto::Crypto;
-use super::formats::{Format, Kind};
+use super::formats::{Format, FormatList, Kind};
 use super::{Direction, Policy};
 use crate::Codec;
 
@@ -30,7 +30,7 @@ pub(super) struct Section {
 /// The contents of our audio section.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Audio {
-    pub(super) formats: Vec<Format>,
+    pub(super) formats: FormatList,
     pub(super) cryptos: Vec<Crypto>,
     pub(super) direction: Direction,
     /// The peer's ID of the extension for audio levels.

@@ -1,0 +1,51 @@
+/// The Call-ID, addresses and tags of a dialog. They never change, and share one allocation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct DialogNames {
+    octets: Box<[u8]>,
+    /// The ends of all values but the last, in the order of the accessors.
+    ends: [usize; 4],
+}
+
+impl DialogNames {
+    /// `local` is given in pieces.
+    pub(crate) fn new(
+        call_id: &[u8],
+        (local, local_tag): (&[&[u8]], &[u8]),
+        (remote, remote_tag): (&[u8], &[u8]),
+    ) -> Self {
+        let values = [call_id, local_tag, remote_tag, remote];
+        let mut octets =
+            Vec::with_capacity(values.iter().chain(local).map(|piece| piece.len()).sum());
+        let ends = values.map(|value| {
+            octets.extend_from_slice(value);
+            octets.len()
+        });
+        for piece in local {
+            octets.extend_from_slice(piece);
+        }
+        let octets = octets.into();
+        Self { octets, ends }
+    }
+
+    pub(crate) fn call_id(&self) -> &[u8] {
+        &self.octets[..self.ends[0]]
+    }
+
+    pub(crate) fn local_tag(&self) -> &[u8] {
+        &self.octets[self.ends[0]..self.ends[1]]
+    }
+
+    pub(crate) fn remote_tag(&self) -> &[u8] {
+        &self.octets[self.ends[1]..self.ends[2]]
+    }
+
+    /// The remote URI with the peer's tag: To in our requests.
+    pub(crate) fn remote(&self) -> &[u8] {
+        &self.octets[self.ends[2]..self.ends[3]]
+    }
+
+    /// The local URI with our tag: From in our requests.
+    pub(crate) fn local(&self) -> &[u8] {
+        &self.octets[self.ends[3]..]
+    }
+}
