@@ -81,6 +81,7 @@ impl Node {
                 "--data-dir",
             ])
             .arg(data)
+            .args(["--sip-threads", &sip_threads()])
             .args(more);
         Self::run(command)
     }
@@ -189,16 +190,26 @@ impl Node {
 /// Most tests have a rule and no trunk.
 pub(crate) const ADMIT_CALLS_WITHOUT_TRUNK: &str = "calls_without_trunk = \"from-loopback\"\n";
 
+/// The SIP threads of single nodes.
+fn sip_threads() -> String {
+    std::env::var("SIP_THREADS").unwrap_or_else(|_| "1".to_owned())
+}
+
 /// Writes a configuration for `tandem serve` with free ports, calls answered at once, and further lines of `[sip]` and
 /// further sections.
 pub(crate) fn write_node_config(folder: &Path, rtp: &str, sip: &str, sections: &str) -> PathBuf {
+    let threads = if sip.contains("threads") {
+        String::new()
+    } else {
+        format!("threads = {}\n", sip_threads())
+    };
     let dir = folder.display();
     let listener = |transport: &str| {
         format!("[[sip.listeners]]\ntransport = \"{transport}\"\naddress = \"127.0.0.1:0\"\n")
     };
     let text = format!(
         "[http]\nlisten = \"127.0.0.1:0\"\n[grpc]\nlisten = \"127.0.0.1:0\"\n[storage]\ndir = \"{dir}/data\"\n\
-         [rtp]\nports = \"{rtp}\"\n[api.keys]\ndevkey = \"secret\"\n[sip]\nanswer = \"at-once\"\n{ADMIT_CALLS_WITHOUT_TRUNK}{sip}{}{}{sections}",
+         [rtp]\nports = \"{rtp}\"\n[api.keys]\ndevkey = \"secret\"\n[sip]\nanswer = \"at-once\"\n{threads}{ADMIT_CALLS_WITHOUT_TRUNK}{sip}{}{}{sections}",
         listener("udp"),
         listener("tcp"),
     );

@@ -13,12 +13,14 @@ use tandem_sip_proto::{HeaderName, Limits, Message};
 
 use crate::support::{Node, Phone, talk, talk_until, until, write_node_config};
 
-/// Altered INVITEs per round. Memory that the first round takes for good must not grow again in the second.
+/// Altered INVITEs per round.
 const ROUND: usize = 2_000;
 /// Messages sent every 20 ms.
 const AT_ONCE: usize = 10;
-/// Memory in kB that the second round may add: tables grow by halves, and the allocator keeps freed memory.
-const GROWTH_KB: usize = 8 << 10;
+/// Memory is stable when a round adds less than this, in kB.
+const GROWTH_KB: usize = 4 << 10;
+/// A leak adds memory in every round. Tables and the allocator add some in single rounds.
+const MAX_ROUNDS: usize = 5;
 
 /// Two phones that talk all the time.
 pub(crate) struct Talkers(pub(crate) [Phone; 2]);
@@ -168,7 +170,9 @@ fn malformed_messages_during_calls() {
 
     let mut dice = StdRng::seed_from_u64(4475);
     let mut after = Vec::new();
-    for round in 0..2 {
+    let is_stable =
+        |after: &[usize]| matches!(after, [.., before, last] if *last < before + GROWTH_KB);
+    for round in 0..MAX_ROUNDS {
         for number in (0..ROUND).map(|number| round * ROUND + number) {
             let mut text = invite(&own, &to, number);
             alter(&mut text, &mut dice);
@@ -187,9 +191,12 @@ fn malformed_messages_during_calls() {
             (rooms.len() == 1 && rooms[0]["num_participants"] == 2).then_some(())
         });
         after.push(memory_kb(&node));
+        if is_stable(&after) {
+            break;
+        }
     }
     println!("kB after each round: {after:?}");
-    assert!(after[1] < after[0] + GROWTH_KB, "{after:?} kB");
+    assert!(is_stable(&after), "{after:?} kB");
     talkers.assert_undisturbed();
     for phone in &talkers.0 {
         phone.bye();

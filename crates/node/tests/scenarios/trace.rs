@@ -176,7 +176,7 @@ fn inbound_call_trace() {
     node.sip_api("CreateSIPDispatchRule", &rule("meeting"));
     let mut bert = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 440.0);
     bert.call();
-    let answered = ["INVITE", "180", "200", "ACK"];
+    let answered = ["INVITE", "200", "ACK"];
     check(&node, folder, "sip_bert", &answered);
     talk(&mut [&mut bert], Duration::from_millis(300));
     bert.dial("5");
@@ -224,12 +224,12 @@ fn replaced_call_is_one_trace() {
     anna.answer_ok(&bye);
     desk.bye();
     node.wait_until_rooms_close();
-    let (first, second) = (["INVITE", "180", "200", "ACK"], ["INVITE", "BYE", "200"]);
+    let (first, second) = (["INVITE", "200", "ACK"], ["INVITE", "BYE", "200"]);
     let all = until("all is in the trace", || {
         let all = traced_messages(&node, desk.call_id());
-        (all.len() == 11).then_some(all)
+        (all.len() == 10).then_some(all)
     });
-    assert_eq!(all[..7], [&first[..], &second[..]].concat(), "{all:?}");
+    assert_eq!(all[..6], [&first[..], &second[..]].concat(), "{all:?}");
     // The trace is the same under each name, and shows both peers.
     let shown = ladder(&node, "sip_anna");
     for id in [anna.call_id(), desk.call_id()] {

@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn departures_from_the_grammar() {
         let is_regular = |text: &str| {
-            let read = Description::parse(text.as_ref());
+            let read = Description::parse(text);
             read.expect("it has a media section").is_regular
         };
         assert!(is_regular(USUAL));

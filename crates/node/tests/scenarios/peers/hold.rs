@@ -45,10 +45,12 @@ fn holds_and_resumes(phone: &Baresip, [music, listener]: &mut [Phone; 2]) {
 }
 
 /// Returns the messages of a call that is held and resumed twice.
-fn expected_messages() -> Vec<&'static str> {
+fn expected_messages(provisional: &[&'static str]) -> Vec<&'static str> {
     let again = ["INVITE", "200", "ACK"].repeat(4);
     [
-        &["INVITE", "180", "200", "ACK"],
+        &["INVITE"][..],
+        provisional,
+        &["200", "ACK"],
         &again[..],
         &["BYE", "200"],
     ]
@@ -67,7 +69,12 @@ fn called_phone_holds_and_resumes() {
     holds_and_resumes(&phone, &mut room);
     testbed.remove_callee();
     let id = info["sip_call_id"].as_str().expect("an id");
-    check(&testbed.node, testbed.folder(), id, &expected_messages());
+    check(
+        &testbed.node,
+        testbed.folder(),
+        id,
+        &expected_messages(&["180"]),
+    );
     leave(&testbed, &room);
 }
 
@@ -91,7 +98,12 @@ fn calling_phone_holds_and_resumes() {
     let mut room = room_with_music(&testbed);
     holds_and_resumes(&phone, &mut room);
     phone.hang_up();
-    check(&testbed.node, testbed.folder(), &id, &expected_messages());
+    check(
+        &testbed.node,
+        testbed.folder(),
+        &id,
+        &expected_messages(&[]),
+    );
     leave(&testbed, &room);
 }
 

@@ -127,9 +127,9 @@ impl Testbed {
     }
 
     /// Checks that the trace of an answered call with baresip is complete, and that other programs can read it.
-    fn check_trace(&self, record: &Value) {
+    fn check_trace(&self, record: &Value, provisional: &[&str]) {
         let id = record["call_id"].as_str().expect("an id");
-        let expected = ["INVITE", "180", "200", "ACK", "BYE", "200"];
+        let expected = [&["INVITE"], provisional, &["200", "ACK", "BYE", "200"]].concat();
         let ladder = check(&self.node, self.folder.path(), id, &expected);
         assert!(ladder.contains(" TLS"), "{ladder}");
     }
@@ -209,7 +209,7 @@ fn inbound_tls_call_during_certificate_change() {
         "{record}"
     );
     assert!(packets_received(&record) > 0, "{record}");
-    testbed.check_trace(&record);
+    testbed.check_trace(&record, &[]);
     testbed.node.wait_until_rooms_close();
 }
 
@@ -264,7 +264,7 @@ fn outbound_tls_call() {
             ["TLS", "sdes", "PCMU", "removed"],
             "{record}"
         );
-        testbed.check_trace(&record);
+        testbed.check_trace(&record, &["180"]);
     }
     testbed.node.wait_until_rooms_close();
 }
