@@ -489,7 +489,7 @@ impl Default for Limits {
 pub struct Capture {
     /// Number of calls to keep, live and ended; 0 disables the recording.
     pub calls: usize,
-    /// Total memory in bytes, mostly allocated at start. The oldest calls are dropped first, live ones last.
+    /// Maximum memory in bytes. The oldest calls are dropped first, live ones last.
     pub bytes: usize,
     /// Maximum messages per call; the first ones are kept.
     pub call_messages: usize,
