@@ -28,7 +28,7 @@ impl Api {
         context: &Context,
         request: wire::ListCallsRequest,
     ) -> Result<Answer<wire::ListCallsResponse>, ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let (query, cursor) = (query(&request)?, Cursor::read(&request.page_token)?);
         let limit = match request.limit {
             0 => DEFAULT_CALLS,

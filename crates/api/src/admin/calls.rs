@@ -22,7 +22,7 @@ impl Api {
         context: &Context,
         request: wire::GetCallRequest,
     ) -> Outcome<wire::Call> {
-        context.caller.check(Grant::SipAdmin)?;
+        context.caller.check(Grant::SipRead)?;
         let id = CallId::try_new(&request.call_id)
             .map_err(|error| ApiError::invalid(format!("call_id: {error}")))?;
         if let Some(record) = self.plane.calls().get(&id) {

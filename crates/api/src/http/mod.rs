@@ -1,6 +1,7 @@
 //! The HTTP server: routes, Twirp, the watch as events, and backups.
 
 mod backup;
+mod console;
 mod events;
 pub(crate) mod listen;
 mod page;

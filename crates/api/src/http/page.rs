@@ -1,17 +1,17 @@
-//! The page of `tandem dev`, with which a browser joins rooms.
+//! The page of `tandem dev`, with which a browser joins rooms. `web/` has its sources.
 
 use axum::extract::{Path, State};
 use axum::response::{Html, IntoResponse, Response};
-use http::header::{ACCEPT, CACHE_CONTROL, CONTENT_TYPE};
+use http::header::ACCEPT;
 use http::{HeaderMap, StatusCode};
 
+use super::console::static_file;
 use super::state::Http;
 
-const INDEX: &str = include_str!("../page/index.html");
-const STYLE: &str = include_str!("../page/page.css");
-const SCRIPT: &str = include_str!("../page/page.js");
-/// LiveKit's JavaScript SDK 2.25.0, as published (Apache-2.0).
-const SDK: &str = include_str!("../page/livekit-client.umd.js");
+const INDEX: &str = include_str!("../../assets/page.html");
+const SCRIPT: &[u8] = include_bytes!("../../assets/page.js");
+/// LiveKit's JavaScript SDK, as published (Apache-2.0).
+const SDK: &[u8] = include_bytes!("../../assets/livekit-client.js");
 
 /// Answers browsers with the page, and programs that check the node with `OK`.
 pub(crate) async fn index(State(http): State<Http>, headers: HeaderMap) -> Response {
@@ -25,15 +25,9 @@ pub(crate) async fn index(State(http): State<Http>, headers: HeaderMap) -> Respo
 }
 
 pub(crate) async fn file(State(http): State<Http>, Path(name): Path<String>) -> Response {
-    let (kind, text) = match name.as_str() {
-        "page.css" => ("text/css", STYLE),
-        "page.js" => ("text/javascript", SCRIPT),
-        "livekit-client.js" => ("text/javascript", SDK),
-        _ => return StatusCode::NOT_FOUND.into_response(),
-    };
-    if http.test_phone.is_none() {
-        return StatusCode::NOT_FOUND.into_response();
+    match (name.as_str(), http.test_phone) {
+        ("page.js", Some(_)) => static_file("text/javascript", SCRIPT),
+        ("livekit-client.js", Some(_)) => static_file("text/javascript", SDK),
+        _ => StatusCode::NOT_FOUND.into_response(),
     }
-    // A newer node may have a newer page.
-    ([(CONTENT_TYPE, kind), (CACHE_CONTROL, "no-cache")], text).into_response()
 }

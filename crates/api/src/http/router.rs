@@ -11,7 +11,7 @@ use tandem_telemetry::instruments::{self, ClusterGauges};
 use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
-use super::{backup, events, page, recording, twirp};
+use super::{backup, console, events, page, recording, twirp};
 use crate::{agents, signal};
 
 /// How long browsers may cache the response to a preflight request.
@@ -36,6 +36,9 @@ pub(crate) fn router(http: Http) -> Router {
     Router::new()
         .route("/", get(page::index))
         .route("/page/{name}", get(page::file))
+        .route("/console", get(console::index))
+        .route("/console/", get(console::index))
+        .route("/assets/{name}", get(console::asset))
         .route("/healthz", get(|| async { "ok" }))
         .route("/readyz", get(ready))
         .route("/metrics", get(metrics))

@@ -86,6 +86,37 @@ async fn every_method_requires_its_grant() {
     servers.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn read_grant_allows_no_writes_and_no_secrets() {
+    let servers = Servers::with(true).await;
+    let trunk = json!({"trunk": {"numbers": ["+1555"], "auth_username": "ann", "auth_password": "hunter2"}});
+    let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "board", "pin": "4711081547"}}});
+    servers.sip("CreateSIPInboundTrunk", &trunk).await;
+    servers.sip("CreateSIPDispatchRule", &rule).await;
+    let bearer = format!("Bearer {}", token(&json!({"sip": {"read": true}})));
+    for (method, shown, hidden) in [
+        ("livekit.SIP/ListSIPTrunk", "ann", "hunter2"),
+        ("livekit.SIP/ListSIPInboundTrunk", "ann", "hunter2"),
+        ("livekit.SIP/ListSIPDispatchRule", "board", "4711081547"),
+    ] {
+        let reply = ask(&servers, method, Some(&bearer), &json!({})).await;
+        let text = reply.text();
+        assert!(text.contains(shown) && !text.contains(hidden), "{text}");
+    }
+    for method in [
+        "livekit.SIP/CreateSIPDispatchRule",
+        "livekit.SIP/DeleteSIPTrunk",
+        "tandem.admin.v1.Admin/Apply",
+        "tandem.admin.v1.Admin/Rollback",
+        "tandem.admin.v1.Admin/HangUpCall",
+        "tandem.admin.v1.Admin/Explain",
+    ] {
+        let reply = ask(&servers, method, Some(&bearer), &json!({"pin": "1"})).await;
+        assert_eq!(reply.status.as_u16(), 401, "{method}");
+    }
+    servers.stop().await;
+}
+
 /// Whether the claims contain all needed ones.
 fn has(claims: &Value, needed: &Value) -> bool {
     match needed.as_object() {

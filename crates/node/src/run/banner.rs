@@ -35,6 +35,7 @@ pub(super) fn print(config: &Config, node: &Node) {
         "  RTP    {}-{}\n\n",
         config.rtp.ports.first, config.rtp.ports.last
     ));
+    text.push_str(&format!("The console is at {url}/console\n\n"));
     if node.test_phone.is_some() {
         text.push_str(&format!(
             "Open {url} in a browser to talk with callers.\n\n"

@@ -161,7 +161,7 @@ impl Cluster {
         }
     }
 
-    fn kill(&mut self, node: usize) {
+    pub(crate) fn kill(&mut self, node: usize) {
         if let Some(mut child) = self.nodes[node].take() {
             child.kill().expect("it ran");
             child.wait().expect("it ended");

@@ -9,6 +9,7 @@ mod backup;
 mod baresip;
 mod cluster;
 mod commands;
+mod console;
 mod disk;
 mod examples;
 mod explain;

@@ -21,7 +21,7 @@ use crate::{direct, secure, tool};
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A running script of an SDK.
-struct Script {
+pub(crate) struct Script {
     child: Child,
     log: PathBuf,
     errors: PathBuf,
@@ -34,7 +34,7 @@ impl Script {
     }
 
     /// The same, with the address of a proxy.
-    fn start_behind(
+    pub(crate) fn start_behind(
         proxy: SocketAddr,
         node: SocketAddr,
         folder: &Path,
@@ -87,9 +87,17 @@ impl Script {
         log.lines().any(|other| other == line)
     }
 
-    fn wait(mut self) {
+    pub(crate) fn wait_for(&mut self, line: &str) {
+        self.wait_until(|script| script.has_printed(line));
+    }
+
+    pub(crate) fn wait(mut self) {
+        self.wait_until(|script| script.child.try_wait().expect("a child").is_some());
+    }
+
+    fn wait_until(&mut self, condition: impl Fn(&mut Self) -> bool) {
         let deadline = Instant::now() + SCRIPT_TIMEOUT;
-        while self.child.try_wait().expect("a child").is_none() {
+        while !condition(self) {
             assert!(
                 Instant::now() < deadline,
                 "{:?}",

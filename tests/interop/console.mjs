@@ -1,0 +1,232 @@
+// Visits every page of the console in Chromium, on an empty cluster of three nodes. Prints the name of each finished part;
+// after "tokens", node 3 must be killed. If SCREENSHOTS names a folder, every page is checked in both themes at both
+// widths, and its pictures are written there. Exits with 0 if all checks pass.
+import assert from "node:assert/strict";
+import {
+  browser,
+  button,
+  dialog,
+  expecting,
+  field,
+  follow,
+  inspect,
+  open,
+  page,
+  pressUntil,
+  problems,
+  see,
+} from "./console/browser.mjs";
+import {MARKUP, api, provision, startCalls, tokenWith} from "./console/traffic.mjs";
+
+const review = () => pressUntil(button("Review changes"), "The reason for this change");
+const confirm = (verb, result) => pressUntil(button(verb, dialog), result);
+const storedRule = async (name) => (await api("ListSIPDispatchRule")).items.find((rule) => rule.name === name);
+const storage = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
+
+async function signInWithKey(secret) {
+  await field("API key").fill("devkey");
+  await field("API secret").fill(secret);
+  await page.keyboard.press("Enter");
+}
+
+async function signInWithToken(grants) {
+  await button("Token").click();
+  await field("Token").fill(await tokenWith(grants));
+  await button("Sign in").click();
+}
+
+async function openObject(section, name) {
+  await follow(section);
+  await page.getByRole("heading", {name: section, exact: true}).waitFor();
+  await follow(name);
+  await page.getByRole("heading", {name}).waitFor();
+}
+
+async function openCall(filter) {
+  await open(`calls?${filter}`);
+  await see("The calls of all nodes");
+  await follow(/ → /);
+  await page.getByLabel("Message ladder").waitFor();
+}
+
+async function signIn() {
+  const policy = (await open("")).headers()["content-security-policy"];
+  assert.match(policy, /default-src 'none'/);
+  assert.doesNotMatch(policy, /unsafe/);
+  await expecting(/401/, async () => {
+    await signInWithKey("wrong");
+    await see("The API key or its secret is wrong.");
+    await inspect("sign-in");
+  });
+  await signInWithKey("secret");
+  await see("Latest calls");
+  assert.doesNotMatch(await storage(), /secret/);
+}
+
+async function calls() {
+  await openCall("reason=no-trunk");
+  await page.getByText("INVITE", {exact: true}).first().click();
+  await see(MARKUP);
+  assert.equal(await page.locator("main :is(img, script)").count(), 0);
+
+  await openCall("reason=source-not-allowed");
+  await see("Rejected with 403");
+  await see("203.0.113.0/24");
+  await inspect("call-rejected");
+  await follow("Repeat as dry run");
+  await field("Source address").waitFor();
+  await see("Rejected with 403");
+  await field("Source address").fill("203.0.113.7");
+  await field("PIN").fill("471108");
+  await page.keyboard.press("Enter");
+  await see(/^Admitted$/);
+  await inspect("dry-run");
+  await button("Outbound").click();
+  await field("Destination country").fill("de");
+  await pressUntil(button("Explain"), "Leaves from node 1");
+
+  await openCall("which=active&to=55501");
+  await see("estimated MOS");
+  await inspect("call-live");
+  await button("Hang up").click();
+  await confirm("Hang up", /^BYE$/);
+}
+
+async function lists() {
+  const texts = {
+    Overview: "Why calls fail",
+    Calls: "Failed 403",
+    Rooms: "Participants",
+    Events: "Call answered",
+    Trunks: "+12125550100",
+    Rules: "A room for each caller",
+    Routes: "Fail the call",
+    Cluster: "Largest lag",
+  };
+  for (const [name, text] of Object.entries(texts)) {
+    await follow(name);
+    await page.locator("h1:focus", {hasText: name}).waitFor();
+    await see(text);
+    await inspect(name.toLowerCase());
+  }
+  await openObject("Trunks", "Carrier");
+  await see("health_interval");
+}
+
+async function editing() {
+  await openObject("Rules", "Support");
+  await follow("Edit");
+  await field("Room prefix").fill("help");
+  await page.reload();
+  assert.equal(await field("Room prefix").inputValue(), "help");
+  const {sip_dispatch_rule_id} = await storedRule("Support");
+  await api("UpdateSIPDispatchRule", {sip_dispatch_rule_id, update: {metadata: "tier 1"}});
+  await see("revision 7");
+  await review();
+  await see("Saving overwrites the change of metadata.");
+  await see(/^\d+ of \d+ recent calls? would be routed differently/);
+  await field("Comment").fill("Rename the rooms für Köln");
+  await inspect("review");
+  // A write to another object between review and saving is no conflict.
+  await api("SetCountryRoute", {country: "FR", regions: ["eu"]});
+  await expecting(/409/, async () => {
+    await confirm("Save", "Compare with now");
+    await see("Rename the rooms für Köln");
+  });
+  await inspect("rule");
+
+  await open("trunks/inbound_trunk/new");
+  await field("Name").fill("Berlin hotline");
+  await field("Numbers").fill("+33155501\n");
+  await pressUntil(button("Review changes"), "Another inbound trunk has this name.");
+  await field("Name").fill("Paris");
+  await field("Username").fill("paris");
+  await field("Password").fill("hunter2");
+  assert.doesNotMatch(await storage(), /hunter2/);
+  await expecting(/400/, async () => {
+    await field("Allowed addresses").fill("10.0.0.0/99");
+    await pressUntil(button("Review changes"), /allowed_addresses.*10\.0\.0\.0\/99/);
+    assert.equal(await field("Allowed addresses").getAttribute("aria-invalid"), "true");
+    await inspect("editor");
+  });
+  await field("Allowed addresses").fill("10.0.0.0/8");
+  await review();
+  await confirm("Save", "Created inbound trunk Paris");
+  await inspect("trunk");
+  await button("Delete").click();
+  await confirm("Delete", "Inbound trunks admit calls.");
+}
+
+async function history() {
+  await follow("History");
+  await see("Deleted inbound trunk Paris");
+  await inspect("history");
+  await button("Undo").click();
+  await confirm("Roll back", "Revision 12");
+  assert((await api("ListSIPInboundTrunk")).items.some(({name}) => name === "Paris"));
+  await open("history/diff?from=6");
+  await page.locator("del", {hasText: "support"}).waitFor();
+  await page.locator("ins", {hasText: "help"}).waitFor();
+  await inspect("diff");
+}
+
+async function tokens() {
+  await button("Sign out").click();
+  await signInWithToken({video: {roomList: true}});
+  await see("This page needs the grant sip.read.");
+  assert.deepEqual(await page.getByRole("navigation").getByRole("link").allInnerTexts(), ["Rooms"]);
+  await button("Sign out").click();
+  await signInWithToken({sip: {read: true}});
+  await see("Read-only");
+  await openCall("reason=source-not-allowed");
+  await see("Rejected with 403");
+  await openObject("Rules", "Board meeting");
+  await see("Compare with now");
+  assert.equal(await page.getByText(/^(Edit|Delete|Undo)$/).count(), 0);
+  await button("Sign out").click();
+  await signInWithKey("secret");
+
+  await follow("Edit");
+  await field("Room").fill("directors");
+  await expecting(/401|ERR_INTERNET_DISCONNECTED/, async () => {
+    await page.context().setOffline(true);
+    await see(/The connection to .* is lost/);
+    await inspect("offline");
+    await page.context().setOffline(false);
+    await see(/^Live$/);
+    // Replacing the token on its way avoids waiting for a real one to expire.
+    const authorization = `Bearer ${await tokenWith({sip: {admin: true}, ttl: "-1h"})}`;
+    await page.route("**/twirp/**", (route) =>
+      route.continue({headers: {...route.request().headers(), authorization}}),
+    );
+    await see("The token has expired.");
+    await inspect("expired");
+    await page.unrouteAll({behavior: "wait"});
+  });
+  await signInWithKey("secret");
+  await dialog.waitFor({state: "detached"});
+  await review();
+  await confirm("Save", "Updated dispatch rule Board meeting");
+  assert.deepEqual((await storedRule("Board meeting")).rule.dispatch_rule_direct, {
+    room_name: "directors",
+    pin: "471108",
+  });
+}
+
+async function lostNode() {
+  await follow("Cluster");
+  await see(/Node 3 in .* is unreachable/);
+  await inspect("lost-node");
+}
+
+await startCalls(await provision());
+try {
+  for (const part of [signIn, calls, lists, editing, history, tokens, lostNode]) {
+    await part();
+    console.log(part.name);
+  }
+} catch (error) {
+  problems.push(error.stack, await page.locator("body").innerText());
+}
+await browser.close();
+if (problems.length > 0) throw new Error([...new Set(problems)].join("\n"));

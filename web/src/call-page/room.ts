@@ -1,0 +1,110 @@
+// The room of the call page. Tokens are signed here, because the key of `tandem dev` is not a secret.
+import {signal} from "@preact/signals";
+import type {Participant, Room} from "livekit-client";
+import {signToken, type Claims} from "../shared/token";
+import {twirp} from "../shared/twirp";
+
+declare global {
+  const LivekitClient: typeof import("livekit-client");
+  /** Global, so that developers and tests can use the SDK from the browser's console. */
+  var room: Room;
+}
+
+const {ParticipantKind, RoomEvent, Track} = LivekitClient;
+/** The keys in the order of their event codes (RFC 4733 §3.2). */
+const KEY_CODES = "0123456789*#";
+const MAX_LOG_LINES = 200;
+
+/** The user first. Empty outside a room. */
+export const participants = signal<Participant[]>([]);
+export const logLines = signal<{id: number; text: string}[]>([]);
+
+export const nameOf = (participant?: Participant) => participant?.name || participant?.identity || "The server";
+export const isPhone = (participant: Participant) => participant.kind === ParticipantKind.SIP;
+const token = (name: string, grants: Claims) => signToken("devkey", "secret", {sub: name, name, ...grants});
+
+export function log(text: string) {
+  const id = (logLines.value.at(-1)?.id ?? 0) + 1;
+  logLines.value = [...logLines.value, {id, text}].slice(-MAX_LOG_LINES);
+}
+
+async function request<T>(method: string, body: object) {
+  const grants = {sip: {admin: true, call: true}, video: {roomAdmin: true, room: room.name}};
+  return (await twirp<T>(token("page", grants), method, body)).message;
+}
+
+function publishParticipants() {
+  const isOutside = ["disconnected", "connecting"].includes(room.state);
+  participants.value = isOutside ? [] : [room.localParticipant, ...room.remoteParticipants.values()];
+}
+
+async function logDeparture(participant: Participant) {
+  const call_id = participant.attributes["sip.callID"];
+  if (!call_id) return log(`${nameOf(participant)} left.`);
+  const record = await request<{cause: string}>("tandem.admin.v1.Admin/GetCall", {call_id}).catch(() => undefined);
+  log(`${nameOf(participant)} left: ${record?.cause || "The call has ended."}`);
+}
+
+function followRoom() {
+  const changes = [
+    RoomEvent.ConnectionStateChanged,
+    RoomEvent.ParticipantConnected,
+    RoomEvent.ParticipantDisconnected,
+    RoomEvent.ActiveSpeakersChanged,
+    RoomEvent.TrackMuted,
+    RoomEvent.TrackUnmuted,
+    RoomEvent.TrackPublished,
+    RoomEvent.LocalTrackPublished,
+    RoomEvent.ParticipantAttributesChanged,
+  ] as const;
+  changes.forEach((event) => room.on(event, publishParticipants));
+  room.on(RoomEvent.ParticipantConnected, (participant) => log(`${nameOf(participant)} joined.`));
+  room.on(RoomEvent.ParticipantDisconnected, logDeparture);
+  room.on(RoomEvent.TrackSubscribed, (track) => {
+    if (track.kind === Track.Kind.Audio) document.body.append(track.attach());
+  });
+  room.on(RoomEvent.TrackUnsubscribed, (track) => track.detach().forEach((element) => element.remove()));
+  room.on(RoomEvent.SipDTMFReceived, (key, participant) => log(`${nameOf(participant)} pressed ${key.digit}.`));
+  room.on(RoomEvent.Reconnecting, () => log("The connection is interrupted."));
+  room.on(RoomEvent.Reconnected, () => log("The connection is back."));
+  room.on(RoomEvent.Disconnected, () => log("You left the room."));
+}
+
+export async function join(name: string, identity: string) {
+  if (!isSecureContext) {
+    throw new Error("Browsers allow calls only over HTTPS or on localhost: open this page on the machine of the node.");
+  }
+  globalThis.room = new LivekitClient.Room();
+  followRoom();
+  const video = {roomJoin: true, room: name, canUpdateOwnMetadata: true};
+  await room.connect(location.origin.replace("http", "ws"), token(identity, {video}));
+  log(`You joined the room ${name}.`);
+  await room.localParticipant.setMicrophoneEnabled(true);
+}
+
+/** Creates a dispatch rule, so that all inbound calls enter this room. */
+export async function admitCallers() {
+  const rule = {dispatchRuleDirect: {roomName: room.name}};
+  await request("livekit.SIP/CreateSIPDispatchRule", {dispatch_rule: {name: `Room ${room.name}`, rule}});
+  log("Calls to this node now enter this room.");
+}
+
+export async function call(number: string, server: string, name = number) {
+  log(`Calling ${name}.`);
+  await request("livekit.SIP/CreateSIPParticipant", {
+    trunk: {hostname: server},
+    sip_number: "tandem",
+    sip_call_to: number,
+    room_name: room.name,
+    participant_identity: `phone-${number}`,
+    participant_name: name,
+  });
+}
+
+export async function hangUp() {
+  for (const {identity} of participants.value.filter(isPhone)) {
+    await request("livekit.RoomService/RemoveParticipant", {room: room.name, identity});
+  }
+}
+
+export const sendKey = (key: string) => room.localParticipant.publishDtmf(KEY_CODES.indexOf(key), key);

@@ -1,0 +1,54 @@
+// Requests with the user's token. Their outcomes update the state of the connection.
+import {signal} from "@preact/signals";
+import {ApiError, twirp, type RequestOptions} from "../../shared/twirp";
+import type {AdminResponses} from "./messages";
+import {EXPIRED, claims, describeRefusal, token, tokenProblem} from "./session";
+
+/** A Date header has whole seconds and takes time to arrive, so smaller differences between clocks are ignored. */
+const CLOCK_TOLERANCE_MS = 5000;
+
+export const isDisconnected = signal(false);
+/** The latest revision of the catalog that the console knows of. */
+export const revision = signal(0);
+let clockOffsetMs: number | undefined;
+let writtenRevision: string | undefined;
+
+/** The node's time in Unix milliseconds. */
+export const now = () => Date.now() + (clockOffsetMs ?? 0);
+
+/** Makes later requests wait until the node has applied a write, which a follower does after it has answered. */
+export function noteWrite(written: string) {
+  writtenRevision = written;
+  revision.value = Number(written);
+}
+
+export function noteApplied(applied: string) {
+  if (Number(applied) < Number(writtenRevision ?? 0)) return;
+  writtenRevision = undefined;
+  revision.value = Number(applied);
+}
+
+export async function request<T>(method: string, body: object, options: RequestOptions = {}) {
+  const usedToken = token.value;
+  const headers: Record<string, string> = writtenRevision ? {"Tandem-Wait-Revision": writtenRevision} : {};
+  try {
+    const hasExpired = clockOffsetMs !== undefined && (claims.value.exp ?? 0) * 1000 < now();
+    if (hasExpired) throw new ApiError("invalid_token", EXPIRED);
+    const response = await twirp<T>(usedToken, method, body, {headers, ...options});
+    const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
+    clockOffsetMs = Math.abs(offset) > CLOCK_TOLERANCE_MS ? offset : 0;
+    isDisconnected.value = false;
+    return response;
+  } catch (error) {
+    // The user may have signed in again meanwhile.
+    if (error instanceof ApiError && usedToken === token.value) {
+      isDisconnected.value = error.code === "disconnected";
+      if (error.code === "invalid_token") tokenProblem.value = describeRefusal(error);
+    }
+    throw error;
+  }
+}
+
+export async function admin<M extends keyof AdminResponses>(method: M, body: object, options?: RequestOptions) {
+  return (await request<AdminResponses[M]>(`tandem.admin.v1.Admin/${method}`, body, options)).message;
+}

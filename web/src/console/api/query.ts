@@ -1,0 +1,72 @@
+// Hooks that load data and run actions.
+import {signal} from "@preact/signals";
+import {useEffect, useState} from "preact/hooks";
+import {ApiError} from "../../shared/twirp";
+import {revision} from "./client";
+import {tokenProblem} from "./session";
+
+const POLL_INTERVAL_MS = 2000;
+
+/** Freezes live lists, so that they can be read (WCAG 2.2.2). */
+export const isPaused = signal(false);
+/** Counts the polls. Hidden tabs do not poll. */
+export const poll = signal(0);
+export const pollNow = () => void poll.value++;
+setInterval(() => document.hidden || pollNow(), POLL_INTERVAL_MS);
+
+/** After a failure, `data` is the last result. */
+export interface Query<T> {
+  data?: T;
+  error?: Error;
+}
+
+/** Repeating a request does not help if the request itself is wrong. */
+const isFinal = (error: Error) => error instanceof ApiError && ["invalid_argument", "malformed"].includes(error.code);
+
+/** When a query loads again: at each poll, at each poll unless paused, or at each new revision. */
+type Refresh = "always" | "live" | "revision";
+
+/** Loads data, anew for other `inputs`. At most one request is open at a time; a failed one is repeated at each poll. */
+export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: unknown[] = []): Query<T> {
+  const key = JSON.stringify(inputs);
+  const [state, setState] = useState<Query<T> & {key?: string}>({});
+  useEffect(() => {
+    let [isCurrent, isLoading] = [true, false];
+    let loadedRevision: number | undefined;
+    let result: Query<T> = {};
+    const isDue = () => ({always: true, live: !isPaused.value, revision: loadedRevision !== revision.value})[refresh];
+    const update = async () => {
+      const isNeeded = result.error ? !isFinal(result.error) : !result.data || isDue();
+      if (isLoading || tokenProblem.value || !isNeeded) return;
+      [isLoading, loadedRevision] = [true, revision.value];
+      result = await load().then(
+        (data) => ({data}),
+        (error) => ({data: result.data, error}),
+      );
+      isLoading = false;
+      if (isCurrent) setState({key, ...result});
+    };
+    const subscriptions = [poll, revision, tokenProblem].map((source) => source.subscribe(update));
+    return () => {
+      isCurrent = false;
+      subscriptions.forEach((unsubscribe) => unsubscribe());
+    };
+  }, [key]);
+  return state.key === key ? state : {};
+}
+
+/** Runs an action at the user's request, never twice at once. */
+export function useAction<A extends unknown[], T>(action: (...inputs: A) => Promise<T>) {
+  const [state, setState] = useState<Query<T> & {busy?: boolean}>({});
+  const run = async (...inputs: A) => {
+    if (state.busy) return;
+    setState({busy: true});
+    setState(
+      await action(...inputs).then(
+        (data) => ({data}),
+        (error) => ({error}),
+      ),
+    );
+  };
+  return {...state, run, reset: () => setState({})};
+}

@@ -1,0 +1,135 @@
+import type {ComponentChild} from "preact";
+import {useEffect, useState} from "preact/hooks";
+import {Alert, Button, Card, Checkbox, Empty, Field, Form, Segments, type Parent} from "../../shared/components";
+import {admin} from "../api/client";
+import type {Placement} from "../api/messages";
+import {useAction} from "../api/query";
+import {may} from "../api/session";
+import {bindParameter, route} from "../shell/location";
+import {Failure} from "../ui/feedback";
+import {Prose, capitalized} from "../ui/format";
+import {Page, Table, type Column} from "../ui/layout";
+import {ExplanationView} from "./ExplanationView";
+
+/** A form beside its result. With `isComplete`, as after a link from a call, it runs at once. */
+function DryRun({run, isComplete, children}: Parent & {run(): Promise<ComponentChild>; isComplete: boolean}) {
+  const action = useAction(run);
+  useEffect(() => void (isComplete && action.run()), []);
+  return (
+    <div class="columns narrow-first">
+      <Card title="Call">
+        <Form onSubmit={action.run}>
+          {children}
+          <Button type="submit" look="primary" busy={action.busy}>
+            Explain
+          </Button>
+        </Form>
+      </Card>
+      <Card title="Result">
+        <div class="vstack gap-3" aria-live="polite" aria-busy={action.busy}>
+          {action.error ? (
+            <Failure error={action.error} />
+          ) : (
+            (action.data ?? <Empty>Describe a call to see where it would go, and why.</Empty>)
+          )}
+        </div>
+      </Card>
+    </div>
+  );
+}
+
+/** Reads lines of the form "Name: value". */
+function parseHeaders(text: string) {
+  const lines = text.split("\n").filter((line) => line.trim());
+  return Object.fromEntries(
+    lines.map((line) => {
+      const parts = /^\s*([^\s:]+)\s*:\s*(.*)/.exec(line);
+      if (!parts) throw new Error(`"${line}" is not a header field: write it as "Name: value".`);
+      return parts.slice(1);
+    }),
+  );
+}
+
+function Inbound() {
+  const {from, to, source, revision, headers = ""} = route.value.parameters;
+  // A PIN must stay out of the URL.
+  const [pin, setPin] = useState("");
+  const [authenticated, setAuthenticated] = useState(false);
+  const run = async () => {
+    if (revision && !/^\d+$/.test(revision)) throw new Error(`"${revision}" is not a revision: enter a whole number.`);
+    const call = {
+      from,
+      to,
+      source: source?.trim(),
+      revision,
+      authenticated,
+      pin: pin || undefined,
+      headers: parseHeaders(headers),
+    };
+    return <ExplanationView explanation={await admin("Explain", call)} />;
+  };
+  return (
+    <DryRun run={run} isComplete={Boolean(to && source)}>
+      <Field label="From" placeholder="+4930111" {...bindParameter("from")} />
+      <Field label="To" placeholder="+4930222" {...bindParameter("to")} />
+      <Field label="Source address" placeholder="203.0.113.7" required {...bindParameter("source")} />
+      {may.value.write && (
+        <Field label="PIN" hint="If a rule asks for one." autocomplete="off" value={pin} onValue={setPin} />
+      )}
+      <Field label="Header fields" rows={2} placeholder="Privacy: id" {...bindParameter("headers")} />
+      <Field label="Revision" placeholder="Latest" {...bindParameter("revision")} />
+      <Checkbox label="The caller has the trunk's credentials" checked={authenticated} onValue={setAuthenticated} />
+    </DryRun>
+  );
+}
+
+const PLACEMENT_COLUMNS: Column<Placement["considered"][number]>[] = [
+  {
+    title: "Region",
+    cell: (step) => (
+      <>
+        {step.region || "Any"}
+        <small>{step.why}</small>
+      </>
+    ),
+  },
+  {title: "Node", cell: (step) => step.node_id},
+  {title: "Outcome", cell: (step) => step.outcome},
+];
+
+function Outbound() {
+  const {country, region} = route.value.parameters;
+  const run = async () => {
+    const found = await admin("ExplainPlacement", {country: country?.toUpperCase(), region});
+    return (
+      <>
+        <Alert
+          tone={found.node_id ? "success" : "danger"}
+          title={found.node_id ? `Leaves from node ${found.node_id} in ${found.region}` : "No gateway is available"}
+        >
+          <Prose text={capitalized(`${found.text} ${found.remedy}`)} />
+        </Alert>
+        <Table label="Gateways" columns={PLACEMENT_COLUMNS} rows={found.considered} empty="No gateway is known." />
+      </>
+    );
+  };
+  return (
+    <DryRun run={run} isComplete={Boolean(country)}>
+      <Field label="Destination country" placeholder="DE" maxLength={2} {...bindParameter("country")} />
+      <Field label="Preferred region" placeholder="None" {...bindParameter("region")} />
+    </DryRun>
+  );
+}
+
+export function DryRunPage() {
+  const direction = bindParameter("direction");
+  return (
+    <Page
+      title="Dry run"
+      summary="Routes a call exactly as a live one, without placing it."
+      actions={<Segments label="Direction" options={{"": "Inbound", outbound: "Outbound"}} {...direction} />}
+    >
+      {direction.value ? <Outbound /> : <Inbound />}
+    </Page>
+  );
+}

@@ -1,0 +1,112 @@
+// The routing decision for a recorded call or a dry run.
+import {Check, Minus, X} from "lucide-preact";
+import {Alert, Badge, type Tone} from "../../shared/components";
+import type {CallRouting, Candidate, Explanation} from "../api/messages";
+import {ObjectLink} from "../catalog/ObjectLink";
+import {link} from "../shell/location";
+import {Prose, capitalized, count} from "../ui/format";
+
+const VERDICTS: Record<string, [Tone, string]> = {
+  enter: ["success", "Admitted"],
+  place: ["success", "Placed"],
+  "ask-pin": ["primary", "Asked for a PIN"],
+  challenge: ["primary", "Asked for credentials"],
+};
+
+export function describeRouting({verdict, room_name, trunk_name, trunk_id}: CallRouting) {
+  const outcome = room_name ? `Room ${room_name}` : (VERDICTS[verdict]?.[1] ?? `Rejected (${verdict})`);
+  const trunk = trunk_name || trunk_id;
+  return trunk ? `${outcome}, over ${trunk}` : outcome;
+}
+
+function headline({verdict, status, reason}: Explanation): [Tone, string] {
+  const isRouted = verdict in VERDICTS;
+  if (isRouted && (status < 300 || !reason)) return VERDICTS[verdict];
+  return ["danger", `${isRouted ? "Ended" : "Rejected"}${status ? ` with ${status}` : ""}: ${reason || verdict}`];
+}
+
+function CandidateRow({
+  candidate: {kind, id, name, outcome, failed, detail},
+  trunkKind,
+}: {
+  candidate: Candidate;
+  trunkKind: string;
+}) {
+  const [Icon, tone] =
+    outcome === "chosen" ? ([Check, "success"] as const) : ([failed.length > 0 ? X : Minus, "secondary"] as const);
+  return (
+    <li class="list-group-item d-flex gap-2">
+      <Icon size={16} class={`mt-1 text-${tone}-emphasis`} />
+      <div class="flex-grow-1">
+        <div class="actions justify-content-between">
+          <span>
+            {capitalized(kind)} <ObjectLink kind={kind === "rule" ? "dispatch_rule" : trunkKind} id={id} name={name} />
+          </span>
+          <Badge tone={tone}>{outcome}</Badge>
+        </div>
+        {(failed.length > 0 ? failed.map(({text}) => text) : [detail]).map((text) => (
+          <small>
+            <Prose text={text} />
+          </small>
+        ))}
+      </div>
+    </li>
+  );
+}
+
+export function ExplanationView({explanation}: {explanation: Explanation}) {
+  const {considered, candidates_left_out, trunk_id, rule_id, revision, remedy, now} = explanation;
+  const [tone, title] = headline(explanation);
+  const trunkKind = explanation.verdict === "place" ? "outbound_trunk" : "inbound_trunk";
+  const chosen = (kind: string, id: string) =>
+    id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} />;
+  const steps = {
+    Trunk: chosen(trunkKind, trunk_id),
+    Rule: chosen("dispatch_rule", rule_id),
+    Room: explanation.room_name,
+  };
+  return (
+    <>
+      <Alert tone={tone} title={title}>
+        <Prose text={capitalized(explanation.cause)} />
+      </Alert>
+      {remedy && (
+        <Alert tone="primary" title="Remedy">
+          <Prose text={capitalized(remedy)} />
+        </Alert>
+      )}
+      {explanation.notices.map(({reason, cause, remedy}) => (
+        <Alert tone="warning" title={reason}>
+          <Prose text={`${cause} ${remedy}`} />
+        </Alert>
+      ))}
+      {now && (
+        <Alert tone="secondary" title="The same call would now be routed differently">
+          {describeRouting(now)}
+        </Alert>
+      )}
+      <ol class="steps">
+        {Object.entries(steps).map(([name, value]) => (
+          <li class={value ? "reached" : ""}>
+            <small>{name}</small>
+            {value || "None"}
+          </li>
+        ))}
+      </ol>
+      {considered.length > 0 && (
+        <details open={tone !== "success"}>
+          <summary>{count(considered.length + candidates_left_out, "candidate")}</summary>
+          <ul class="list-group mt-2">
+            {considered.map((candidate) => (
+              <CandidateRow candidate={candidate} trunkKind={trunkKind} />
+            ))}
+          </ul>
+          {candidates_left_out > 0 && <small class="mt-2">Only the nearest {considered.length} are listed.</small>}
+        </details>
+      )}
+      <a class="small" href={link("history", {until: revision})}>
+        Decided at revision {revision}
+      </a>
+    </>
+  );
+}

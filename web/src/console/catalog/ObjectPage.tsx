@@ -1,0 +1,147 @@
+import {Pencil, Phone, Trash2} from "lucide-preact";
+import {Badge, Card, Empty, type Tone} from "../../shared/components";
+import {admin, noteWrite, request} from "../api/client";
+import type {CatalogObject, TrunkHealth} from "../api/messages";
+import {useQuery} from "../api/query";
+import {may} from "../api/session";
+import {Timeline} from "../history/Timeline";
+import {link} from "../shell/location";
+import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
+import {Loaded, toast} from "../ui/feedback";
+import {capitalized} from "../ui/format";
+import {Facts, Page, Table, type Column} from "../ui/layout";
+import {objectLink, type Kind} from "./kinds";
+import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
+import {showSetting} from "./values";
+
+const MAX_LIST_VALUES = 100;
+const HEALTH_TONES: Record<string, Tone> = {up: "success", registered: "success", down: "danger", failed: "danger"};
+
+const healthLine = (state: string, text: string) => (
+  <div>
+    <Badge tone={HEALTH_TONES[state]}>{state}</Badge> {text}
+  </div>
+);
+
+const HEALTH_COLUMNS: Column<TrunkHealth>[] = [
+  {title: "Node", cell: (health) => health.node_id},
+  {
+    title: "Servers",
+    cell: ({fault, targets, registration}) => (
+      <>
+        {fault && healthLine("failed", fault)}
+        {targets.map(({state, address, round_trip_ms}) =>
+          healthLine(state, round_trip_ms ? `${address}, ${round_trip_ms.toFixed(1)} ms` : address),
+        )}
+        {registration && healthLine(registration.state, registration.registrar)}
+      </>
+    ),
+  },
+];
+
+function Health({id}: {id: string}) {
+  const query = useQuery("live", () => admin("ListTrunkHealth", {trunk_ids: [id]}));
+  return (
+    <Card title="Health" flush>
+      <Loaded query={query}>
+        {({items}) => (
+          <Table
+            label="Health"
+            columns={HEALTH_COLUMNS}
+            rows={items}
+            empty="Set health_interval to probe this trunk's servers."
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
+  const trunks = useTrunkNames(kind);
+  const known = kind.settings.map((setting) => [
+    setting.label,
+    showSetting(kind, object, setting, trunks, MAX_LIST_VALUES),
+  ]);
+  const omitted = [kind.idField, "created_at", "updated_at", ...kind.settings.map(({name}) => name)];
+  const others = flatten({...object[kind.name], terms: object.trunk_terms ?? object.rule_terms}).filter(
+    ([path]) => !omitted.includes(path.split(".")[0]),
+  );
+  return <Facts facts={Object.fromEntries([...known, ...others])} />;
+}
+
+function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}) {
+  const remove = async ({comment}: Record<string, string>) => {
+    const {headers} = await request(
+      kind.deleteMethod,
+      {[kind.idField]: id},
+      {headers: {"Tandem-Comment": encodeURIComponent(comment)}},
+    );
+    location.hash = link(kind.section);
+    noteWrite(headers.get("Tandem-Revision") ?? "0");
+    toast(`Deleted ${title}.`);
+  };
+  const dialog = (close: () => void) => (
+    <Confirm title={`Delete ${title}?`} verb="Delete" destructive onConfirm={remove} onClose={close}>
+      New calls no longer use this {kind.label}. You can restore it from the history.
+      <CommentField />
+    </Confirm>
+  );
+  return (
+    <>
+      <DialogButton icon={Trash2} dialog={dialog}>
+        Delete
+      </DialogButton>
+      <a class="btn btn-primary" href={objectLink(kind, id, "edit")}>
+        <Pencil size={16} />
+        Edit
+      </a>
+    </>
+  );
+}
+
+export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
+  const query = useQuery("revision", () => loadObject(kind, id));
+  const object = query.data?.object;
+  const title = object ? titleOf(kind, object) : id;
+  const actions = (
+    <>
+      {kind.callFilter && (
+        <a class="btn btn-plain" href={link("calls", {[kind.callFilter]: id})}>
+          <Phone size={16} />
+          Show calls
+        </a>
+      )}
+      {object && may.value.write && <WriteActions kind={kind} id={id} title={title} />}
+    </>
+  );
+  return (
+    <Page
+      title={title}
+      summary={
+        <>
+          {capitalized(kind.label)} · <code>{id}</code>
+        </>
+      }
+      actions={actions}
+    >
+      <div class="columns narrow-first">
+        <div class="vstack gap-3">
+          <Card title="Settings">
+            <Loaded query={query}>
+              {() =>
+                object ? (
+                  <SettingList kind={kind} object={object} />
+                ) : (
+                  <Empty>This {kind.label} does not exist. Its history shows whether it was deleted.</Empty>
+                )
+              }
+            </Loaded>
+          </Card>
+          {object?.outbound_trunk && <Health id={id} />}
+        </div>
+        <Timeline title="History" scope={{kind: kind.name, id}} />
+      </div>
+    </Page>
+  );
+}

@@ -1,0 +1,114 @@
+// The controls of the editor's form.
+import {useState} from "preact/hooks";
+import {Button, Checkbox, Field} from "../../shared/components";
+import type {Settings} from "../api/messages";
+import {ROOM_MODES, roomOf, type Setting} from "./kinds";
+import {STORED, type TrunkNames} from "./objects";
+
+/** More trunks than these are found by a search. */
+const MAX_TRUNK_CHOICES = 12;
+
+interface Binding<T> {
+  value?: T;
+  error?: string;
+  onValue(value: T): void;
+}
+
+function SecretField({label, value = "", ...binding}: Binding<string> & {label: string}) {
+  const isStored = value === STORED;
+  return (
+    <div class="d-flex gap-2 align-items-end">
+      <Field
+        label={label}
+        secret
+        autocomplete="new-password"
+        value={isStored ? "" : value}
+        placeholder={isStored ? "Unchanged" : "None"}
+        {...binding}
+      />
+      {isStored && (
+        <Button label={`Remove the ${label}`} onClick={() => binding.onValue("")}>
+          Remove
+        </Button>
+      )}
+    </div>
+  );
+}
+
+function RoomFields({value, error, onValue}: Binding<Settings>) {
+  const {mode, room, name} = roomOf(value);
+  const nameField = (mode: string) => (mode === "dispatch_rule_direct" ? "room_name" : "room_prefix");
+  const isDirect = nameField(mode) === "room_name";
+  const set = (field: string) => (text: string) => onValue({[mode]: {...room, [field]: text}});
+  return (
+    <>
+      <Field
+        label="Dispatch"
+        options={ROOM_MODES}
+        value={mode}
+        onValue={(next) => onValue({[next]: {[nameField(next)]: name, pin: room.pin}})}
+      />
+      <Field
+        label={isDirect ? "Room" : "Room prefix"}
+        required={isDirect}
+        value={name}
+        onValue={set(nameField(mode))}
+      />
+      <SecretField label="PIN" value={room.pin} onValue={set("pin")} />
+      {error && <div class="invalid-feedback d-block">{error}</div>}
+    </>
+  );
+}
+
+function TrunkChoice({trunks, value = [], onValue}: Binding<string[]> & {trunks: TrunkNames}) {
+  const [search, setSearch] = useState("");
+  const found = [...trunks].filter((trunk) => trunk.join(" ").toLowerCase().includes(search.toLowerCase()));
+  const ids = new Set([...found.slice(0, MAX_TRUNK_CHOICES).map(([id]) => id), ...value]);
+  return (
+    <fieldset class="vstack gap-1">
+      <legend class="form-label">Trunks</legend>
+      {trunks.size > MAX_TRUNK_CHOICES && <Field label="Find a trunk" value={search} onValue={setSearch} />}
+      {[...ids].map((id) => (
+        <Checkbox
+          key={id}
+          label={trunks.get(id) ?? id}
+          checked={value.includes(id)}
+          onValue={(checked) => onValue(checked ? [...value, id] : value.filter((other) => other !== id))}
+        />
+      ))}
+      <small>Without a selection, the rule applies to all trunks.</small>
+    </fieldset>
+  );
+}
+
+export function SettingField({
+  setting,
+  trunks,
+  ...binding
+}: Binding<Settings[string]> & {setting: Setting; trunks: TrunkNames}) {
+  const {label, hint, options, required, unset} = setting;
+  const {value, onValue} = binding;
+  const field = {label, hint, options, required, placeholder: unset, autocomplete: "off", ...binding};
+  switch (setting.type) {
+    case "room":
+      return <RoomFields {...binding} />;
+    case "trunks":
+      return <TrunkChoice trunks={trunks} {...binding} />;
+    case "secret":
+      return <SecretField label={label} {...binding} />;
+    case "flag":
+      return <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />;
+    case "list":
+      return (
+        <Field
+          {...field}
+          rows={2}
+          hint={hint ?? "One in each line."}
+          value={value?.join("\n") ?? ""}
+          onValue={(text) => onValue(text.split("\n"))}
+        />
+      );
+    default:
+      return <Field {...field} value={value ?? Object.keys(options ?? {})[0] ?? ""} />;
+  }
+}

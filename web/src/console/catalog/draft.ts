@@ -1,0 +1,67 @@
+// Unsaved input of the editor. A draft survives other pages, a new sign-in and a reload, until the tab is closed.
+import {useState} from "preact/hooks";
+import type {CatalogObject} from "../api/messages";
+import type {Kind} from "./kinds";
+import {STORED} from "./objects";
+
+export interface Draft {
+  /** The object as JSON, which may be incomplete while the user types. */
+  text: string;
+  comment: string;
+  /** The revision at which editing began. Absent for a new object. */
+  revision?: string;
+}
+
+const SECRET_FIELD =
+  /("(?:pin|url|\w*(?:password|secret|credentials|(?:access|account|signing)_?key|session_?token))"\s*:\s*")(?:[^"\\\n]|\\.)+/gi;
+
+/** Drafts with their secrets. Browsers may write session storage to disk, so the copies there have none. */
+const drafts = new Map<string, Draft>();
+
+export const toText = (object: CatalogObject) => JSON.stringify(object, null, 2);
+
+export function useDraft(kind: Kind, id: string) {
+  const key = `tandem.draft.${kind.name}.${id}`;
+  const [draft, setDraft] = useState<Draft | null>(
+    () => drafts.get(key) ?? JSON.parse(sessionStorage.getItem(key) ?? "null"),
+  );
+  const keep = (next: Draft) => {
+    setDraft(next);
+    drafts.set(key, next);
+    sessionStorage.setItem(
+      key,
+      JSON.stringify({...next, text: next.text.replace(SECRET_FIELD, (_, name) => name + STORED)}),
+    );
+  };
+  const discard = () => {
+    setDraft(null);
+    drafts.delete(key);
+    sessionStorage.removeItem(key);
+  };
+  return {draft, keep, discard};
+}
+
+/** Reads a draft's text, and checks the structure that the form relies on. The node checks the values. */
+export function parseDraft(kind: Kind, text: string): CatalogObject | Error {
+  let object;
+  try {
+    object = JSON.parse(text);
+  } catch (error) {
+    return error as SyntaxError;
+  }
+  const settings = object?.[kind.name];
+  if (!(settings instanceof Object)) return new Error(`The settings are missing: put them into "${kind.name}".`);
+  const wrong = kind.settings.find(
+    ({type, name}) => (type === "list" || type === "trunks") && !Array.isArray(settings[name] ?? []),
+  );
+  return wrong ? new Error(`"${wrong.name}" is not a list: put its values between [ and ].`) : object;
+}
+
+/** The object to send: without the blank lines of lists, and with the id of the edited object. */
+export function finish(kind: Kind, id: string, object: CatalogObject): CatalogObject {
+  const settings = {...object[kind.name], ...(id && {[kind.idField]: id})};
+  for (const {name} of kind.settings.filter(({type}) => type === "list")) {
+    settings[name] = settings[name]?.map((line: unknown) => String(line).trim()).filter(Boolean);
+  }
+  return {...object, [kind.name]: settings};
+}

@@ -1,0 +1,169 @@
+// The kinds of objects in the catalog. Lists, detail pages and the editor are all driven by this table.
+import type {Settings} from "../api/messages";
+import {link} from "../shell/location";
+
+export interface Setting {
+  /** The field in the API. */
+  name: string;
+  label: string;
+  /** Text by default. */
+  type?: "list" | "secret" | "flag" | "room" | "trunks";
+  options?: Record<string, string>;
+  /** The meaning of an empty value. */
+  unset?: string;
+  hint?: string;
+  required?: boolean;
+  /** The setting is a column of the list. */
+  listed?: boolean;
+}
+
+export interface Kind {
+  /** The kind in the API. */
+  name: string;
+  label: string;
+  section: string;
+  idField: string;
+  deleteMethod: string;
+  /** The field of ListCallsRequest that selects the object's calls. */
+  callFilter?: string;
+  initial?: Settings;
+  /** The settings of the form. All others are edited as JSON. */
+  settings: Setting[];
+}
+
+const NAME: Setting = {name: "name", label: "Name"};
+const TRUNK = {
+  section: "trunks",
+  idField: "sip_trunk_id",
+  deleteMethod: "livekit.SIP/DeleteSIPTrunk",
+  callFilter: "trunk_id",
+};
+const SECURITY: Setting[] = [
+  {name: "auth_username", label: "Username"},
+  {name: "auth_password", label: "Password", type: "secret"},
+  {
+    name: "media_encryption",
+    label: "Media encryption",
+    listed: true,
+    options: {
+      SIP_MEDIA_ENCRYPT_DISABLE: "Disabled",
+      SIP_MEDIA_ENCRYPT_ALLOW: "Allowed",
+      SIP_MEDIA_ENCRYPT_REQUIRE: "Required",
+    },
+  },
+];
+
+export const INBOUND_TRUNK: Kind = {
+  ...TRUNK,
+  name: "inbound_trunk",
+  label: "inbound trunk",
+  settings: [
+    NAME,
+    {name: "numbers", label: "Numbers", type: "list", unset: "Any number", listed: true},
+    {name: "allowed_addresses", label: "Allowed addresses", type: "list", unset: "Any address", listed: true},
+    {name: "allowed_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
+    ...SECURITY,
+    {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
+  ],
+};
+
+export const KINDS: Kind[] = [
+  INBOUND_TRUNK,
+  {
+    ...TRUNK,
+    name: "outbound_trunk",
+    label: "outbound trunk",
+    settings: [
+      NAME,
+      {name: "numbers", label: "Numbers", type: "list", listed: true},
+      {
+        name: "address",
+        label: "Address",
+        hint: "The provider's host, with an optional port.",
+        required: true,
+        listed: true,
+      },
+      {
+        name: "transport",
+        label: "Transport",
+        options: {
+          SIP_TRANSPORT_AUTO: "Automatic",
+          SIP_TRANSPORT_UDP: "UDP",
+          SIP_TRANSPORT_TCP: "TCP",
+          SIP_TRANSPORT_TLS: "TLS",
+        },
+      },
+      {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
+      ...SECURITY,
+    ],
+  },
+  {
+    name: "dispatch_rule",
+    label: "dispatch rule",
+    section: "rules",
+    idField: "sip_dispatch_rule_id",
+    deleteMethod: "livekit.SIP/DeleteSIPDispatchRule",
+    callFilter: "rule_id",
+    initial: {rule: {dispatch_rule_direct: {}}},
+    settings: [
+      NAME,
+      {name: "rule", label: "Room", type: "room", listed: true},
+      {name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
+      {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
+      {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
+      {name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
+    ],
+  },
+  {
+    name: "country_route",
+    label: "country route",
+    section: "routes",
+    idField: "country",
+    deleteMethod: "tandem.admin.v1.Admin/DeleteCountryRoute",
+    settings: [
+      {name: "country", label: "Country", hint: 'A code such as DE, or "default".', required: true},
+      {
+        name: "regions",
+        label: "Regions",
+        type: "list",
+        hint: "One in each line, in order of preference.",
+        required: true,
+        listed: true,
+      },
+      {
+        name: "policy",
+        label: "Without a gateway",
+        options: {fall_back: "Use the default route", never_leave: "Fail the call"},
+        listed: true,
+      },
+    ],
+  },
+];
+
+/** The variants of LiveKit's SIPDispatchRule. */
+export const ROOM_MODES: Record<string, string> = {
+  dispatch_rule_direct: "One room for all callers",
+  dispatch_rule_individual: "A room for each caller",
+  dispatch_rule_callee: "A room for each called number",
+};
+
+export function roomOf(rule?: Settings) {
+  const mode = Object.keys(ROOM_MODES).find((mode) => rule?.[mode]) ?? "dispatch_rule_direct";
+  const room: Settings = rule?.[mode] ?? {};
+  return {mode, room, name: (room.room_name ?? room.room_prefix ?? "") as string};
+}
+
+/** `media.encryption` has priority over LiveKit's older field `media_encryption`. */
+const isOverridden = (settings: Settings, name: string) => name === "media_encryption" && settings.media?.encryption;
+
+export function readSetting(settings: Settings, {name}: Setting) {
+  return (isOverridden(settings, name) ? settings.media.encryption : settings[name]) ?? undefined;
+}
+
+export function withSetting(settings: Settings, {name}: Setting, value: unknown): Settings {
+  return isOverridden(settings, name)
+    ? {...settings, media: {...settings.media, encryption: value}}
+    : {...settings, [name]: value};
+}
+
+export const objectLink = (kind: Kind, ...rest: string[]) => link([kind.section, kind.name, ...rest].join("/"));

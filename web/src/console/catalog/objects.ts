@@ -1,0 +1,59 @@
+// Reads objects of the catalog.
+import {useMemo} from "preact/hooks";
+import {ApiError} from "../../shared/twirp";
+import {admin} from "../api/client";
+import type {CatalogObject, Settings} from "../api/messages";
+import {useQuery} from "../api/query";
+import {INBOUND_TRUNK, type Kind} from "./kinds";
+
+/** The largest page that a node returns. */
+const PAGE_SIZE = 1000;
+/** Stands for a secret that the node has. Sending it back keeps the secret. */
+export const STORED = "${stored}";
+
+export const idOf = (kind: Kind, object: CatalogObject): string => object[kind.name][kind.idField];
+export const titleOf = (kind: Kind, object: CatalogObject): string => object[kind.name].name || idOf(kind, object);
+
+/** All objects of a kind at one revision, ordered by name. */
+export async function loadObjects(kind: Kind) {
+  const objects: CatalogObject[] = [];
+  let cursor = {at: "", page_token: ""};
+  do {
+    const page = await admin("GetObjects", {kind: kind.name, limit: PAGE_SIZE, ...cursor});
+    objects.push(...page.objects);
+    cursor = {at: page.revision, page_token: page.next_page_token};
+  } while (cursor.page_token);
+  const {compare} = new Intl.Collator("en", {numeric: true});
+  return objects.sort((one, other) => compare(titleOf(kind, one), titleOf(kind, other)));
+}
+
+/** Has no `object` if the id is unknown or deleted. */
+export async function loadObject(kind: Kind, id: string): Promise<{object?: CatalogObject; revision?: string}> {
+  try {
+    const {objects, revision} = await admin("GetObjects", {kind: kind.name, id});
+    return {object: objects[0], revision};
+  } catch (error) {
+    if (error instanceof ApiError && error.code === "not_found") return {};
+    throw error;
+  }
+}
+
+export type TrunkNames = Map<string, string>;
+
+/** The names of inbound trunks by id, if objects of this kind refer to trunks. */
+export function useTrunkNames(kind: Kind): TrunkNames {
+  const isNeeded = kind.settings.some(({type}) => type === "trunks");
+  const {data} = useQuery("revision", async () => (isNeeded ? loadObjects(INBOUND_TRUNK) : []));
+  return useMemo(
+    () => new Map(data?.map((trunk) => [idOf(INBOUND_TRUNK, trunk), titleOf(INBOUND_TRUNK, trunk)])),
+    [data],
+  );
+}
+
+/** The values that are set, by their dotted path. */
+export function flatten(settings: Settings, prefix = ""): [string, string][] {
+  return Object.entries(settings).flatMap(([name, value]): [string, string][] => {
+    if (!value || value === "SIP_NO_HEADERS" || value === "SIP_MEDIA_ENCRYPT_DISABLE") return [];
+    return typeof value === "object" ? flatten(value, `${prefix}${name}.`) : [[prefix + name, String(value)]];
+  });
+}

@@ -1,0 +1,40 @@
+import {Badge} from "../../shared/components";
+import type {CatalogObject} from "../api/messages";
+import {abridged} from "../ui/format";
+import {ROOM_MODES, readSetting, roomOf, type Kind, type Setting} from "./kinds";
+import type {TrunkNames} from "./objects";
+
+/** A setting for reading, with up to `shown` values of a list. */
+export function showSetting(kind: Kind, object: CatalogObject, setting: Setting, trunks: TrunkNames, shown: number) {
+  const value = readSetting(object[kind.name], setting);
+  const terms = object.trunk_terms ?? object.rule_terms;
+  if (setting.name === "numbers" && terms?.idle) return <Badge tone="warning">None: idle</Badge>;
+  const isCallers = setting.name === "allowed_numbers" || setting.name === "inbound_numbers";
+  if (isCallers && !value?.length && terms?.allowed_callers?.length) return abridged(terms.allowed_callers, shown);
+  if (!value || value.length === 0) return setting.unset && <span class="text-body-secondary">{setting.unset}</span>;
+  switch (setting.type) {
+    case "list":
+      return abridged(value, shown);
+    case "trunks":
+      return abridged(
+        value.map((id: string) => trunks.get(id) ?? id),
+        shown,
+      );
+    case "secret":
+      return "Stored";
+    case "flag":
+      return "Yes";
+    case "room": {
+      const {mode, room, name} = roomOf(value);
+      return (
+        <>
+          {name}
+          {mode !== "dispatch_rule_direct" && "*"} {room.pin && <Badge tone="primary">PIN</Badge>}
+          <small>{terms?.outbound ? "For outbound calls" : ROOM_MODES[mode]}</small>
+        </>
+      );
+    }
+    default:
+      return setting.options?.[value] ?? value;
+  }
+}

@@ -1,0 +1,107 @@
+import {Badge, Card} from "../../shared/components";
+import type {ClusterStatus, Member} from "../api/messages";
+import {link} from "../shell/location";
+import {Loaded} from "../ui/feedback";
+import {NONE, abridged, age, count, number} from "../ui/format";
+import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
+import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
+
+export const liveCalls = (members: Member[]) =>
+  members.reduce((sum, member) => sum + (isLost(member) ? 0 : member.load!.calls), 0);
+export const readyNodes = (members: Member[]) =>
+  `${members.filter((member) => stateOf(member) === "ready").length} of ${members.length}`;
+
+function NodeCard({member}: {member: Member}) {
+  const {load, lag, node_id} = member;
+  const current = !isLost(member) && load;
+  const facts = {
+    Region: member.region,
+    Roles: member.roles.join(", "),
+    Revision: load?.revision,
+    Lag: lag == null ? "Unknown" : count(Number(lag), "log entry", "log entries"),
+    Calls: current && (
+      <>
+        <a href={link("calls", {node_id, which: "live"})}>
+          {number(current.calls)} of {number(current.most_calls)}
+        </a>
+        <Bar share={current.calls / (current.most_calls || 1)} />
+      </>
+    ),
+    Processor: current && (
+      <>
+        {Math.round(current.cpu_permille / 10)} %<Bar share={current.cpu_permille / 1000} />
+      </>
+    ),
+    "Last report": load ? `${age(Number(load.heard_ms))} ago` : "Never",
+    Address: member.http,
+    Version: load?.version,
+  };
+  const role = member.is_leader ? (
+    <Badge tone="primary">Leader</Badge>
+  ) : (
+    <Badge>{member.is_voter ? "Follower" : "Learner"}</Badge>
+  );
+  return (
+    <Card
+      title={`Node ${node_id}`}
+      aside={
+        <span class="actions">
+          {role}
+          <NodeState member={member} />
+        </span>
+      }
+    >
+      <Facts facts={facts} />
+    </Card>
+  );
+}
+
+const REGION_COLUMNS: Column<Member[]>[] = [
+  {title: "Region", cell: ([first]) => <strong>{first.region}</strong>},
+  {title: "Ready nodes", cell: readyNodes},
+  {title: "Live calls", cell: (members) => number(liveCalls(members))},
+];
+
+function Cluster({status: {members, leader_id, term, revision, node_id}}: {status: ClusterStatus}) {
+  const regions = [...new Set(members.map((member) => member.region))].sort();
+  const lags = members.flatMap(({lag}) => (lag == null ? [] : [Number(lag)]));
+  return (
+    <>
+      <div class="figures">
+        <Figure label="Ready nodes" value={readyNodes(members)} note={abridged(regions, 3)} />
+        <Figure
+          label="Leader"
+          value={leader_id ? `Node ${leader_id}` : "None"}
+          note={leader_id && `In ${regionOf(leader_id)}, term ${term}`}
+        />
+        <Figure label="Revision" value={number(revision)} note={`Applied by node ${node_id}`} />
+        <Figure
+          label="Largest lag"
+          value={lags.length > 0 ? number(Math.max(...lags)) : NONE}
+          note="Log entries behind the leader"
+        />
+      </div>
+      <div class="tiles">
+        {members.map((member) => (
+          <NodeCard key={member.node_id} member={member} />
+        ))}
+      </div>
+      <Card title="Regions" flush>
+        <Table
+          label="Regions"
+          columns={REGION_COLUMNS}
+          rows={regions.map((region) => members.filter((member) => member.region === region))}
+          empty='This node belongs to no cluster. Run "tandem cluster init" or "tandem cluster join".'
+        />
+      </Card>
+    </>
+  );
+}
+
+export function ClusterPage() {
+  return (
+    <Page title="Cluster" summary="Nodes, regions and the progress of replication.">
+      <Loaded query={{data: cluster.value}}>{(status) => <Cluster status={status} />}</Loaded>
+    </Page>
+  );
+}

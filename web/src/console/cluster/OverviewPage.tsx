@@ -1,0 +1,159 @@
+import {Alert, Card, Empty} from "../../shared/components";
+import {admin} from "../api/client";
+import type {Call, HistoryEntry, Member} from "../api/messages";
+import {useQuery} from "../api/query";
+import {CallTable, hasFailed} from "../calls/CallTable";
+import {authorOf, summarize} from "../history/Changes";
+import {link} from "../shell/location";
+import {Loaded, MissingCalls} from "../ui/feedback";
+import {Age, NONE, Prose, count, number} from "../ui/format";
+import {Bar, Figure, Page, Table, type Column} from "../ui/layout";
+import {liveCalls, readyNodes} from "./ClusterPage";
+import {NodeState, cluster} from "./status";
+
+/** The number of recent calls that the figures describe. */
+const SAMPLE_SIZE = 200;
+const SHOWN_CALLS = 7;
+const SHOWN_REASONS = 4;
+const SHOWN_CHANGES = 4;
+
+const NODE_COLUMNS: Column<Member>[] = [
+  {
+    title: "Node",
+    cell: ({node_id, region, is_leader}) => (
+      <>
+        <strong>{node_id}</strong> · {region}
+        {is_leader && " · leader"}
+      </>
+    ),
+  },
+  {title: "State", cell: (member) => <NodeState member={member} />},
+  {title: "Calls", cell: (member) => number(liveCalls([member]))},
+  {title: "Lag", cell: (member) => member.lag},
+];
+
+function Figures({calls}: {calls?: Call[]}) {
+  const members = cluster.value?.members;
+  const scores = calls?.flatMap((call) => call.media?.mos || []).sort((one, other) => one - other) ?? [];
+  return (
+    <div class="figures">
+      <Figure label="Live calls" value={members ? number(liveCalls(members)) : NONE} note="On all reachable nodes" />
+      <Figure
+        label="Failed calls"
+        value={calls?.filter(hasFailed).length ?? NONE}
+        note={calls && `Among ${count(calls.length, "recent call")}`}
+      />
+      <Figure
+        label="Audio quality"
+        value={scores[Math.floor(scores.length / 2)]?.toFixed(1) ?? NONE}
+        note={`Median MOS of ${count(scores.length, "call")}`}
+      />
+      <Figure
+        label="Ready nodes"
+        value={members ? readyNodes(members) : NONE}
+        note={members && `In ${count(new Set(members.map(({region}) => region)).size, "region")}`}
+      />
+    </div>
+  );
+}
+
+function Reasons({failed}: {failed: Call[]}) {
+  if (failed.length === 0) return <Empty>No recent call has failed.</Empty>;
+  const groups = [...new Set(failed.map((call) => call.reason))].map((reason) =>
+    failed.filter((call) => call.reason === reason),
+  );
+  return (
+    <>
+      {groups
+        .sort((one, other) => other.length - one.length)
+        .slice(0, SHOWN_REASONS)
+        .map(({0: {reason, cause}, length}) => (
+          <div key={reason}>
+            <div class="actions justify-content-between">
+              <a class="fw-medium" href={link("calls", {reason})}>
+                {reason || "unknown"}
+              </a>
+              <strong>{length}</strong>
+            </div>
+            <Bar share={length / failed.length} tone="danger" />
+            <small>
+              <Prose text={cause} />
+            </small>
+          </div>
+        ))}
+    </>
+  );
+}
+
+function LatestChanges() {
+  const query = useQuery("revision", () => admin("ListHistory", {limit: SHOWN_CHANGES}));
+  const row = (entry: HistoryEntry) => (
+    <li key={entry.revision} class="list-group-item">
+      <a class="fw-medium" href={link("history", {until: entry.revision})}>
+        {summarize(entry)}
+      </a>
+      <small>
+        <Age at={entry.recorded_at} /> by {authorOf(entry)}
+        {entry.comment && `: ${entry.comment}`}
+      </small>
+    </li>
+  );
+  return (
+    <Card title="Latest changes" aside={<a href={link("history")}>All changes</a>} flush>
+      <Loaded query={query}>
+        {({entries}) =>
+          entries.length > 0 ? (
+            <ol class="list-group list-group-flush">{entries.map(row)}</ol>
+          ) : (
+            <Empty>No changes yet.</Empty>
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}
+
+export function OverviewPage() {
+  const query = useQuery("live", () => admin("ListCalls", {limit: SAMPLE_SIZE}));
+  return (
+    <Page title="Overview" summary="Calls, failures and changes across the cluster.">
+      {cluster.value?.revision === "0" && (
+        <Alert tone="primary" title="Route your first call">
+          Create a{" "}
+          <a class="alert-link" href={link("trunks")}>
+            trunk
+          </a>{" "}
+          with your number, and a{" "}
+          <a class="alert-link" href={link("rules")}>
+            rule
+          </a>{" "}
+          that selects a room.
+        </Alert>
+      )}
+      <MissingCalls nodes={query.data?.unreachable_nodes} />
+      <Figures calls={query.data?.calls} />
+      <div class="columns">
+        <div class="vstack gap-3">
+          <Card title="Latest calls" aside={<a href={link("calls")}>All calls</a>} flush>
+            <Loaded query={query}>
+              {({calls}) => <CallTable calls={calls.slice(0, SHOWN_CALLS)} empty="No calls yet." />}
+            </Loaded>
+          </Card>
+          <Card title="Nodes" aside={<a href={link("cluster")}>Details</a>} flush>
+            <Loaded query={{data: cluster.value}}>
+              {({members}) => (
+                <Table label="Nodes" columns={NODE_COLUMNS} rows={members} empty="This node belongs to no cluster." />
+              )}
+            </Loaded>
+          </Card>
+        </div>
+        <div class="vstack gap-3">
+          <Card title="Why calls fail">
+            <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
+          </Card>
+          <LatestChanges />
+        </div>
+      </div>
+    </Page>
+  );
+}

@@ -1,0 +1,75 @@
+// The state of the cluster, which every page shares.
+import {signal} from "@preact/signals";
+import {Alert, Badge, type Tone} from "../../shared/components";
+import {admin, isDisconnected, noteApplied, now} from "../api/client";
+import type {ClusterStatus, Member} from "../api/messages";
+import {useQuery} from "../api/query";
+import {capitalized} from "../ui/format";
+
+/** Shorter than other requests, because this one detects a connection that drops packets silently. */
+const STATUS_TIMEOUT_MS = 6000;
+/** A node without contact to a leader for this long is cut off, even if it still names one. */
+const MAX_STALENESS_MS = 5000;
+const MAX_NODE_EVENTS = 100;
+
+export const cluster = signal<ClusterStatus | undefined>(undefined);
+/** Changes of nodes since this tab was opened, the latest first. */
+export const nodeEvents = signal<{at: number; tone: Tone; text: string}[]>([]);
+
+export const regionOf = (id: string) => cluster.value?.members.find((member) => member.node_id === id)?.region;
+/** A node that has never reported its state counts as unreachable too. */
+export const isLost = ({load}: Member) => !load || load.state === "away";
+export const stateOf = (member: Member) => (isLost(member) ? "unreachable" : member.load!.state);
+const nameOf = ({node_id, region}: Member) => `Node ${node_id} in ${region}`;
+
+function toneOf(member: Member): Tone {
+  if (isLost(member)) return "danger";
+  return stateOf(member) === "ready" ? "success" : "warning";
+}
+
+export const NodeState = ({member}: {member: Member}) => (
+  <Badge tone={toneOf(member)}>{capitalized(stateOf(member))}</Badge>
+);
+
+function recordNodeEvents(before: ClusterStatus, after: ClusterStatus) {
+  const record = (tone: Tone, text: string) =>
+    (nodeEvents.value = [{at: now(), tone, text}, ...nodeEvents.value].slice(0, MAX_NODE_EVENTS));
+  for (const member of after.members) {
+    const old = before.members.find(({node_id}) => node_id === member.node_id);
+    if (!old || stateOf(old) !== stateOf(member)) record(toneOf(member), `${nameOf(member)} became ${stateOf(member)}`);
+    if (member.is_leader && !old?.is_leader) record("primary", `${nameOf(member)} became the leader`);
+  }
+}
+
+async function loadStatus() {
+  // Without headers, the request does not wait for a revision: a node that lags must still report its state.
+  const status = await admin("ClusterStatus", {}, {headers: {}, timeoutMs: STATUS_TIMEOUT_MS});
+  // The membership of a single node has no region and no roles, but its configuration has.
+  const own = status.members.find(({node_id, region}) => node_id === status.node_id && !region);
+  if (own) Object.assign(own, status.own);
+  if (cluster.value) recordNodeEvents(cluster.value, status);
+  cluster.value = status;
+  noteApplied(status.revision);
+  return status;
+}
+
+/** Keeps `cluster` current, and warns of lost nodes and of a missing leader. */
+export function ClusterAlerts() {
+  const status = useQuery("always", loadStatus).data;
+  if (!status || isDisconnected.value) return null;
+  const hasLeader = status.leader_id && Number(status.staleness_ms ?? 0) < MAX_STALENESS_MS;
+  return (
+    <>
+      {!hasLeader && (
+        <Alert tone="danger" title="This node has no leader" announce>
+          Calls are routed by revision {status.revision}. Changes need a majority of the voters.
+        </Alert>
+      )}
+      {status.members.filter(isLost).map((member) => (
+        <Alert key={member.node_id} tone="warning" title={`${nameOf(member)} is unreachable`} announce>
+          Check its process and its network.
+        </Alert>
+      ))}
+    </>
+  );
+}

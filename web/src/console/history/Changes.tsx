@@ -1,0 +1,72 @@
+import {Badge, Empty} from "../../shared/components";
+import type {HistoryEntry, ObjectChange} from "../api/messages";
+import {ObjectLink} from "../catalog/ObjectLink";
+import {count} from "../ui/format";
+
+const ACTIONS = {
+  create: {tone: "success", planned: "Create", done: "Created"},
+  update: {tone: "primary", planned: "Update", done: "Updated"},
+  delete: {tone: "danger", planned: "Delete", done: "Deleted"},
+} as const;
+/** A rollback may change every object of the catalog. */
+const MAX_SHOWN_CHANGES = 100;
+
+const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
+
+export const authorOf = ({actor, identity}: HistoryEntry) => (identity ? `${identity} (${actor})` : actor);
+
+/** One line, such as "Updated inbound trunk Berlin". */
+export function summarize({changes, changes_left_out}: HistoryEntry) {
+  if (changes.length === 0) return "Changed settings of the cluster";
+  if (changes.length > 1) return `Changed ${count(changes.length + changes_left_out, "object")}`;
+  const [change] = changes;
+  return `${ACTIONS[change.action].done} ${kindOf(change)} ${change.name || change.id}`;
+}
+
+function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
+  const {tone, planned, done} = ACTIONS[change.action];
+  return (
+    <div class="diff">
+      <div class="actions">
+        <Badge tone={tone}>{isPlan ? planned : done}</Badge>
+        <span class="text-body-secondary">{kindOf(change)}</span>
+        {isPlan ? <strong>{change.name || change.id}</strong> : <ObjectLink {...change} />}
+      </div>
+      <dl>
+        {change.fields.map(({path, before, after}) => (
+          <div>
+            <dt>{path}</dt>
+            <dd>
+              {before && (
+                <del>
+                  <span class="visually-hidden">Before: </span>
+                  {before}
+                </del>
+              )}
+              {after && (
+                <ins>
+                  <span class="visually-hidden">After: </span>
+                  {after}
+                </ins>
+              )}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </div>
+  );
+}
+
+/** Each changed field with its values before and after. `isPlan` marks changes that are not recorded yet. */
+export function Changes({changes, isPlan}: {changes: ObjectChange[]; isPlan?: boolean}) {
+  if (changes.length === 0) return <Empty>There are no differences.</Empty>;
+  const more = changes.length - MAX_SHOWN_CHANGES;
+  return (
+    <div class="vstack gap-2">
+      {changes.slice(0, MAX_SHOWN_CHANGES).map((change) => (
+        <Change change={change} isPlan={isPlan} />
+      ))}
+      {more > 0 && <strong>And {count(more, "more object")}.</strong>}
+    </div>
+  );
+}

@@ -1,0 +1,82 @@
+import {GitCompare, X} from "lucide-preact";
+import {useState} from "preact/hooks";
+import {Button, Card, Field, Form} from "../../shared/components";
+import {admin, revision} from "../api/client";
+import {useQuery} from "../api/query";
+import {bindParameter, link, route, setParameters} from "../shell/location";
+import {Loaded} from "../ui/feedback";
+import {Page} from "../ui/layout";
+import {Changes} from "./Changes";
+import {Timeline} from "./Timeline";
+
+const KIND_OPTIONS = {
+  "": "All objects",
+  trunk: "Trunks",
+  dispatch_rule: "Rules",
+  country_route: "Routes",
+  webhook: "Webhooks",
+};
+
+export function HistoryPage() {
+  const {kind, until} = route.value.parameters;
+  const compare = link("history/diff", {kind, from: String(Math.max(0, revision.value - 1))});
+  return (
+    <Page
+      title="History"
+      summary="Every change, with its author and its reason."
+      actions={
+        <a class="btn btn-plain" href={compare}>
+          <GitCompare size={16} />
+          Compare revisions
+        </a>
+      }
+    >
+      <div class="filters" role="search">
+        <Field label="Kind" options={KIND_OPTIONS} {...bindParameter("kind")} />
+        {until && (
+          <Button icon={X} title="Remove this filter" onClick={() => setParameters({until: ""})}>
+            Up to revision {until}
+          </Button>
+        )}
+      </div>
+      <Timeline title="Revisions" scope={{kind}} />
+    </Page>
+  );
+}
+
+function RangeForm(initial: {from: string; to: string}) {
+  const [from, setFrom] = useState(initial.from);
+  const [to, setTo] = useState(initial.to);
+  return (
+    <Form layout="filters" onSubmit={() => setParameters({from, to})}>
+      <Field label="From" required value={from} onValue={setFrom} />
+      <Field label="To" placeholder="Now" value={to} onValue={setTo} />
+      <Button type="submit" look="primary">
+        Compare
+      </Button>
+    </Form>
+  );
+}
+
+export function DiffPage() {
+  const {from = "0", to = "", kind, id, page} = route.value.parameters;
+  const request = {from, to, kind, id, page_token: page};
+  const query = useQuery("revision", () => admin("Diff", request), [request]);
+  return (
+    <Page title="Compare revisions" summary="Enter two revisions, or times such as 2030-01-31T08:00:00Z.">
+      <RangeForm from={from} to={to} />
+      <Loaded query={query}>
+        {({changes, from_revision: from, to_revision: to, next_page_token: page}) => (
+          <Card title={`Revision ${from} → ${to}`} aside={<code>{id ?? kind}</code>}>
+            <Changes changes={changes} />
+            {page && (
+              <a class="btn btn-plain ms-auto" href={link("history/diff", {from, to, kind, id, page})}>
+                Next page
+              </a>
+            )}
+          </Card>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,46 @@
+import {useEffect} from "preact/hooks";
+import {ApiError} from "../../shared/twirp";
+import {admin, noteWrite} from "../api/client";
+import {useAction} from "../api/query";
+import {CommentField, Confirm} from "../ui/dialogs";
+import {Failure, Loaded, toast} from "../ui/feedback";
+import {Changes} from "./Changes";
+
+/** Shows the plan of a RollbackRequest, and records it only if the catalog has not changed since. */
+export function RollbackDialog({title, request, onClose}: {title: string; request: object; onClose(): void}) {
+  // Not a query, because the plan must not change while the user confirms it.
+  const plan = useAction(() => admin("Rollback", {...request, dry_run: true}));
+  useEffect(() => void plan.run(), []);
+  const rollBack = async ({comment}: Record<string, string>) => {
+    try {
+      const {revision} = await admin(
+        "Rollback",
+        {...request, comment},
+        {headers: {"Tandem-Expected-Revision": plan.data!.revision}},
+      );
+      noteWrite(revision);
+      toast(`Rolled back as revision ${revision}.`);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === "aborted")) throw error;
+      await plan.run();
+      throw new Error("Another change was saved meanwhile. Check the new plan, and confirm again.");
+    }
+  };
+  return (
+    <Confirm
+      title={title}
+      verb="Roll back"
+      destructive
+      disabled={!plan.data?.changes.length}
+      onConfirm={rollBack}
+      onClose={onClose}
+    >
+      {plan.error ? (
+        <Failure error={plan.error} />
+      ) : (
+        <Loaded query={plan}>{({changes}) => <Changes changes={changes} isPlan />}</Loaded>
+      )}
+      <CommentField />
+    </Confirm>
+  );
+}

@@ -1,0 +1,107 @@
+import {ChevronRight, GitCompare, RotateCcw, Undo2} from "lucide-preact";
+import {useState} from "preact/hooks";
+import {Badge, Button, Card, Empty} from "../../shared/components";
+import {admin} from "../api/client";
+import type {HistoryEntry} from "../api/messages";
+import {useQuery} from "../api/query";
+import {may} from "../api/session";
+import {link, route} from "../shell/location";
+import {Loaded} from "../ui/feedback";
+import {Age, count} from "../ui/format";
+import {Pager} from "../ui/layout";
+import {Changes, authorOf, summarize} from "./Changes";
+import {RollbackDialog} from "./RollbackDialog";
+
+const PAGE_SIZE = 25;
+
+/** Limits history, diffs and rollbacks to a kind or an object. */
+type Scope = {kind?: string; id?: string};
+type Rollback = {title: string; request: object};
+
+interface EntryProps {
+  entry: HistoryEntry;
+  scope: Scope;
+  onRollback(rollback: Rollback): void;
+}
+
+function EntryBody({entry: {revision, changes, changes_left_out}, scope, onRollback}: EntryProps) {
+  const undo = {title: `Undo revision ${revision}?`, request: {...scope, undo: revision}};
+  const restore = {title: `Restore revision ${revision}?`, request: {...scope, to: revision}};
+  return (
+    <div class="vstack gap-2 pt-3 pb-1">
+      {changes.length > 0 && <Changes changes={changes} />}
+      {changes_left_out > 0 && (
+        <a href={link("history/diff", {...scope, from: String(Number(revision) - 1), to: revision})}>
+          Show {count(changes_left_out, "more object")}
+        </a>
+      )}
+      <div class="actions">
+        <a class="btn btn-plain" href={link("history/diff", {...scope, from: revision})}>
+          <GitCompare size={16} />
+          Compare with now
+        </a>
+        {may.value.write && (
+          <>
+            <Button icon={Undo2} onClick={() => onRollback(undo)}>
+              Undo
+            </Button>
+            <Button icon={RotateCcw} onClick={() => onRollback(restore)}>
+              Restore this state
+            </Button>
+          </>
+        )}
+      </div>
+    </div>
+  );
+}
+
+function Entry({isFirst, ...props}: EntryProps & {isFirst: boolean}) {
+  const {entry} = props;
+  const [isOpen, setOpen] = useState(isFirst);
+  return (
+    <details class="revision" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary class="hstack gap-2">
+        <ChevronRight size={16} />
+        <span class="me-auto">
+          <span class="fw-medium">{summarize(entry)}</span>
+          {entry.comment && <q class="d-block">{entry.comment}</q>}
+          <small>
+            <Age at={entry.recorded_at} /> by {authorOf(entry)}
+            {entry.source && ` from ${entry.source}`}
+          </small>
+        </span>
+        <Badge>Revision {entry.revision}</Badge>
+      </summary>
+      {isOpen && <EntryBody {...props} />}
+    </details>
+  );
+}
+
+export function Timeline({title, scope}: {title: string; scope: Scope}) {
+  const {page, until} = route.value.parameters;
+  const request = {...scope, until, page_token: page, limit: PAGE_SIZE};
+  const query = useQuery("revision", () => admin("ListHistory", request), [request]);
+  const [rollback, setRollback] = useState<Rollback>();
+  const row = (entry: HistoryEntry, index: number) => (
+    <li key={entry.revision} class="list-group-item">
+      <Entry entry={entry} scope={scope} isFirst={index === 0} onRollback={setRollback} />
+    </li>
+  );
+  return (
+    <div class="vstack gap-3">
+      <Card title={title} flush>
+        <Loaded query={query}>
+          {({entries}) =>
+            entries.length > 0 ? (
+              <ol class="list-group list-group-flush">{entries.map(row)}</ol>
+            ) : (
+              <Empty>No changes to show.</Empty>
+            )
+          }
+        </Loaded>
+      </Card>
+      <Pager next={query.data?.next_page_token} />
+      {rollback && <RollbackDialog {...rollback} onClose={() => setRollback(undefined)} />}
+    </div>
+  );
+}

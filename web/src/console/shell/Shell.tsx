@@ -1,0 +1,135 @@
+// The frame around every page: menu, state of the connection and warnings.
+import {LogOut, Menu, Pause, Play} from "lucide-preact";
+import {Fragment} from "preact";
+import {useErrorBoundary, useState} from "preact/hooks";
+import {Alert, Badge, Brand, Button, type Parent} from "../../shared/components";
+import {ThemeButton} from "../../shared/theme";
+import {isDisconnected} from "../api/client";
+import {isPaused} from "../api/query";
+import {claims, may, signOut, tokenProblem} from "../api/session";
+import {ClusterAlerts, cluster} from "../cluster/status";
+import {Dialog} from "../ui/dialogs";
+import {Failure, Toast} from "../ui/feedback";
+import {focusTitle} from "../ui/layout";
+import {link, route} from "./location";
+import {MENU, isAllowed, resolve} from "./pages";
+import {SignInForm} from "./SignIn";
+
+function Sidebar({current}: {current?: string}) {
+  const [isOpen, setOpen] = useState(false);
+  const groups = Object.entries(MENU).filter(([, sections]) => sections.some(isAllowed));
+  return (
+    <nav class="sidebar" aria-label="Pages">
+      <button class="visually-hidden-focusable btn btn-plain" onClick={focusTitle}>
+        Skip to the content
+      </button>
+      <div class="hstack justify-content-between px-lg-2">
+        <Brand />
+        <span class="d-lg-none">
+          <Button icon={Menu} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            Menu
+          </Button>
+        </span>
+      </div>
+      <div class={`nav vstack flex-nowrap d-lg-flex ${isOpen ? "" : "d-none"}`}>
+        {groups.map(([group, sections]) => (
+          <Fragment key={group}>
+            <small class="px-2 pt-4 pb-1">{group}</small>
+            {sections.filter(isAllowed).map(({path, title, icon: Icon}) => (
+              <a
+                class="nav-link"
+                href={link(path)}
+                aria-current={path === current && "page"}
+                onClick={() => setOpen(false)}
+              >
+                <Icon size={17} />
+                {title}
+              </a>
+            ))}
+          </Fragment>
+        ))}
+        <div class="hstack gap-2 justify-content-between mt-auto pt-4 px-2">
+          <div>
+            <strong>{claims.value.iss}</strong>
+            <small>{may.value.write ? "May edit" : "Read-only"}</small>
+          </div>
+          <Button icon={LogOut} label="Sign out" onClick={signOut} />
+        </div>
+      </div>
+    </nav>
+  );
+}
+
+function ConnectionBadge() {
+  if (tokenProblem.value) return <Badge tone="danger">Signed out</Badge>;
+  if (isDisconnected.value) return <Badge tone="danger">Offline</Badge>;
+  return isPaused.value ? <Badge tone="warning">Paused</Badge> : <Badge tone="success">Live</Badge>;
+}
+
+function StatusBar() {
+  const status = cluster.value;
+  return (
+    <header class="status-bar hstack gap-2">
+      <span role="status">
+        <ConnectionBadge />
+      </span>
+      <small class="me-auto">
+        {status &&
+          [status.cluster, `node ${status.node_id}`, `revision ${status.revision}`].filter(Boolean).join(" · ")}
+      </small>
+      <Button
+        icon={isPaused.value ? Play : Pause}
+        label={isPaused.value ? "Resume updates" : "Pause updates"}
+        onClick={() => (isPaused.value = !isPaused.value)}
+      />
+      <ThemeButton />
+    </header>
+  );
+}
+
+function ConnectionAlert() {
+  const others = cluster.value?.members.filter(({node_id, http}) => http && node_id !== cluster.value?.node_id) ?? [];
+  return (
+    <Alert tone="danger" title={`The connection to ${location.host} is lost`} announce>
+      The data below may be outdated. Your input is kept, and the console reconnects by itself.
+      {others.length > 0 && " Other nodes:"}
+      {others.map(({node_id, http}) => (
+        <a class="alert-link ms-2" href={`//${http}/console${location.hash}`} target="_blank">
+          node&nbsp;{node_id}
+        </a>
+      ))}
+    </Alert>
+  );
+}
+
+/** Keeps the menu working if a page fails on data that it does not expect. */
+function ErrorBoundary({children}: Parent) {
+  const [error] = useErrorBoundary((error) => console.error(error));
+  return error ? <Failure error={new Error(`This page cannot be shown: ${error}`)} /> : <>{children}</>;
+}
+
+export function Shell() {
+  const {section, page} = resolve(route.value.path);
+  return (
+    <div class="shell">
+      <Sidebar current={section?.path} />
+      <StatusBar />
+      <main class="vstack gap-3">
+        {isDisconnected.value && <ConnectionAlert />}
+        {may.value.read && <ClusterAlerts />}
+        <ErrorBoundary key={route.value.path}>{page}</ErrorBoundary>
+        <Toast />
+      </main>
+      {/* The page stays mounted below the dialog, and so keeps its input. */}
+      {tokenProblem.value && (
+        <Dialog title="Sign in again">
+          <Alert tone="warning" announce>
+            {tokenProblem.value} Your unsaved input is kept.
+          </Alert>
+          <SignInForm />
+          <Button onClick={signOut}>Sign out and discard the input</Button>
+        </Dialog>
+      )}
+    </div>
+  );
+}

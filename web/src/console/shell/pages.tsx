@@ -1,0 +1,95 @@
+// The table of pages.
+import {
+  Activity,
+  Cable,
+  FlaskConical,
+  Globe,
+  History,
+  LayoutDashboard,
+  Phone,
+  Server,
+  Split,
+  Users,
+  type LucideIcon,
+} from "lucide-preact";
+import type {ComponentChild} from "preact";
+import {Card, Empty} from "../../shared/components";
+import {may} from "../api/session";
+import {CallPage} from "../calls/CallPage";
+import {CallsPage} from "../calls/CallsPage";
+import {DryRunPage} from "../calls/DryRunPage";
+import {RoomsPage} from "../calls/RoomsPage";
+import {EditorPage} from "../catalog/EditorPage";
+import {KINDS} from "../catalog/kinds";
+import {ListPage} from "../catalog/ListPage";
+import {ObjectPage} from "../catalog/ObjectPage";
+import {ClusterPage} from "../cluster/ClusterPage";
+import {EventsPage} from "../cluster/EventsPage";
+import {OverviewPage} from "../cluster/OverviewPage";
+import {DiffPage, HistoryPage} from "../history/HistoryPage";
+import {Page} from "../ui/layout";
+
+interface Section {
+  path: string;
+  title: string;
+  icon: LucideIcon;
+  /** Receives the further segments of the path. */
+  page(rest: string[]): ComponentChild;
+}
+
+/** The paths below a section are KIND/new, KIND/ID and KIND/ID/edit. */
+function catalogSection(path: string, title: string, icon: LucideIcon, summary: string): Section {
+  const kinds = KINDS.filter((kind) => kind.section === path);
+  const page = ([name, id, action]: string[]) => {
+    const kind = kinds.find((kind) => kind.name === name);
+    if (!kind || !id) return <ListPage title={title} summary={summary} kinds={kinds} />;
+    if (id !== "new" && action !== "edit") return <ObjectPage kind={kind} id={id} />;
+    return may.value.write ? <EditorPage kind={kind} id={id === "new" ? "" : id} /> : forbidden("sip.admin");
+  };
+  return {path, title, icon, page};
+}
+
+export const MENU: Record<string, Section[]> = {
+  Traffic: [
+    {path: "overview", title: "Overview", icon: LayoutDashboard, page: () => <OverviewPage />},
+    {path: "calls", title: "Calls", icon: Phone, page: ([id]) => (id ? <CallPage id={id} /> : <CallsPage />)},
+    {path: "rooms", title: "Rooms", icon: Users, page: () => <RoomsPage />},
+    {path: "events", title: "Events", icon: Activity, page: () => <EventsPage />},
+  ],
+  Routing: [
+    catalogSection("trunks", "Trunks", Cable, "Inbound trunks admit calls. Outbound trunks place them."),
+    catalogSection("rules", "Rules", Split, "A dispatch rule selects the room of an admitted call."),
+    catalogSection("routes", "Routes", Globe, "A country route selects the regions that outbound calls leave from."),
+    {path: "dry-run", title: "Dry run", icon: FlaskConical, page: () => <DryRunPage />},
+    {
+      path: "history",
+      title: "History",
+      icon: History,
+      page: ([view]) => (view === "diff" ? <DiffPage /> : <HistoryPage />),
+    },
+  ],
+  System: [{path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />}],
+};
+
+const notice = (title: string, text: string) => (
+  <Page title={title}>
+    <Card flush>
+      <Empty>{text}</Empty>
+    </Card>
+  </Page>
+);
+const forbidden = (grant: string) =>
+  notice("No permission", `This page needs the grant ${grant}. Sign in with another token.`);
+
+export const isAllowed = ({path}: Section) => (path === "rooms" ? may.value.listRooms : may.value.read);
+
+/** The empty path stands for the first page that the token may see. */
+export function resolve(path: string) {
+  const [first, ...rest] = path.split("/");
+  const section = Object.values(MENU)
+    .flat()
+    .find(first ? ({path}) => path === first : isAllowed);
+  if (!section) return {page: notice("Page not found", "Choose a page from the menu.")};
+  const grant = first === "rooms" ? "video.roomList" : "sip.read";
+  return {section, page: isAllowed(section) ? section.page(rest) : forbidden(grant)};
+}

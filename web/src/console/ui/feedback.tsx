@@ -1,0 +1,67 @@
+// Progress, failures and confirmations.
+import {signal} from "@preact/signals";
+import type {ComponentChild} from "preact";
+import {Alert, Empty} from "../../shared/components";
+import {ApiError} from "../../shared/twirp";
+import type {Problem} from "../api/messages";
+import type {Query} from "../api/query";
+import {Prose, capitalized, count} from "./format";
+
+const TOAST_MS = 6000;
+const toastText = signal("");
+let toastTimer: number | undefined;
+
+export function toast(text: string) {
+  clearTimeout(toastTimer);
+  toastText.value = text;
+  toastTimer = setTimeout(() => (toastText.value = ""), TOAST_MS);
+}
+
+export function Toast() {
+  return (
+    <div class="toast-container position-fixed bottom-0 end-0 p-3" role="status">
+      {toastText.value && <Alert tone="success">{toastText.value}</Alert>}
+    </div>
+  );
+}
+
+const metaOf = (error?: Error) => (error instanceof ApiError ? error.meta : {});
+/** The mistakes for which the node refused a draft. */
+export const problemsOf = (error?: Error): Problem[] => JSON.parse(metaOf(error).problems ?? "[]");
+
+export function Failure({error}: {error?: Error}) {
+  if (!error) return null;
+  const {cause, remedy} = metaOf(error);
+  const problems = problemsOf(error).map(({field, text}) => (field ? `\`${field}\`: ${text}` : text));
+  const lines = problems.length > 0 ? problems : [error.message, cause, remedy].filter(Boolean);
+  return (
+    <Alert tone="danger" announce>
+      {lines.map((line) => (
+        <div>
+          <Prose text={capitalized(line)} />
+        </div>
+      ))}
+    </Alert>
+  );
+}
+
+/** Shows the data of a query, or why there is none. */
+export function Loaded<T>({query: {data, error}, children}: {query: Query<T>; children(data: T): ComponentChild}) {
+  // The shell reports these two once for the whole page.
+  const isReported = error instanceof ApiError && ["disconnected", "invalid_token"].includes(error.code);
+  return (
+    <>
+      {!isReported && <Failure error={error} />}
+      {data !== undefined && children(data)}
+      {data === undefined && (!error || isReported) && (
+        <div aria-busy>
+          <Empty>{error ? "Waiting for the node…" : "Loading…"}</Empty>
+        </div>
+      )}
+    </>
+  );
+}
+
+export function MissingCalls({nodes}: {nodes?: number}) {
+  return nodes ? <Alert tone="warning">The calls of {count(nodes, "unreachable node")} are missing.</Alert> : null;
+}

@@ -1,0 +1,40 @@
+import {now} from "../api/client";
+import {poll} from "../api/query";
+
+export const NONE = "–";
+
+export const number = (value: number | string) => Number(value).toLocaleString("en");
+export const count = (value: number, one: string, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
+export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+export const timeOfDay = (at: string | number) => new Date(at).toLocaleTimeString("en-GB");
+export const dateAndTime = (at: string | number) =>
+  new Date(at).toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "long"});
+
+/** A duration in its largest unit, as the command line prints it: "3m". */
+export function age(milliseconds: number) {
+  const seconds = Math.max(0, milliseconds / 1000);
+  const [unit, size] = Object.entries({d: 86_400, h: 3600, m: 60}).find(([, size]) => seconds >= size) ?? ["s", 1];
+  return `${Math.floor(seconds / size)}${unit}`;
+}
+
+export function Age({at}: {at: string | number}) {
+  // Reading the signal renders the age again at each poll.
+  void poll.value;
+  const time = new Date(at);
+  return (
+    <time class="text-nowrap" dateTime={time.toISOString()} title={dateAndTime(at)}>
+      {age(now() - time.getTime())} ago
+    </time>
+  );
+}
+
+/** The first values of a list, and the number of the others. */
+export function abridged(values: string[], shown = 2) {
+  const more = values.length - shown;
+  return values.slice(0, shown).join(", ") + (more > 0 ? ` and ${number(more)} more` : "");
+}
+
+/** A text of the node, which puts commands and fields between backticks. */
+export function Prose({text}: {text: string}) {
+  return <>{text.split("`").map((part, index) => (index % 2 ? <code>{part}</code> : part))}</>;
+}

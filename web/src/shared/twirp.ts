@@ -1,0 +1,41 @@
+/** Longer than a node waits for a leader or a revision, so that its own error arrives first. */
+const DEFAULT_TIMEOUT_MS = 15_000;
+
+/** A Twirp error, or one with the code "disconnected" or "invalid_token". */
+export class ApiError extends Error {
+  constructor(
+    readonly code: string,
+    message: string,
+    readonly meta: Record<string, string> = {},
+  ) {
+    super(message);
+  }
+}
+
+export interface RequestOptions {
+  headers?: Record<string, string>;
+  timeoutMs?: number;
+}
+
+function disconnected(): never {
+  throw new ApiError("disconnected", "The node does not answer. Check your connection, and try again.");
+}
+
+/** Calls a method, such as "livekit.SIP/ListSIPTrunk", at the node that served the page. Throws `ApiError`. */
+export async function twirp<T>(token: string, method: string, body: object, options: RequestOptions = {}) {
+  const response = await fetch(`/twirp/${method}`, {
+    method: "POST",
+    headers: {"Content-Type": "application/json", Authorization: `Bearer ${token}`, ...options.headers},
+    body: JSON.stringify(body),
+    signal: AbortSignal.timeout(options.timeoutMs ?? DEFAULT_TIMEOUT_MS),
+  }).catch(disconnected);
+  const text = await response.text().catch(disconnected);
+  if (!response.headers.get("Content-Type")?.includes("json")) {
+    // A node sends its own server errors as JSON, so this one comes from a proxy that cannot reach it.
+    if (response.status >= 500) disconnected();
+    throw new ApiError(response.status === 401 ? "invalid_token" : "unknown", text || response.statusText);
+  }
+  const message = JSON.parse(text);
+  if (!response.ok) throw new ApiError(message.code, message.msg, message.meta);
+  return {message: message as T, headers: response.headers};
+}
