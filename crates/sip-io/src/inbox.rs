@@ -1,5 +1,6 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -9,8 +10,12 @@ use crate::waker::Waker;
 
 /// The most inputs that may wait for one SIP thread.
 pub const MAX_QUEUED_COMMANDS: usize = 65_536;
-/// Received messages are dropped while this many inputs wait, so that a flood leaves room for commands.
+/// Datagrams and events of sockets are dropped while this many inputs wait, so that a flood leaves room for commands.
 const MAX_QUEUED_MESSAGES: usize = 16_384;
+/// Datagrams are also dropped while the waiting messages have this many octets.
+const MAX_QUEUED_OCTETS: usize = 32 << 20;
+/// Both limits are this many times higher for messages of connections, which no peer retransmits.
+const CONNECTION_FACTOR: usize = 2;
 /// The capacity that an empty queue keeps.
 const KEPT_CAPACITY: usize = 1024;
 
@@ -18,6 +23,8 @@ const KEPT_CAPACITY: usize = 1024;
 pub(crate) struct Inbox<M> {
     /// `None` after the thread has ended.
     inputs: Mutex<Option<VecDeque<Input<M>>>>,
+    /// The size of the waiting messages. Changed only while `inputs` is locked.
+    octets: AtomicUsize,
     pub(crate) waker: Waker,
 }
 
@@ -43,10 +50,21 @@ pub(crate) enum TransportEvent {
     Refused(SocketAddr),
 }
 
+impl<M> Input<M> {
+    /// The size of a received message; 0 for other inputs.
+    fn octets(&self) -> usize {
+        match self {
+            Self::Message(message, ..) => message.bytes().len(),
+            Self::Command(_) | Self::Transmit(_) | Self::Transport(_) => 0,
+        }
+    }
+}
+
 impl<M> Inbox<M> {
     pub(crate) fn new() -> std::io::Result<Self> {
         Ok(Self {
             inputs: Mutex::new(Some(VecDeque::new())),
+            octets: AtomicUsize::new(0),
             waker: Waker::new()?,
         })
     }
@@ -61,23 +79,36 @@ impl<M> Inbox<M> {
         Ok(())
     }
 
-    /// Queues received messages. Returns how many of them were dropped.
-    pub(crate) fn post_messages(&self, messages: &mut Vec<Input<M>>) -> usize {
-        if let Some(inputs) = self
-            .lock()
-            .as_mut()
-            .filter(|inputs| inputs.len() < MAX_QUEUED_MESSAGES)
-        {
-            inputs.extend(messages.drain(..));
+    /// Queues inputs that peers have caused. Returns how many of them were dropped.
+    pub(crate) fn post_received(&self, received: impl IntoIterator<Item = Input<M>>) -> usize {
+        let mut dropped = 0;
+        if let Some(inputs) = self.lock().as_mut() {
+            for input in received {
+                let is_reliable =
+                    matches!(&input, Input::Message(_, flow, _) if flow.transport.is_reliable());
+                let factor = if is_reliable { CONNECTION_FACTOR } else { 1 };
+                if inputs.len() < factor * MAX_QUEUED_MESSAGES
+                    && self.octets.load(Ordering::Relaxed) < factor * MAX_QUEUED_OCTETS
+                {
+                    self.octets.fetch_add(input.octets(), Ordering::Relaxed);
+                    inputs.push_back(input);
+                } else {
+                    dropped += 1;
+                }
+            }
         }
         self.waker.wake();
-        messages.drain(..).count()
+        dropped
     }
 
     /// Moves up to `most` inputs to `taken`. Returns whether more are waiting.
     pub(crate) fn take(&self, most: usize, taken: &mut Vec<Input<M>>) -> bool {
         self.waker.reset();
         self.lock().as_mut().is_some_and(|inputs| {
+            self.octets.fetch_sub(
+                inputs.iter().take(most).map(Input::octets).sum(),
+                Ordering::Relaxed,
+            );
             taken.extend(inputs.drain(..most.min(inputs.len())));
             if inputs.is_empty() {
                 inputs.shrink_to(KEPT_CAPACITY);
@@ -94,5 +125,36 @@ impl<M> Inbox<M> {
 
     fn lock(&self) -> MutexGuard<'_, Option<VecDeque<Input<M>>>> {
         self.inputs.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_sip_proto::{Limits, Transport};
+
+    use super::*;
+
+    #[test]
+    fn flood_leaves_room_for_connections_and_commands() {
+        let text = format!("{:32768}", "OPTIONS sip:a@h SIP/2.0\r\n\r\n");
+        let message = Message::parse(text.into(), &Limits::default()).expect("a message");
+        let address = ([127, 0, 0, 1], 5060).into();
+        let over = |transport| {
+            Input::Message(
+                message.clone(),
+                Flow::new(transport, address, address),
+                Instant::now(),
+            )
+        };
+        let inbox = Inbox::new().expect("an eventfd");
+        for _ in 0..2 {
+            assert_eq!(
+                inbox.post_received((0..1030).map(|_| over(Transport::Udp))),
+                6
+            );
+            assert_eq!(inbox.post_received([over(Transport::Tcp)]), 0);
+            assert_eq!(inbox.post((), Input::Command), Ok(()));
+            assert!(!inbox.take(usize::MAX, &mut Vec::new()));
+        }
     }
 }

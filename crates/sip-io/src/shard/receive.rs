@@ -105,7 +105,7 @@ impl<T: TransactionUser> Shard<T> {
             .zip(&self.sender.threads.inboxes)
             .skip(1);
         for (batch, inbox) in others.filter(|(batch, _)| !batch.is_empty()) {
-            self.dropped += inbox.post_messages(batch) as u64;
+            self.dropped += inbox.post_received(batch.drain(..)) as u64;
         }
         self.handle_batch();
     }
@@ -114,7 +114,7 @@ impl<T: TransactionUser> Shard<T> {
     pub(super) fn announce(&mut self, event: TransportEvent) {
         for inbox in &self.sender.threads.inboxes[1..] {
             // If the queue is full, the transactions fail by their timers.
-            let _ = inbox.post(event, Input::Transport);
+            inbox.post_received([Input::Transport(event)]);
         }
         self.handle_transport_event(event, Instant::now());
     }
