@@ -43,6 +43,8 @@ pub struct Endpoint {
     server_by_merge_key: Table<Key, u64>,
     server_by_ack_key: Table<Key, u64>,
     finished: Finished,
+    /// INVITEs that were refused as late.
+    late: Finished,
     clients: Table<u64, Box<Client>>,
     client_by_key: Table<Key, u64>,
     /// TCP and TLS transactions, by connection.
@@ -220,6 +222,7 @@ impl Endpoint {
             server_by_merge_key: Table::default(),
             server_by_ack_key: Table::default(),
             finished: Finished::default(),
+            late: Finished::default(),
             clients: Table::default(),
             client_by_key: Table::default(),
             by_connection: BTreeSet::new(),

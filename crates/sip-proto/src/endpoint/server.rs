@@ -131,7 +131,9 @@ impl Endpoint {
             Method::Ack => self.handle_ack(request, flow),
             Method::Cancel => self.handle_cancel(request, key, flow, now),
             Method::Invite | Method::Bye if self.handle_repetition(&request, key, flow) => {}
-            Method::Invite if is_late && is_outside_dialog(&request) => {
+            Method::Invite
+                if is_outside_dialog(&request) && self.was_ever_late(key, is_late, now) =>
+            {
                 self.refuse_overloaded(&request, flow, RETRY_LATE_AFTER_S)
             }
             Method::Invite
@@ -166,6 +168,17 @@ impl Endpoint {
             Some(Repetition::OtherPath) | None => return false,
         }
         true
+    }
+
+    /// Whether this copy of an INVITE is late, or an earlier one was. A retransmission that has crossed the 503 must not
+    /// become a call, because the caller has gone elsewhere.
+    fn was_ever_late(&mut self, key: Key, is_late: bool, now: Instant) -> bool {
+        self.late.handle_timeout(now);
+        if is_late && self.late.len() < self.config.max_transactions {
+            self.late
+                .insert(key.short(), key, now + self.config.timing.t2);
+        }
+        is_late || self.late.find(key.short(), key).is_some()
     }
 
     fn repetition(&self, request: &Message, method: Method<'_>, key: Key) -> Option<Repetition> {

@@ -122,3 +122,20 @@ fn no_state_remains() {
         assert!(endpoint.by_connection.is_empty(), "seed {seed}");
     }
 }
+
+#[test]
+fn retransmission_of_a_late_invite_is_refused() {
+    let mut rng = Rng(1);
+    let is_new_call = |message: &Message| {
+        message.method() == Method::Invite && policy::is_outside_dialog(message)
+    };
+    let invite = std::iter::repeat_with(|| request(&mut rng))
+        .find(is_new_call)
+        .expect("an INVITE");
+    let (flow, now) = (flow(&mut rng), Instant::now());
+    let mut endpoint = Endpoint::new(EndpointConfig::default());
+    endpoint.handle_late_message(invite.clone(), flow, now);
+    endpoint.handle_message(invite, flow, now);
+    assert_eq!(endpoint.counters().overloaded, 2);
+    assert!(endpoint.poll_event().is_none());
+}
