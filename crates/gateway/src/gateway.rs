@@ -453,6 +453,10 @@ impl Gateway {
     ) {
         if let Some(call) = self.calls.get_mut(slot) {
             self.services.capture_media(call, event, now);
+            // A caller that sends media has received the 200.
+            if let (MediaEvent::Latched(_), Some(invite)) = (event, call.invite()) {
+                self.unconfirmed.remove(invite);
+            }
         }
         if let Some(pressed) = key_of_media(event) {
             self.handle_key(slot, pressed, endpoint, now);

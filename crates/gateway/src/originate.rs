@@ -133,6 +133,7 @@ impl Originate for Originator {
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
         let posted = self
             .command_sender
+            .to_owner_of(call.as_str())
             .post(GatewayCommand::HangUp(call.clone()));
         posted.map_err(|_| GatewayBusy)
     }

@@ -47,7 +47,14 @@ fn inbound_outbound_and_replaced_calls() {
         desk.invite(1, &anna.replaces());
         desk.answered(1);
         anna.answer_ok(&anna.expect("BYE", is_bye));
-        desk.bye();
+        let (_, trace) = node.post(
+            "/twirp/tandem.admin.v1.Admin/TraceCall",
+            &json!({"call": desk.call_id()}),
+        );
+        let request = json!({"call_id": trace["call"]["call_id"]});
+        let (status, answer) = node.post("/twirp/tandem.admin.v1.Admin/HangUpCall", &request);
+        assert_eq!(status, 200, "{answer}");
+        desk.answer_ok(&desk.expect("BYE", is_bye));
 
         let (address, callee) = refusing_callee("486 Busy Here");
         let request = json!({
