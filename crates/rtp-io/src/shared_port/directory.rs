@@ -196,6 +196,19 @@ impl Directory {
                     .all(is_same_host)
                     .then_some(leg)
             })
+            .or_else(|| {
+                // Nor may it mute the stream: another host's leg that had the address first keeps it.
+                let all = || legs(&self.by_address, source).take(MAX_CANDIDATES);
+                let first = all().min_by_key(|leg| self.peers[leg].signalled_at)?;
+                let Peer {
+                    sip_host,
+                    signalled_at,
+                    ..
+                } = self.peers[&first];
+                self.only(&self.by_address, source, |peer| {
+                    peer.sip_host == sip_host || peer.signalled_at == signalled_at
+                })
+            })
     }
 
     /// The leg with this key that fits, if there is exactly one.

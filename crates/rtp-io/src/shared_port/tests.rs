@@ -1,6 +1,6 @@
 use super::directory::LATCH_TIME;
 use super::*;
-use crate::DropReason::{self, AfterEnd, ForeignSource, UnprovenSource};
+use crate::DropReason::{self, AfterEnd, ForeignSource};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -117,7 +117,7 @@ fn naming_the_address_of_another_call_takes_no_stream() {
     port.directory.signal(LegId(2), at(1, 10), port.now);
     assert_eq!(
         [11, 22].map(|ssrc| port.find(at(1, 10), ssrc)),
-        [Ok(1), Err(UnprovenSource)]
+        [Ok(1), Ok(1)]
     );
 }
 
