@@ -1,5 +1,7 @@
 //! Outbound call handling.
 
+mod owners;
+
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
@@ -18,6 +20,7 @@ use tandem_sip_proto::{
 use tandem_telemetry::instruments;
 use tracing::Span;
 
+pub(crate) use self::owners::{owner, slot_of};
 use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
@@ -156,17 +159,6 @@ impl Outbound {
         });
         self.requester.report_failed(why);
     }
-}
-
-/// The owner of a call's requests in the SIP stack. Its upper half is the slot's version, which is always odd. Other
-/// requests have even upper halves, and 0 means no owner.
-pub(crate) fn owner(slot: Slot) -> u64 {
-    slot.number()
-}
-
-pub(crate) fn slot_of(owner: u64) -> Option<Slot> {
-    let is_of_call = (owner >> 32) % 2 == 1;
-    is_of_call.then(|| Slot::of(owner))
 }
 
 impl Gateway {
