@@ -4,7 +4,6 @@ use tandem_dispatch::policy_tests::{attempt, run};
 use tandem_provisioning::Command;
 use tandem_wire::admin as wire;
 
-use super::what_if::without_new_ids;
 use super::{from_wire, to_wire};
 use crate::admin::changes_to_wire::policy_test;
 use crate::auth::Grant;
@@ -49,7 +48,7 @@ impl Api {
                 test: Some(policy_test(test)),
                 passed: failures.is_empty(),
                 failures,
-                actual: Some(without_new_ids(to_wire::routing(&routed), stored.catalog())),
+                actual: Some(to_wire::routing(&routed)),
                 cause,
             });
         }

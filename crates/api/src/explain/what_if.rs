@@ -3,8 +3,7 @@
 use std::cmp::Reverse;
 
 use tandem_dispatch::Routing;
-use tandem_model::{DispatchRuleId, Revision, TrunkId};
-use tandem_provisioning::Catalog;
+use tandem_model::Revision;
 use tandem_wire::admin as wire;
 use tandem_wire::well_known::Timestamp;
 
@@ -105,7 +104,7 @@ impl Api {
                 source: record.parties.source.to_string(),
                 changes,
                 before: Some(before),
-                after: Some(without_new_ids(after, catalog)),
+                after: Some(after),
             });
             if report.calls.len() >= 2 * limit {
                 keep_latest(&mut report.calls, limit);
@@ -113,21 +112,6 @@ impl Api {
         }
         report
     }
-}
-
-/// Clears the ids of objects that a draft creates: they are random, and the real change would give others.
-pub(super) fn without_new_ids(
-    mut routing: wire::CallRouting,
-    stored: &Catalog,
-) -> wire::CallRouting {
-    if TrunkId::try_new(&routing.trunk_id).is_ok_and(|id| stored.inbound_trunk(&id).is_none()) {
-        routing.trunk_id.clear();
-    }
-    if DispatchRuleId::try_new(&routing.rule_id).is_ok_and(|id| stored.dispatch_rule(&id).is_none())
-    {
-        routing.rule_id.clear();
-    }
-    routing
 }
 
 fn sort_key(time: Option<Timestamp>) -> Option<(i64, i32)> {

@@ -144,6 +144,13 @@ fn resolve(
         ),
         None => {
             let to = point(history, "to", &request.to)?;
+            if to == Revision::ZERO && request.to != "0" {
+                let text = format!(
+                    "{} is before the first revision: write a later time, or 0 to delete the objects",
+                    request.to
+                );
+                return Err(ApiError::invalid(text).with("field", "to"));
+            }
             (
                 history.revision(),
                 to,
@@ -157,8 +164,13 @@ fn resolve(
     }
     let found = history.changes(&filter, (from, to), ObjectKey::default())?;
     let changes = found.map(|found| found.map(|(_, change)| change));
+    let changes: Vec<_> = changes.collect::<Result<_, _>>()?;
+    if let Some(id) = filter.id.as_ref().filter(|_| changes.len() > 1) {
+        let text = format!("several objects have the id {id}: add the kind, such as trunk or rule");
+        return Err(ApiError::invalid(text).with("field", "kind"));
+    }
     let rollback = Rollback::Objects {
-        changes: changes.collect::<Result<_, _>>()?,
+        changes,
         force: request.force,
     };
     Ok((rollback, summary))

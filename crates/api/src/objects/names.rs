@@ -100,9 +100,21 @@ impl Names {
             return Ok(id);
         }
         // Not random, so that a plan shows the final id, and a repeated request creates nothing twice.
-        let hash = digest(&SHA256, format!("{} {name}", section.kind).as_bytes());
-        let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));
-        Ok([prefix, IdSuffix::from_random(bits).as_str()].concat())
+        let mut seed = format!("{} {name}", section.kind);
+        loop {
+            let hash = digest(&SHA256, seed.as_bytes());
+            let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));
+            let id = [prefix, IdSuffix::from_random(bits).as_str()].concat();
+            // A renamed object keeps the id of its former name.
+            if self
+                .kinds
+                .get(section.kind)
+                .is_none_or(|known| !known.ids.contains(&id))
+            {
+                return Ok(id);
+            }
+            seed = id;
+        }
     }
 
     fn named(&self, section: Section, field: &str, name: &str) -> Result<Option<String>, ApiError> {

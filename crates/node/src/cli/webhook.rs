@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::args::Common;
 use super::resource::WriteArgs;
-use super::table::{Column, items, plain, record};
+use super::table::{Column, items, record};
 use super::view::{View, warn_if_partial};
 use super::{Client, Fault, show};
 
@@ -147,13 +147,12 @@ pub(super) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), F
             events,
             write,
         } => {
-            let draft = json!({"objects": [{"webhook": {"url": receiver, "events": events}}]});
+            // Without an id, it would replace a receiver whose URL differs only in a token.
+            let id = tandem_model::WebhookId::from_random(rand::random());
+            let draft = json!({"objects": [{"webhook": {"id": id.as_str(), "url": receiver, "events": events}}]});
             let answer = write.client()?.admin("Apply", &json!({ "draft": draft }))?;
-            show(&write.common.output, &answer, out, |answer| {
-                match answer["changes"].get(0) {
-                    Some(change) => format!("saved {}\n", plain(&change["id"])),
-                    None => "this receiver exists already\n".to_owned(),
-                }
+            show(&write.common.output, &answer, out, |_| {
+                format!("saved {id}\n")
             })
         }
         WebhookCommand::Delete { id, write } => {

@@ -1,6 +1,7 @@
 //! Every client command, as a user types it.
 
 mod everyday;
+mod safeguards;
 
 use std::fs;
 use std::io::Read as _;

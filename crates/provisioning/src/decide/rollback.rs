@@ -2,9 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
+use tandem_model::{Fallback, PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
 use super::{follow, routing, stamps};
+use crate::validate::wait_policy;
 use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
 
 /// The most numbers that a refusal lists.
@@ -140,7 +141,11 @@ fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
         return Ok(());
     }
     for user in after.objects() {
-        if let Some(trunk) = used_trunks(&user).iter().find(|id| deleted.contains(*id)) {
+        if let Some(trunk) = used_trunks(&user)
+            .iter()
+            .chain(&fallback_trunk(&user))
+            .find(|id| deleted.contains(*id))
+        {
             let user = user.id();
             let text = format!(
                 "{user} uses trunk {trunk}, which would be deleted: force the rollback to delete it anyway"
@@ -159,6 +164,17 @@ fn used_trunks(object: &Object) -> &[TrunkId] {
         Object::CountryRoute(_) | Object::Webhook(_) => None,
     };
     terms.map_or(&[], |terms| terms.refer_trunk.as_slice())
+}
+
+/// The trunk over which a rule calls the fallback number of a waiting caller.
+fn fallback_trunk(object: &Object) -> Option<TrunkId> {
+    let Object::DispatchRule(rule) = object else {
+        return None;
+    };
+    match wait_policy(&rule.spec.attributes).ok()??.fallback? {
+        Fallback::Number(_, trunk) => Some(trunk),
+        Fallback::Agent(_) | Fallback::Room(_) => None,
+    }
 }
 
 fn conflict(other: &ObjectId, text: String) -> Refusal {

@@ -413,12 +413,10 @@ pub struct CallRouting {
     /// As in ExplainResponse.
     #[prost(string, tag = "1")]
     pub verdict: ::prost::alloc::string::String,
-    /// Empty for a trunk that a draft creates.
     #[prost(string, tag = "2")]
     pub trunk_id: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub trunk_name: ::prost::alloc::string::String,
-    /// Empty for a rule that a draft creates.
     #[prost(string, tag = "4")]
     pub rule_id: ::prost::alloc::string::String,
     #[prost(string, tag = "5")]

@@ -59,8 +59,14 @@ pub(in crate::cli) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<()
     let revision = revision_of(&answer);
     let is_pending = args.dry_run && !items(&answer["changes"]).is_empty();
     let outcome = if is_pending {
+        // An age such as 2h would mean another time in the next run.
+        let to = args
+            .to
+            .as_ref()
+            .map(|to| format!(", and use --to {to}"))
+            .unwrap_or_default();
         format!(
-            "Dry run. To make exactly these changes, replace --dry-run with --expect {revision}."
+            "Dry run. To make exactly these changes, replace --dry-run with --expect {revision}{to}."
         )
     } else if answer["applied"] == true {
         format!("Recorded as revision {revision}. `tandem rollback --undo {revision}` reverts it.")

@@ -75,12 +75,16 @@ impl Resource {
                 "there are two ids, {one} and {other}: remove one"
             ))),
             (None, [id, file]) => Ok((Some(id), Some(file))),
-            // A file may be named after its object, as in `ST_x.yaml`.
-            (None, [id]) if id.starts_with(self.id_prefix) && !id.contains('.') => {
-                Ok((Some(id), None))
-            }
+            (None, [id]) if self.is_id(id) => Ok((Some(id), None)),
             (id, arguments) => Ok((id.as_ref(), arguments.first())),
         }
+    }
+
+    /// A file may be named after its object, as in `ST_x.yaml`, and an id from `tandem apply` needs no prefix.
+    fn is_id(&self, argument: &str) -> bool {
+        let is_plain = argument != "-" && !argument.contains(['.', '/', '{']);
+        is_plain
+            && (argument.starts_with(self.id_prefix) || !std::path::Path::new(argument).exists())
     }
 
     fn update_from_file(&self, mut file: Document, is_patch: bool) -> Result<Value, Fault> {
