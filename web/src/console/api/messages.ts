@@ -175,7 +175,6 @@ export interface ClusterStatus {
   revision: Uint64;
   staleness_ms?: Uint64;
   members: Member[];
-  own?: Pick<Member, "region" | "roles">;
 }
 
 export interface TrunkHealth {

@@ -44,9 +44,8 @@ function recordNodeEvents(before: ClusterStatus, after: ClusterStatus) {
 async function loadStatus() {
   // Without headers, the request does not wait for a revision: a node that lags must still report its state.
   const status = await admin("ClusterStatus", {}, {headers: {}, timeoutMs: STATUS_TIMEOUT_MS});
-  // The membership of a single node has no region and no roles, but its configuration has.
-  const own = status.members.find(({node_id, region}) => node_id === status.node_id && !region);
-  if (own) Object.assign(own, status.own);
+  // A node outside a cluster reports no region.
+  for (const member of status.members) member.region ||= "no region";
   if (cluster.value) recordNodeEvents(cluster.value, status);
   cluster.value = status;
   noteApplied(status.revision);
