@@ -62,14 +62,9 @@ pub(crate) fn reason_of(error: &NotAgreed) -> ReasonCode {
 
 /// Allows the usual codecs and the listed ones, or only the listed ones, and sets the encryption.
 fn policy(media: &MediaConfig) -> Policy {
-    let is_listed = |codec: &Codec| {
-        media.codecs.iter().any(|choice| {
-            let rate_fits = choice.rate == 0 || choice.rate == codec.clock();
-            rate_fits && choice.name.eq_ignore_ascii_case(codec.name())
-        })
+    let is_taken = |codec: &Codec| {
+        media.allows_codec(codec.name(), codec.clock(), Codec::USUAL.contains(codec))
     };
-    let is_usual = |codec: &Codec| !media.only_listed_codecs && Codec::USUAL.contains(codec);
-    let is_taken = |codec: &Codec| is_usual(codec) || is_listed(codec);
     Policy {
         codecs: Codec::ALL.into_iter().filter(is_taken).collect(),
         encryption: match media.encryption.unwrap_or_default() {

@@ -195,6 +195,16 @@ pub struct MediaConfig {
 }
 
 impl MediaConfig {
+    /// Whether calls may use the codec with this `rtpmap` name and RTP clock in Hz. A usual codec need not be listed, unless
+    /// `only_listed_codecs` is set.
+    #[must_use]
+    pub fn allows_codec(&self, name: &str, clock: u32, is_usual: bool) -> bool {
+        let names_it = |choice: &CodecChoice| {
+            choice.name.eq_ignore_ascii_case(name) && [0, clock].contains(&choice.rate)
+        };
+        (is_usual && !self.only_listed_codecs) || self.codecs.iter().any(names_it)
+    }
+
     /// An object's media settings. The deprecated field sets the encryption when `own` does not.
     #[must_use]
     pub fn with_legacy(own: Option<&Self>, legacy: MediaEncryption) -> Self {

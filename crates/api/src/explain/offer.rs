@@ -1,5 +1,5 @@
 use tandem_control_plane::CallRecord;
-use tandem_model::{CodecChoice, MediaConfig, MediaEncryption, ReasonCode};
+use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::Codec;
 
 /// Static payload types that offers may list without `a=rtpmap` (RFC 3551 §6).
@@ -81,9 +81,5 @@ impl Offer {
 }
 
 pub(super) fn allows(media: &MediaConfig, codec: Codec) -> bool {
-    let names_it = |choice: &CodecChoice| {
-        Codec::by_name(&choice.name) == Some(codec) && [0, codec.clock()].contains(&choice.rate)
-    };
-    media.codecs.iter().any(names_it)
-        || (!media.only_listed_codecs && Codec::USUAL.contains(&codec))
+    media.allows_codec(codec.name(), codec.clock(), Codec::USUAL.contains(&codec))
 }

@@ -276,7 +276,7 @@ impl Default for CallLog {
 
 impl CallLog {
     /// Makes a log that keeps up to `ended` ended calls and, apart from them, up to `refused` refused calls. The oldest
-    /// are dropped first. Some 600 octets are allocated for each at once.
+    /// are dropped first. Each record takes about 600 octets.
     #[must_use]
     pub fn new(ended: usize, refused: usize) -> Self {
         Self {
