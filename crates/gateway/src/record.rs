@@ -97,8 +97,8 @@ pub(crate) fn note_offer(record: &mut CallRecord, media: &CallMedia, flow: Flow)
 /// How the keys of encrypted media were exchanged.
 pub(crate) fn media_encryption(stream: &AudioStream, flow: Flow) -> Option<KeyExchange> {
     stream.srtp.map(|_| match flow.transport {
-        Transport::Tls => KeyExchange::Sdes,
-        Transport::Udp | Transport::Tcp => KeyExchange::SdesInClear,
+        Transport::Tls | Transport::Wss => KeyExchange::Sdes,
+        Transport::Udp | Transport::Tcp | Transport::Ws => KeyExchange::SdesInClear,
     })
 }
 

@@ -24,7 +24,7 @@ pub(crate) enum Bound {
 pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, SocketAddr)> {
     let kind = match listener.transport {
         Transport::Udp => SockType::Datagram,
-        Transport::Tcp | Transport::Tls => SockType::Stream,
+        Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => SockType::Stream,
     };
     let socket = open(listener.address, kind)?;
     if listener.address.is_ipv6() {
@@ -46,13 +46,13 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
             }
             Ok((Bound::Udp(socket), address))
         }
-        Transport::Tcp | Transport::Tls => {
+        Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
             setsockopt(&socket, sockopt::ReuseAddr, &true)?;
             bind_to(&socket, listener.address)?;
             listen(&socket, Backlog::new(BACKLOG)?)?;
             let socket: TcpListener = socket.into();
             let address = socket.local_addr()?;
-            if listener.transport == Transport::Tcp {
+            if !listener.transport.is_secure() {
                 return Ok((Bound::Tcp(socket), address));
             }
             let tls = config.tls.clone();

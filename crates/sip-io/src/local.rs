@@ -84,6 +84,7 @@ impl Locals {
         let name = match transport {
             Transport::Udp | Transport::Tcp => PeerName::NONE,
             Transport::Tls => self.names.as_ref()?.number(name)?,
+            Transport::Ws | Transport::Wss => return None,
         };
         Some(Flow {
             advertised: self.advertised.at(local, peer.ip()),

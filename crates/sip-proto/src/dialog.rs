@@ -339,6 +339,7 @@ impl Dialog {
             Transport::Udp => self.flow.peer,
             // The source port of a connection is ephemeral: the peer does not listen there.
             Transport::Tcp | Transport::Tls => SocketAddr::new(self.flow.peer.ip(), port),
+            Transport::Ws | Transport::Wss => return self.flow,
         };
         Flow {
             peer: address.filter(is_reachable).unwrap_or(source),
@@ -374,6 +375,9 @@ pub(crate) fn contact_of(user: &str, flow: Flow, is_secure: bool, host: &HostNam
         Transport::Tcp => format!("<sip:{user}{at}{address};transport=tcp>"),
         Transport::Tls if is_secure => format!("<sips:{user}{at}{address}>"),
         Transport::Tls => format!("<sip:{user}{at}{address};transport=tls>"),
+        Transport::Wss if is_secure => format!("<sips:{user}{at}{address};transport=ws>"),
+        // RFC 7118 §5.2 has one parameter for both.
+        Transport::Ws | Transport::Wss => format!("<sip:{user}{at}{address};transport=ws>"),
     }
 }
 
@@ -387,7 +391,7 @@ fn is_secure(invite: &Message, flow: Flow) -> bool {
         Some(route) => named(NameAddr::parse(route)),
         None => invite.contact().is_some_and(named),
     };
-    flow.transport == Transport::Tls && (is_sips(invite.request_uri()) || last_hop())
+    flow.transport.is_secure() && (is_sips(invite.request_uri()) || last_hop())
 }
 
 pub(crate) fn is_sips(uri: &[u8]) -> bool {

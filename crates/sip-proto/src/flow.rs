@@ -11,6 +11,10 @@ pub enum Transport {
     Tcp,
     /// RFC 3261 §26.2.1.
     Tls,
+    /// WebSocket (RFC 7118).
+    Ws,
+    /// WebSocket over TLS (RFC 7118).
+    Wss,
 }
 
 impl Transport {
@@ -21,23 +25,27 @@ impl Transport {
             Self::Udp => "UDP",
             Self::Tcp => "TCP",
             Self::Tls => "TLS",
+            Self::Ws => "WS",
+            Self::Wss => "WSS",
         }
     }
 
     /// Parses the name in a Via or in a URI's `transport` parameter, ignoring case.
     #[must_use]
     pub fn of(name: &[u8]) -> Option<Self> {
-        [Self::Udp, Self::Tcp, Self::Tls]
+        [Self::Udp, Self::Tcp, Self::Tls, Self::Ws, Self::Wss]
             .into_iter()
             .find(|one| name.eq_ignore_ascii_case(one.as_str().as_bytes()))
     }
 
-    /// The default port (RFC 3261 §18.2.1).
+    /// The default port (RFC 3261 §18.2.1, RFC 7118 §5.5).
     #[must_use]
     pub fn default_port(self) -> u16 {
         match self {
             Self::Udp | Self::Tcp => 5060,
             Self::Tls => 5061,
+            Self::Ws => 80,
+            Self::Wss => 443,
         }
     }
 
@@ -45,8 +53,8 @@ impl Transport {
     pub(crate) fn service(self, domain: &str) -> String {
         match self {
             Self::Udp => format!("_sip._udp.{domain}"),
-            Self::Tcp => format!("_sip._tcp.{domain}"),
-            Self::Tls => format!("_sips._tcp.{domain}"),
+            Self::Tcp | Self::Ws => format!("_sip._tcp.{domain}"),
+            Self::Tls | Self::Wss => format!("_sips._tcp.{domain}"),
         }
     }
 
@@ -55,8 +63,20 @@ impl Transport {
     pub fn is_reliable(self) -> bool {
         match self {
             Self::Udp => false,
-            Self::Tcp | Self::Tls => true,
+            Self::Tcp | Self::Tls | Self::Ws | Self::Wss => true,
         }
+    }
+
+    /// Whether this is `Ws` or `Wss`. Such a peer accepts no connections, and is only reached over the one that it opened.
+    #[must_use]
+    pub fn is_websocket(self) -> bool {
+        matches!(self, Self::Ws | Self::Wss)
+    }
+
+    /// Whether the transport uses TLS.
+    #[must_use]
+    pub fn is_secure(self) -> bool {
+        matches!(self, Self::Tls | Self::Wss)
     }
 }
 

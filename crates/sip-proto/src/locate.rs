@@ -111,7 +111,9 @@ impl Destination {
         let transport = match uri.param(b"transport").flatten() {
             None => None,
             Some(name) => Some(
-                Transport::of(name).ok_or(HeaderError("the transport is not udp, tcp or tls"))?,
+                Transport::of(name)
+                    .filter(|transport| !transport.is_websocket())
+                    .ok_or(HeaderError("the transport is not udp, tcp or tls"))?,
             ),
         };
         let host = uri.ip().map_or_else(

@@ -70,7 +70,7 @@ impl Writer {
 
     fn packet(&mut self, packet: &Packet<'_>) {
         match packet.transport {
-            Transport::Udp | Transport::Tls => {
+            Transport::Udp | Transport::Tls | Transport::Ws | Transport::Wss => {
                 let octets = &packet.octets[..packet.octets.len().min(LONGEST_DATAGRAM)];
                 self.record(packet, UDP, &datagram(packet, octets));
             }

@@ -24,10 +24,12 @@ impl<T: TransactionUser> Shard<T> {
                 self.trace.sent(&transmit.bytes, transmit.flow);
                 self.datagrams.push(transmit);
             }
-            Transport::Tcp | Transport::Tls if self.sender.thread() == 0 => {
+            Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss
+                if self.sender.thread() == 0 =>
+            {
                 self.send_on_connection(&transmit)
             }
-            Transport::Tcp | Transport::Tls => {
+            Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
                 if let Err(unsent) = self.sender.threads.inboxes[0].post(transmit, Input::Transmit)
                 {
                     self.endpoint.handle_unreachable(

@@ -86,7 +86,7 @@ impl OutgoingRequest {
 
     /// Whether the request is for a `sips` URI and sent over TLS.
     pub(crate) fn is_secure(&self, flow: Flow) -> bool {
-        flow.transport == Transport::Tls && is_sips(&self.uri)
+        flow.transport.is_secure() && is_sips(&self.uri)
     }
 
     pub(super) fn octets(&self) -> usize {

@@ -69,14 +69,18 @@ impl Endpoint {
     pub(super) fn watch_client(&mut self, flow: Flow, id: u64) {
         match flow.transport {
             Transport::Udp => drop(self.by_peer.insert((flow.peer, id))),
-            Transport::Tcp | Transport::Tls => self.watch_connection(flow, id),
+            Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
+                self.watch_connection(flow, id)
+            }
         }
     }
 
     pub(super) fn forget_client(&mut self, flow: Flow, id: u64) {
         match flow.transport {
             Transport::Udp => drop(self.by_peer.remove(&(flow.peer, id))),
-            Transport::Tcp | Transport::Tls => self.forget_connection(flow, id),
+            Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
+                self.forget_connection(flow, id)
+            }
         }
     }
 }

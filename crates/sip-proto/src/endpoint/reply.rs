@@ -151,7 +151,8 @@ pub(crate) fn reply_port(request: &Message, flow: Flow) -> u16 {
         .is_some_and(|ip| is_private(ip) && ip.to_canonical() != source);
     match (flow.transport, via.rport()) {
         (Transport::Udp, Rport::Absent) if is_translated => flow.peer.port(),
-        (Transport::Udp, Rport::Requested | Rport::Value(_)) => flow.peer.port(),
+        (Transport::Udp, Rport::Requested | Rport::Value(_))
+        | (Transport::Ws | Transport::Wss, _) => flow.peer.port(),
         (Transport::Udp, Rport::Absent) | (Transport::Tcp | Transport::Tls, _) => {
             let port = via.port();
             port.unwrap_or_else(|| flow.transport.default_port())

@@ -52,7 +52,7 @@ impl Packet<'_> {
         put(&mut out, chunk::FAMILY, &[family])?;
         let protocol = match self.transport {
             Transport::Udp => PROTOCOL_UDP,
-            Transport::Tcp | Transport::Tls => PROTOCOL_TCP,
+            Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => PROTOCOL_TCP,
         };
         put(&mut out, chunk::PROTOCOL, &[protocol])?;
         let address = |out: &mut Vec<u8>, ip: IpAddr, v4: u16, v6: u16| match ip {

@@ -77,7 +77,7 @@ impl Simulation {
             callee: Callee::default(),
             flow: match transport {
                 Transport::Udp => udp(),
-                Transport::Tcp | Transport::Tls => tcp(7),
+                Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => tcp(7),
             },
             schedule,
         }
