@@ -20,6 +20,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
     (
         "core",
         &[
+            "limits",
             "provisioning",
             "dispatch",
             "sip-proto",
