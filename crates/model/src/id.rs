@@ -132,6 +132,11 @@ identifier!(
     "SDR_"
 );
 identifier!(
+    /// Identifies a SIP account.
+    AccountId,
+    "SA_"
+);
+identifier!(
     /// Identifies a webhook.
     WebhookId,
     "WH_"

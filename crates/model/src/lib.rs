@@ -3,6 +3,7 @@
 //! Values are valid by construction, so that no other crate checks them again. `tandem-provisioning` decides changes to
 //! trunks and rules; `tandem-dispatch` finds the rule for a call. Read [`InboundTrunk`] and [`DispatchRule`] first.
 
+mod account;
 mod address;
 mod call_status;
 mod id;
@@ -23,11 +24,12 @@ mod trunk;
 mod wait;
 mod webhook;
 
+pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use call_status::CallStatus;
 pub use id::{
-    CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId, ParticipantSid,
-    RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
+    AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
+    ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};

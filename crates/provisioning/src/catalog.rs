@@ -10,7 +10,7 @@ use tandem_model::{
 
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::numbers::{NumberIndex, contains_number};
-use crate::{Change, Envelope, Event};
+use crate::{Accounts, Change, Envelope, Event};
 
 /// All trunks, rules, country routes and webhooks at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
@@ -21,6 +21,7 @@ pub struct Catalog {
     dispatch_rules: OrdMap<DispatchRuleId, Arc<DispatchRule>>,
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
+    accounts: Accounts,
     webhook_key: Option<Arc<WebhookKey>>,
     policy_tests: Arc<[PolicyTest]>,
     trunk_claims: ClaimIndex<InboundTrunk>,
@@ -126,6 +127,12 @@ impl Catalog {
     #[must_use]
     pub fn webhook_key(&self) -> Option<&Arc<WebhookKey>> {
         self.webhook_key.as_ref()
+    }
+
+    /// The SIP accounts.
+    #[must_use]
+    pub fn accounts(&self) -> &Accounts {
+        &self.accounts
     }
 
     /// The tests that every change must pass.

@@ -1,0 +1,85 @@
+use std::net::IpAddr;
+use std::sync::LazyLock;
+
+use crate::{
+    AccountId, AllowedAddress, Attributes, MediaConfig, PhoneNumber, Region, Sealed, Stamps,
+    TrunkId,
+};
+
+/// The credentials and settings with which phones register, call and are called.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Account {
+    /// The id in the API.
+    pub id: AccountId,
+    /// When the account was created and last changed.
+    pub stamps: Stamps,
+    /// The settings that clients write.
+    pub spec: AccountSpec,
+}
+
+/// The settings of an account that clients write.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct AccountSpec {
+    /// The user of the address of record, and the digest username. Unique and case-sensitive (RFC 3261 §19.1.4); needs
+    /// no escapes in a URI.
+    pub user: Box<str>,
+    /// The digest password. Always set, once a command has been decided.
+    pub password: Option<Sealed>,
+    /// The display name; may be empty.
+    pub name: Box<str>,
+    /// The extension or phone number that reaches the account, and that its calls present. Unique.
+    pub number: Option<PhoneNumber>,
+    /// `None` if all options have their default, which keeps most accounts small. Read it with [`Self::options`].
+    pub options: Option<Box<AccountOptions>>,
+}
+
+/// The settings that most accounts leave at their default.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct AccountOptions {
+    /// The account cannot register, call or be called.
+    pub is_disabled: bool,
+    /// The participant's identity in rooms; empty derives it as for other calls.
+    pub identity: Box<str>,
+    /// Free text for programs.
+    pub metadata: Box<str>,
+    /// Added to the participant's attributes.
+    pub attributes: Attributes,
+    /// Source addresses that may register and call; empty accepts every source.
+    pub allowed_addresses: Vec<AllowedAddress>,
+    /// The only region whose gateways accept the account's requests; `None` allows every region.
+    pub region: Option<Region>,
+    /// The trunk for calls to numbers outside the cluster.
+    pub outbound_trunk: Option<TrunkId>,
+    /// Codecs, encryption and media timeout.
+    pub media: Option<Box<MediaConfig>>,
+}
+
+impl Account {
+    /// Whether the account may register and call from this address, at a gateway of this region. Credentials are not
+    /// checked.
+    #[must_use]
+    pub fn admits(&self, source: IpAddr, region: Option<&Region>) -> bool {
+        let options = self.spec.options();
+        let networks = &options.allowed_addresses;
+        !options.is_disabled
+            && (networks.is_empty() || networks.iter().any(|network| network.contains(source)))
+            && (options.region.is_none() || options.region.as_ref() == region)
+    }
+}
+
+impl AccountSpec {
+    /// The stored options, or the defaults.
+    #[must_use]
+    pub fn options(&self) -> &AccountOptions {
+        static DEFAULT: LazyLock<AccountOptions> = LazyLock::new(AccountOptions::default);
+        self.options.as_deref().unwrap_or(&DEFAULT)
+    }
+}
+
+impl AccountOptions {
+    /// The form that [`AccountSpec`] stores.
+    #[must_use]
+    pub fn boxed(self) -> Option<Box<Self>> {
+        (self != Self::default()).then(|| Box::new(self))
+    }
+}
