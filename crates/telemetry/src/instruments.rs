@@ -1,5 +1,6 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod phones;
 mod recordings;
 mod webhook;
 
@@ -10,6 +11,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
 
@@ -123,6 +125,7 @@ fn describe() {
     describe_log();
     describe_clients();
     webhook::describe();
+    phones::describe();
     recordings::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }

@@ -2462,6 +2462,410 @@ pub mod rooms_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A position in the changes of one process. The empty cursor, or that of another process, stands for the beginning.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneCursor {
+    #[prost(fixed64, tag = "1")]
+    pub process: u64,
+    #[prost(uint64, tag = "2")]
+    pub since: u64,
+    #[prost(uint64, tag = "3")]
+    pub until: u64,
+    #[prost(uint32, tag = "4")]
+    pub shard: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PhoneChanges {
+    #[prost(message, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<PhoneRecord>,
+    #[prost(message, optional, tag = "2")]
+    pub next: ::core::option::Option<PhoneCursor>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PhoneRecord {
+    #[prost(string, tag = "1")]
+    pub account_id: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "2")]
+    pub bindings: ::prost::alloc::vec::Vec<PhoneBinding>,
+    #[prost(message, repeated, tag = "3")]
+    pub dialogs: ::prost::alloc::vec::Vec<PhoneDialog>,
+    #[prost(message, optional, tag = "4")]
+    pub messages: ::core::option::Option<PhoneMessages>,
+    /// A revision of the catalog that has the account.
+    #[prost(uint64, tag = "5")]
+    pub revision: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneBinding {
+    #[prost(string, tag = "1")]
+    pub uri: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub path: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub instance: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub user_agent: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "5")]
+    pub reg_id: u32,
+    /// Thousandths.
+    #[prost(uint32, tag = "6")]
+    pub q: u32,
+    /// The gateway that holds the flow.
+    #[prost(uint64, tag = "7")]
+    pub node: u64,
+    /// As in Via.
+    #[prost(string, tag = "8")]
+    pub transport: ::prost::alloc::string::String,
+    /// The addresses of the flow, each with its port.
+    #[prost(string, tag = "9")]
+    pub peer: ::prost::alloc::string::String,
+    #[prost(string, tag = "10")]
+    pub local: ::prost::alloc::string::String,
+    #[prost(string, tag = "11")]
+    pub advertised: ::prost::alloc::string::String,
+    #[prost(fixed64, tag = "12")]
+    pub updated_at: u64,
+    /// Relative, because the clocks of nodes may differ.
+    #[prost(uint64, tag = "13")]
+    pub expires_in_ms: u64,
+    #[prost(bool, tag = "14")]
+    pub is_removed: bool,
+    #[prost(fixed64, tag = "15")]
+    pub call_id_hash: u64,
+    #[prost(uint32, tag = "16")]
+    pub cseq: u32,
+    /// The revision of the account that the phone has authenticated with, and a hash of its user and sealed password.
+    #[prost(uint64, tag = "17")]
+    pub revision: u64,
+    #[prost(fixed64, tag = "18")]
+    pub credentials_hash: u64,
+    /// Whether requests go to the source of the REGISTER instead of the port in its Contact.
+    #[prost(bool, tag = "19")]
+    pub uses_source: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneDialog {
+    #[prost(fixed64, tag = "1")]
+    pub id: u64,
+    /// The process that has the call.
+    #[prost(fixed64, tag = "2")]
+    pub process: u64,
+    #[prost(bool, tag = "3")]
+    pub is_initiator: bool,
+    /// As in RFC 4235: early, confirmed or terminated.
+    #[prost(string, tag = "4")]
+    pub state: ::prost::alloc::string::String,
+    #[prost(fixed64, tag = "5")]
+    pub updated_at: u64,
+    #[prost(uint64, tag = "6")]
+    pub expires_in_ms: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneMessages {
+    #[prost(uint32, tag = "1")]
+    pub new: u32,
+    #[prost(uint32, tag = "2")]
+    pub old: u32,
+    #[prost(uint32, tag = "3")]
+    pub new_urgent: u32,
+    #[prost(uint32, tag = "4")]
+    pub old_urgent: u32,
+    #[prost(fixed64, tag = "5")]
+    pub updated_at: u64,
+}
+/// Generated client implementations.
+pub mod phones_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct PhonesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl PhonesClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> PhonesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> PhonesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            PhonesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none.
+        pub async fn changes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PhoneCursor>,
+        ) -> std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Phones/Changes",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Phones", "Changes"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod phones_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with PhonesServer.
+    #[async_trait]
+    pub trait Phones: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns the records that have changed after the cursor. Waits up to half a second if there are none.
+        async fn changes(
+            &self,
+            request: tonic::Request<super::PhoneCursor>,
+        ) -> std::result::Result<tonic::Response<super::PhoneChanges>, tonic::Status>;
+    }
+    #[derive(Debug)]
+    pub struct PhonesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> PhonesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for PhonesServer<T>
+    where
+        T: Phones,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/tandem.internal.v1.Phones/Changes" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangesSvc<T: Phones>(pub Arc<T>);
+                    impl<T: Phones> tonic::server::UnaryService<super::PhoneCursor>
+                    for ChangesSvc<T> {
+                        type Response = super::PhoneChanges;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PhoneCursor>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Phones>::changes(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for PhonesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "tandem.internal.v1.Phones";
+    impl<T> tonic::server::NamedService for PhonesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PulseRequest {
     /// The requesting node.
