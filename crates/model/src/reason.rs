@@ -95,7 +95,7 @@ reasons! {
     Internal = "internal", "An internal error occurred in the gateway.", "Search the gateway's log for the call's id.";
     /// The node that runs the room cannot be reached.
     RoomLost = "room-lost", "The node that runs the room cannot be reached.", "Call again: the room starts again on another node.";
-    /// The call's node was killed or crashed. Only webhooks report this, after its restart.
+    /// The call's node was killed or crashed. No other process could continue the call.
     NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; SIGTERM lets calls finish.";
     /// The external LiveKit server cannot be reached.
     LiveKitUnreachable = "livekit-unreachable", "The LiveKit server, or its media port, cannot be reached.", "Check rooms.livekit.url, and that the gateway reaches the server's UDP ports; the gateway's log has the cause.";
@@ -193,6 +193,8 @@ reasons! {
     UnknownSound = "unknown-sound", "The gateway does not have the rule's sound, and played the built-in one.", "Add the sound to [sounds] in the configuration of every gateway.";
     /// The SIPREC recorder missed all or part of the call.
     SiprecFailed = "siprec-failed", "The SIPREC recorder missed all or part of the call.", "Search the gateway's log for the call's id, and check the recorder at siprec.uri.";
+    /// Another process has continued the call.
+    TakenOver = "taken-over", "The call's node failed, and another process continued the call by re-INVITE.", "Find out why the node's process ended or paused.";
 }
 
 impl fmt::Display for ReasonCode {

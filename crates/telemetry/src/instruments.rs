@@ -1,5 +1,6 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod failover;
 mod phones;
 mod recordings;
 mod webhook;
@@ -11,6 +12,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use failover::{failover_call, failover_copies, failover_protected};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
@@ -124,6 +126,7 @@ fn describe() {
     describe_trunks();
     describe_log();
     describe_clients();
+    failover::describe();
     webhook::describe();
     phones::describe();
     recordings::describe();

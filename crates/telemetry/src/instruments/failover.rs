@@ -1,0 +1,26 @@
+use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
+
+const TAKE_OVERS: &str = "tandem_failover_calls_total";
+const COPIES: &str = "tandem_failover_copies";
+const PROTECTED: &str = "tandem_failover_protected";
+
+pub(super) fn describe() {
+    describe_counter!(TAKE_OVERS, Unit::Count, "Take-overs of calls, by outcome");
+    describe_gauge!(COPIES, Unit::Count, "Copies of calls, by holder");
+    describe_gauge!(PROTECTED, "1 while calls are copied to this place");
+}
+
+/// Counts the outcome of a take-over: `resumed` or `failed` at the new node, `fenced` at the former one.
+pub fn failover_call(outcome: &'static str) {
+    counter!(TAKE_OVERS, "outcome" => outcome).increment(1);
+}
+
+/// Sets the number of copies that this node has as `owner` or as `standby` of the calls.
+pub fn failover_copies(holder: &'static str, count: usize) {
+    gauge!(COPIES, "holder" => holder).set(super::as_f64(count));
+}
+
+/// Sets whether this node's calls are copied to a place: `disk` or `standby`.
+pub fn failover_protected(place: &'static str, is_protected: bool) {
+    gauge!(PROTECTED, "place" => place).set(u8::from(is_protected));
+}
