@@ -8,6 +8,7 @@ mod address;
 mod call_status;
 mod id;
 mod number;
+mod numbering;
 mod pattern;
 mod place;
 mod policy_test;
@@ -21,6 +22,7 @@ mod secret;
 mod terms;
 mod text;
 mod trunk;
+mod usage_limits;
 mod wait;
 mod webhook;
 
@@ -32,6 +34,7 @@ pub use id::{
     ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
+pub use numbering::{AllowedDestinations, DialledNumber, InvalidDestination};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy_test::{Expectation, PolicyTest};
@@ -48,6 +51,7 @@ pub use trunk::{
     Auth, CallLimits, CodecChoice, HeaderRules, InboundTrunk, InboundTrunkSpec, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, SipTransport, Stamps,
 };
+pub use usage_limits::{Quota, UsageLimits};
 pub use wait::{Fallback, InvalidWait, WaitPolicy};
 pub use webhook::{
     InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,

@@ -224,7 +224,7 @@ fn parse_number(text: &str) -> Result<String, InvalidNumber> {
 }
 
 /// Converts a digit of any script to ASCII.
-fn digit(letter: char) -> Option<char> {
+pub(crate) fn digit(letter: char) -> Option<char> {
     let code = u32::from(letter);
     let zero = ZEROS
         .iter()
@@ -234,7 +234,7 @@ fn digit(letter: char) -> Option<char> {
 
 /// Separators that people write between digits: blanks, dashes, dots, slashes and brackets. A line break is not a
 /// separator.
-fn is_separator(letter: char) -> bool {
+pub(crate) fn is_separator(letter: char) -> bool {
     let is_dash = matches!(
         letter,
         '-' | '\u{2010}'
@@ -256,7 +256,7 @@ fn is_separator(letter: char) -> bool {
 }
 
 /// Characters without a glyph: direction marks, joiners, soft hyphens, byte order marks.
-fn is_invisible(letter: char) -> bool {
+pub(crate) fn is_invisible(letter: char) -> bool {
     matches!(
         letter,
         '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180b}'..='\u{180e}' | '\u{200b}'..='\u{200f}'

@@ -195,6 +195,20 @@ reasons! {
     SiprecFailed = "siprec-failed", "The SIPREC recorder missed all or part of the call.", "Search the gateway's log for the call's id, and check the recorder at siprec.uri.";
     /// Another process has continued the call.
     TakenOver = "taken-over", "The call's node failed, and another process continued the call by re-INVITE.", "Find out why the node's process ended or paused.";
+    /// The number is a premium-rate or satellite number.
+    PremiumDestination = "premium-destination", "The number is a premium-rate or satellite number.", "If the call is wanted, add its prefix to limits.allowed_destinations of the trunk. Write other numbers with + and their country code.";
+    /// The trunk, API key, token or account does not allow the destination.
+    DestinationNotAllowed = "destination-not-allowed", "The trunk, API key, token or account does not allow the destination.", "Add the country or prefix to its allowed destinations.";
+    /// The API key or token is limited to other trunks.
+    TrunkNotAllowed = "trunk-not-allowed", "The API key or token is limited to other trunks.", "Call over one of its trunks, without another host in the request.";
+    /// The trunk or API key has used up its calls for today.
+    CallsPerDay = "calls-per-day", "The trunk or API key has used up its calls for today.", "Check with tandem usage that the calls are yours; raise calls_per_day, or wait until 00:00 UTC.";
+    /// The trunk or API key has used up its minutes for today.
+    MinutesPerDay = "minutes-per-day", "The trunk or API key has used up its minutes for today.", "Check with tandem usage that the calls are yours; raise minutes_per_day, or wait until 00:00 UTC.";
+    /// The trunk or API key has reached its limit of concurrent calls.
+    CallsAtOnce = "calls-at-once", "The trunk or API key has reached its limit of concurrent calls.", "Wait until a call ends, or raise calls_at_once.";
+    /// The trunk or API key has reached its limit of new calls a second.
+    CallsPerSecond = "calls-per-second", "The trunk or API key has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second.";
 }
 
 impl fmt::Display for ReasonCode {

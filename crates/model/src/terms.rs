@@ -1,6 +1,8 @@
 use std::time::Duration;
 
-use crate::{AllowedAddress, CallerPattern, DispatchRule, HeaderRules, Registration, TrunkId};
+use crate::{
+    AllowedAddress, CallerPattern, DispatchRule, HeaderRules, Registration, TrunkId, UsageLimits,
+};
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -65,6 +67,8 @@ pub struct TrunkTerms {
     pub advertised_host: Box<str>,
     /// Digits in front of international numbers in place of `+`, such as `00`; empty means none.
     pub international_prefix: Box<str>,
+    /// Allowed destinations, and limits on the volume of calls.
+    pub limits: UsageLimits,
 }
 
 impl RuleTerms {

@@ -1,0 +1,10 @@
+//! The destinations of dialled numbers, and lists of allowed ones.
+
+mod allowed;
+mod dialled;
+mod plan;
+#[cfg(test)]
+mod tests;
+
+pub use allowed::{AllowedDestinations, InvalidDestination};
+pub use dialled::DialledNumber;

@@ -1,0 +1,140 @@
+//! Numbering plans, from libphonenumber's data.
+
+use crate::CountryCode;
+
+/// Sorted by calling code, as text.
+static PLANS: &[Plan] = include!("generated/plans.rs");
+
+/// Inmarsat, global mobile satellite systems, and international networks such as Thuraya (ITU-T E.164).
+const SATELLITE_CODES: [&str; 4] = ["870", "881", "882", "883"];
+/// The fewest digits of a satellite phone behind its calling code.
+const SATELLITE_DIGITS: usize = 8;
+
+/// A class of numbers whose calls cost far more than others.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Surcharge {
+    PremiumRate,
+    Satellite,
+}
+
+impl Surcharge {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::PremiumRate => "premium-rate",
+            Self::Satellite => "satellite",
+        }
+    }
+}
+
+/// The numbers behind one calling code.
+pub(super) struct Plan {
+    pub(super) code: &'static str,
+    /// Empty for a global service.
+    country: &'static str,
+    /// Countries that share the code, with their leading digits.
+    other_countries: &'static [(&'static str, &'static [&'static str])],
+    pub(super) national_prefix: &'static str,
+    /// Longest first.
+    pub(super) international_prefixes: &'static [&'static str],
+    lengths: Lengths,
+    premium: &'static [PremiumRange],
+}
+
+/// A set of lengths of national numbers, one bit for each.
+#[derive(Clone, Copy)]
+struct Lengths(u32);
+
+impl Lengths {
+    fn contains(self, length: usize) -> bool {
+        length < 32 && (self.0 >> length) & 1 == 1
+    }
+
+    fn shortest(self) -> usize {
+        self.0.trailing_zeros() as usize
+    }
+
+    fn longest(self) -> usize {
+        self.0.checked_ilog2().unwrap_or_default() as usize
+    }
+}
+
+struct PremiumRange {
+    prefix: &'static str,
+    lengths: Lengths,
+    /// Lengths of ordinary numbers with the same prefix. All other lengths count as premium-rate, because exchanges
+    /// ignore surplus digits.
+    ordinary: Lengths,
+}
+
+const fn range(prefix: &'static str, lengths: Lengths, ordinary: Lengths) -> PremiumRange {
+    PremiumRange {
+        prefix,
+        lengths,
+        ordinary,
+    }
+}
+
+impl Plan {
+    pub(super) fn of_country(country: CountryCode) -> Option<&'static Self> {
+        let wanted = country.as_str();
+        PLANS.iter().find(|plan| {
+            plan.country == wanted || plan.other_countries.iter().any(|one| one.0 == wanted)
+        })
+    }
+}
+
+/// Digits, read as a number of one plan.
+#[derive(Clone, Copy)]
+pub(super) struct Reading<'a> {
+    pub(super) plan: &'static Plan,
+    pub(super) national: &'a str,
+}
+
+impl<'a> Reading<'a> {
+    /// Reads digits that begin with a calling code; `None` if the code is not assigned.
+    pub(super) fn international(digits: &'a str) -> Option<Self> {
+        (1..=3).find_map(|length| {
+            let (code, national) = digits.split_at_checked(length)?;
+            let plan = &PLANS[PLANS.binary_search_by_key(&code, |plan| plan.code).ok()?];
+            Some(Self { plan, national })
+        })
+    }
+
+    /// Removes the national prefix, which many providers also accept behind a calling code.
+    pub(super) fn without_national_prefix(self) -> Option<Self> {
+        let national = self.national.strip_prefix(self.plan.national_prefix)?;
+        Some(Self { national, ..self })
+    }
+
+    pub(super) fn has_possible_length(self) -> bool {
+        self.plan.lengths.contains(self.national.len())
+    }
+
+    pub(super) fn is_too_long(self) -> bool {
+        self.national.len() > self.plan.lengths.longest()
+    }
+
+    /// The ISO 3166-1 code; empty for a global service.
+    pub(super) fn country(self) -> &'static str {
+        let mut others = self.plan.other_countries.iter();
+        let other = others.find(|one| one.1.iter().any(|area| self.national.starts_with(area)));
+        other.map_or(self.plan.country, |one| one.0)
+    }
+
+    /// The surcharge of the range that the digits begin with, and whether there are enough digits for a number.
+    pub(super) fn surcharge(self) -> Option<(Surcharge, bool)> {
+        let length = self.national.len();
+        if SATELLITE_CODES.contains(&self.plan.code) {
+            return Some((Surcharge::Satellite, length >= SATELLITE_DIGITS));
+        }
+        let range = self.plan.premium.iter().find(|range| {
+            self.national.starts_with(range.prefix) && !range.ordinary.contains(length)
+        })?;
+        Some((Surcharge::PremiumRate, length >= range.lengths.shortest()))
+    }
+
+    /// The digits of the E.164 number.
+    pub(super) fn digits(self) -> String {
+        [self.plan.code, self.national].concat()
+    }
+}
