@@ -349,6 +349,8 @@ impl Caller {
             sip_admin: self.sip.admin,
             sip_call: self.sip.call,
             sip_read: self.sip.read,
+            sip_trunks: Vec::new(),
+            sip_destinations: Vec::new(),
             room_create: self.video.room_create,
             room_list: self.video.room_list,
             room_record: self.video.room_record,

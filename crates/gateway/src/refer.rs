@@ -7,7 +7,7 @@ use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
 use tandem_control_plane::calls::{CallEvent, TransferStep};
 use tandem_control_plane::outbound::{
-    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, Sponsor,
 };
 use tandem_dispatch::hashed;
 use tandem_dispatch::placement::may_serve;
@@ -442,6 +442,7 @@ pub(crate) fn request_into_room(
     OutboundRequest {
         call,
         rule: None,
+        sponsor: Sponsor::default(),
         participant: participant(room, &dial.number, hides_number),
         dial,
         region: None,

@@ -9,7 +9,7 @@ use tandem_model::{
     AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
     DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption,
     OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration, RuleDirection, RuleKind, Sealed,
-    SealedPin, SipTransport, TrunkId, WebhookId, WebhookKey, WebhookSpec,
+    SealedPin, SipTransport, TrunkId, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::{Draft, Rollback};
@@ -185,6 +185,8 @@ pub struct TrunkTermsUpdate {
     pub advertised_host: Option<Box<str>>,
     /// Prefix of international numbers in place of `+`, such as `00`; empty means none.
     pub international_prefix: Option<Box<str>>,
+    /// Replaces the allowed destinations and all limits on the volume of calls.
+    pub limits: Option<UsageLimits>,
 }
 
 /// A partial change of a routing rule; `None` keeps the field.

@@ -139,6 +139,7 @@ pub(crate) fn change_terms(
         &mut terms.international_prefix,
         change.international_prefix.as_ref(),
     );
+    set(&mut terms.limits, change.limits.as_ref());
     terms.is_idle &= numbers.is_empty();
     *stored = terms.boxed();
 }

@@ -1,6 +1,7 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
 mod failover;
+mod limits;
 mod phones;
 mod recordings;
 mod webhook;
@@ -13,6 +14,7 @@ use metrics::{
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
 pub use failover::{failover_call, failover_copies, failover_protected};
+pub use limits::{api_limited, call_limited, connection_limited, new_destination};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
 pub use recordings::{recording_fault, recordings_active};
 pub use webhook::{WebhookOutcome, webhook_backlog, webhook_storage_failed, webhooks};
@@ -128,6 +130,7 @@ fn describe() {
     describe_clients();
     failover::describe();
     webhook::describe();
+    limits::describe();
     phones::describe();
     recordings::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
 use tandem_control_plane::outbound::{
-    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _,
+    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _, Sponsor,
 };
 use tandem_dispatch::hashed;
 use tandem_model::{
@@ -239,6 +239,7 @@ fn outbound_request(
     Ok(OutboundRequest {
         call: call_id(context),
         rule: None,
+        sponsor: Sponsor::default(),
         region: preferred_region(&request),
         limits: limits(context, &request)?,
         dial: Dial {

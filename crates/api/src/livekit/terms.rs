@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{Registration, TrunkId, TrunkTerms};
+use tandem_model::{AllowedDestinations, Quota, Registration, TrunkId, TrunkTerms, UsageLimits};
 use tandem_provisioning::{Command, TrunkTermsUpdate};
 use tandem_wire::livekit as wire;
 
@@ -38,6 +38,7 @@ macro_rules! own_fields {
                     refer_trunk: refer_trunk.map(refer_trunk_of).transpose()?,
                     advertised_host: self.advertised_host.as_deref().map(Into::into),
                     international_prefix: self.international_prefix.as_deref().map(Into::into),
+                    limits: self.limits.as_ref().map(limits_of).transpose()?,
                     ..TrunkTermsUpdate::default()
                 })
             }
@@ -78,6 +79,7 @@ pub(crate) fn own_terms(named: TrunkTermsUpdate) -> Option<Box<TrunkTerms>> {
         refer_trunk: named.refer_trunk.flatten(),
         advertised_host: named.advertised_host.unwrap_or_default(),
         international_prefix: named.international_prefix.unwrap_or_default(),
+        limits: named.limits.unwrap_or_default(),
         ..TrunkTerms::default()
     };
     terms.boxed()
@@ -100,6 +102,37 @@ fn registration_of(wanted: wire::SipRegistration) -> Result<Option<Registration>
         user: wanted.user.into(),
     };
     Ok(wanted.enabled.then_some(registration))
+}
+
+fn limits_of(wanted: &wire::SipUsageLimits) -> Result<UsageLimits, ApiError> {
+    let field = "limits.allowed_destinations";
+    let destinations = AllowedDestinations::try_new(&wanted.allowed_destinations)
+        .map_err(|error| ApiError::invalid(format!("{field}: {error}")).with("field", field))?;
+    let quota = Quota {
+        calls_per_day: wanted.calls_per_day,
+        minutes_per_day: wanted.minutes_per_day,
+        calls_at_once: wanted.calls_at_once,
+        calls_per_second: wanted.calls_per_second,
+    };
+    Ok(UsageLimits {
+        destinations,
+        quota,
+    })
+}
+
+/// Limits in a response; `None` if none is set.
+pub(crate) fn shown_limits(limits: &UsageLimits) -> Option<wire::SipUsageLimits> {
+    let UsageLimits {
+        destinations,
+        quota,
+    } = limits.if_set()?;
+    Some(wire::SipUsageLimits {
+        allowed_destinations: destinations.to_texts(),
+        calls_per_day: quota.calls_per_day,
+        minutes_per_day: quota.minutes_per_day,
+        calls_at_once: quota.calls_at_once,
+        calls_per_second: quota.calls_per_second,
+    })
 }
 
 /// A registration in a response.

@@ -19,7 +19,7 @@ use tandem_wire::livekit as wire;
 use tandem_wire::well_known::Timestamp as WireTimestamp;
 
 use super::duration::wire_duration;
-use super::terms::{refer_trunk, registration, shown_text};
+use super::terms::{refer_trunk, registration, shown_limits, shown_text};
 
 /// Converts objects, and opens the secrets that may be shown.
 pub(crate) struct Writer<'a> {
@@ -70,6 +70,7 @@ impl Writer<'_> {
             refer_trunk_id: refer_trunk(terms),
             advertised_host: shown_text(terms, |terms| &terms.advertised_host),
             international_prefix: shown_text(terms, |terms| &terms.international_prefix),
+            limits: terms.and_then(|terms| shown_limits(&terms.limits)),
         }
     }
 
@@ -107,6 +108,7 @@ impl Writer<'_> {
             refer_trunk_id: refer_trunk(terms),
             advertised_host: shown_text(terms, |terms| &terms.advertised_host),
             international_prefix: shown_text(terms, |terms| &terms.international_prefix),
+            limits: terms.and_then(|terms| shown_limits(&terms.limits)),
         }
     }
 

@@ -254,6 +254,8 @@ fn trunk_terms(terms: wire::TrunkTerms) -> Parsed<Box<TrunkTerms>> {
         },
         advertised_host: terms.advertised_host.into(),
         international_prefix: terms.international_prefix.into(),
+        limits: super::usage_limits::decode(&terms.limits.unwrap_or_default())
+            .map_err(|_| invalid("limits.allowed_destinations"))?,
     }))
 }
 

@@ -5,6 +5,7 @@ mod outline;
 mod policy_tests;
 pub(crate) mod raft;
 mod to_wire;
+mod usage_limits;
 
 use bytes::Bytes;
 use prost::Message;

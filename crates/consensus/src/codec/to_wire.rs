@@ -229,6 +229,7 @@ fn trunk_terms(terms: &TrunkTerms) -> wire::TrunkTerms {
             .unwrap_or_default(),
         advertised_host: terms.advertised_host.to_string(),
         international_prefix: terms.international_prefix.to_string(),
+        limits: terms.limits.if_set().map(super::usage_limits::encode),
     }
 }
 

@@ -200,6 +200,23 @@ pub struct TrunkTerms {
     /// Prefix of international numbers in place of +, such as 00. Empty for none.
     #[prost(string, tag = "68")]
     pub international_prefix: ::prost::alloc::string::String,
+    /// Absent if none is set.
+    #[prost(message, optional, tag = "72")]
+    pub limits: ::core::option::Option<UsageLimits>,
+}
+/// Allowed destinations, and limits on the volume of calls. 0 means no limit.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UsageLimits {
+    #[prost(string, repeated, tag = "1")]
+    pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint32, tag = "2")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "3")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "4")]
+    pub calls_at_once: u32,
+    #[prost(uint32, tag = "5")]
+    pub calls_per_second: u32,
 }
 /// Settings for registering with a provider, which then sends calls to this node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -2,13 +2,14 @@ use std::time::Duration;
 
 use tandem_consensus::decode_trunk;
 use tandem_model::{
-    CallId, DispatchRuleId, ParticipantSid, PhoneNumber, ReasonCode, Revision, RoomName, TrunkId,
+    AllowedDestinations, CallId, DispatchRuleId, ParticipantSid, PhoneNumber, Quota, ReasonCode,
+    Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
 
 use super::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    PlacedCall,
+    PlacedCall, Sponsor,
 };
 
 /// Reads a request from another node.
@@ -29,6 +30,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
     Ok(OutboundRequest {
         call: CallId::try_new(request.call_id).map_err(|_| "call_id")?,
         rule,
+        sponsor: sponsor(request.sponsor.unwrap_or_default()).ok_or("sponsor")?,
         dial: Dial {
             trunk_id,
             trunk: decode_trunk(request.trunk).map_err(|_| "trunk")?,
@@ -64,6 +66,22 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         // The sending node has checked the other gateways already.
         may_be_repeat: false,
         revision: Revision(request.revision),
+    })
+}
+
+fn sponsor(sponsor: wire::Sponsor) -> Option<Sponsor> {
+    Some(Sponsor {
+        key: sponsor.key.into(),
+        narrowed: AllowedDestinations::try_new(&sponsor.narrowed_destinations).ok()?,
+        limits: UsageLimits {
+            destinations: AllowedDestinations::try_new(&sponsor.allowed_destinations).ok()?,
+            quota: Quota {
+                calls_per_day: sponsor.calls_per_day,
+                minutes_per_day: sponsor.minutes_per_day,
+                calls_at_once: sponsor.calls_at_once,
+                calls_per_second: sponsor.calls_per_second,
+            },
+        },
     })
 }
 

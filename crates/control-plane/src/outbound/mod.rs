@@ -28,7 +28,7 @@ pub use place::{MAX_TRIES, PlaceError, PlacesCalls};
 pub use relocate::{MoveError, MoveRequest};
 pub use request::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    PlacedCall,
+    PlacedCall, Sponsor,
 };
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};

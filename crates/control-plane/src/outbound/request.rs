@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use tandem_model::{
-    Attributes, CallId, CountryCode, DispatchRuleId, OutboundTrunkSpec, ParticipantSid,
-    PhoneNumber, ReasonCode, Region, Revision, RoomName, TrunkId,
+    AllowedDestinations, Attributes, CallId, CountryCode, DispatchRuleId, OutboundTrunkSpec,
+    ParticipantSid, PhoneNumber, ReasonCode, Region, Revision, RoomName, TrunkId, UsageLimits,
 };
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
@@ -21,6 +21,8 @@ pub struct OutboundRequest {
     pub region: Option<Region>,
     /// Timeouts for ringing and for the whole call.
     pub limits: OutboundLimits,
+    /// The requester's limits, which apply in addition to the trunk's.
+    pub sponsor: Sponsor,
     /// Whether the requester waits for the answer.
     pub wait_until_answered: bool,
     /// Whether the call ends if its requester disconnects before the answer. False for a request with an idempotency
@@ -30,6 +32,17 @@ pub struct OutboundRequest {
     pub may_be_repeat: bool,
     /// The catalog revision that the request was made from.
     pub revision: Revision,
+}
+
+/// The API key or account that a call is placed for. The default adds no limit to those of the trunk.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Sponsor {
+    /// The API key; empty for a call that no client of the API requested.
+    pub key: Box<str>,
+    /// The limits of the key.
+    pub limits: UsageLimits,
+    /// The destinations of the token or account. They never allow more than trunk and key do.
+    pub narrowed: AllowedDestinations,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.

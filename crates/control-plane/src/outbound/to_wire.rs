@@ -3,7 +3,7 @@ use std::time::Duration;
 use tandem_consensus::{NodeId, encode_trunk};
 use tandem_wire::internal as wire;
 
-use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall};
+use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, Sponsor};
 
 pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceRequest {
     let OutboundRequest {
@@ -18,6 +18,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
     let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     wire::PlaceRequest {
         from,
+        sponsor: Some(sponsor(&request.sponsor)),
         call_id: request.call.to_string(),
         trunk_id: dial
             .trunk_id
@@ -51,6 +52,19 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
             .as_ref()
             .map(ToString::to_string)
             .unwrap_or_default(),
+    }
+}
+
+fn sponsor(sponsor: &Sponsor) -> wire::Sponsor {
+    let quota = sponsor.limits.quota;
+    wire::Sponsor {
+        key: sponsor.key.to_string(),
+        narrowed_destinations: sponsor.narrowed.to_texts(),
+        allowed_destinations: sponsor.limits.destinations.to_texts(),
+        calls_per_day: quota.calls_per_day,
+        minutes_per_day: quota.minutes_per_day,
+        calls_at_once: quota.calls_at_once,
+        calls_per_second: quota.calls_per_second,
     }
 }
 

@@ -9,8 +9,8 @@ use futures::future::BoxFuture;
 use tandem_control_plane::nodes::NodeFacts;
 use tandem_control_plane::outbound::{
     Begun, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
-    OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall, TransferError,
-    TransferRequest, Transferred,
+    OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall, Sponsor,
+    TransferError, TransferRequest, Transferred,
 };
 use tandem_control_plane::{
     CallPlaced, Channels, ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member,
@@ -310,6 +310,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
     OutboundRequest {
         call: CallId::try_new(id).expect("an id"),
         rule: DispatchRuleId::try_new("SDR_1").ok(),
+        sponsor: Sponsor::default(),
         dial: Dial {
             trunk_id: Some(TrunkId::try_new("ST_1").expect("an id")),
             trunk: OutboundTrunkSpec {

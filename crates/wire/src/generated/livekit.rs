@@ -2642,6 +2642,9 @@ pub struct SipInboundTrunkInfo {
     /// Tandem's own: the digits that begin an international number here, such as 00; they count as +. Empty is none.
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: replaces all limits. An update without it keeps them.
+    #[prost(message, optional, tag = "72")]
+    pub limits: ::core::option::Option<SipUsageLimits>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipInboundTrunkUpdate {
@@ -2671,6 +2674,9 @@ pub struct SipInboundTrunkUpdate {
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: replaces all limits. An update without it keeps them.
+    #[prost(message, optional, tag = "72")]
+    pub limits: ::core::option::Option<SipUsageLimits>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {
@@ -2735,6 +2741,25 @@ pub struct SipOutboundTrunkInfo {
     /// Tandem's own: the digits that begin an international number here, such as 00; they count as +. Empty is none.
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: replaces all limits. An update without it keeps them.
+    #[prost(message, optional, tag = "72")]
+    pub limits: ::core::option::Option<SipUsageLimits>,
+}
+/// Tandem's own: limits of a trunk or API key, for the whole cluster. 0 means no limit. A day begins at 00:00 UTC.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SipUsageLimits {
+    /// Countries ("DE"), prefixes ("+4930"), "extensions", "premium-rate", "satellite" or "*". Empty equals "*", which
+    /// allows all but premium-rate and satellite numbers.
+    #[prost(string, repeated, tag = "1")]
+    pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint32, tag = "2")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "3")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "4")]
+    pub calls_at_once: u32,
+    #[prost(uint32, tag = "5")]
+    pub calls_per_second: u32,
 }
 /// Tandem's own: registers the trunk, so that its provider sends calls here.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2785,6 +2810,9 @@ pub struct SipOutboundTrunkUpdate {
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: replaces all limits. An update without it keeps them.
+    #[prost(message, optional, tag = "72")]
+    pub limits: ::core::option::Option<SipUsageLimits>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateSipInboundTrunkRequest {

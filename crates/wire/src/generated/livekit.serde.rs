@@ -15002,6 +15002,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -15066,6 +15069,7 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -15117,6 +15121,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "advertisedHost",
             "international_prefix",
             "internationalPrefix",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15144,6 +15149,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15189,6 +15195,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15231,6 +15238,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -15377,6 +15385,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             international_prefix__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15406,6 +15420,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
+                    limits: limits__,
                 })
             }
         }
@@ -15420,6 +15435,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -15493,6 +15511,7 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -15525,6 +15544,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "advertisedHost",
             "international_prefix",
             "internationalPrefix",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15542,6 +15562,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15577,6 +15598,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15609,6 +15631,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -15689,6 +15712,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             international_prefix__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15708,6 +15737,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
+                    limits: limits__,
                 })
             }
         }
@@ -16389,6 +16419,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -16459,6 +16492,7 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -16507,6 +16541,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "advertisedHost",
             "international_prefix",
             "internationalPrefix",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16534,6 +16569,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16579,6 +16615,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16621,6 +16658,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -16767,6 +16805,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             international_prefix__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16796,6 +16840,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
+                    limits: limits__,
                 })
             }
         }
@@ -16810,6 +16855,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -16903,6 +16951,7 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -16938,6 +16987,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "advertisedHost",
             "international_prefix",
             "internationalPrefix",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16958,6 +17008,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16996,6 +17047,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17031,6 +17083,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Address => {
@@ -17129,6 +17182,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             international_prefix__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17151,6 +17210,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
+                    limits: limits__,
                 })
             }
         }
@@ -18776,6 +18836,182 @@ impl<'de> serde::Deserialize<'de> for SipUri {
             }
         }
         deserializer.deserialize_struct("livekit.SIPUri", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipUsageLimits {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SIPUsageLimits", len)?;
+        if true {
+            struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_per_day", &self.calls_per_day)?;
+        }
+        if true {
+            struct_ser.serialize_field("minutes_per_day", &self.minutes_per_day)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_at_once", &self.calls_at_once)?;
+        }
+        if true {
+            struct_ser.serialize_field("calls_per_second", &self.calls_per_second)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipUsageLimits {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "allowed_destinations",
+            "allowedDestinations",
+            "calls_per_day",
+            "callsPerDay",
+            "minutes_per_day",
+            "minutesPerDay",
+            "calls_at_once",
+            "callsAtOnce",
+            "calls_per_second",
+            "callsPerSecond",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AllowedDestinations,
+            CallsPerDay,
+            MinutesPerDay,
+            CallsAtOnce,
+            CallsPerSecond,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
+                            "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
+                            "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
+                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipUsageLimits;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SIPUsageLimits")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipUsageLimits, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut allowed_destinations__ = None;
+                let mut calls_per_day__ = None;
+                let mut minutes_per_day__ = None;
+                let mut calls_at_once__ = None;
+                let mut calls_per_second__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AllowedDestinations => {
+                            if allowed_destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedDestinations"));
+                            }
+                            allowed_destinations__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CallsPerDay => {
+                            if calls_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerDay"));
+                            }
+                            calls_per_day__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::MinutesPerDay => {
+                            if minutes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutesPerDay"));
+                            }
+                            minutes_per_day__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CallsAtOnce => {
+                            if calls_at_once__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                            }
+                            calls_at_once__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CallsPerSecond => {
+                            if calls_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerSecond"));
+                            }
+                            calls_per_second__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipUsageLimits {
+                    allowed_destinations: allowed_destinations__.unwrap_or_default(),
+                    calls_per_day: calls_per_day__.unwrap_or_default(),
+                    minutes_per_day: minutes_per_day__.unwrap_or_default(),
+                    calls_at_once: calls_at_once__.unwrap_or_default(),
+                    calls_per_second: calls_per_second__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SIPUsageLimits", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SegmentedFileOutput {

@@ -667,6 +667,34 @@ pub struct RollbackResponse {
     #[prost(bool, tag = "3")]
     pub applied: bool,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListUsageRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListUsageResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Usage>,
+}
+/// The counts of the whole cluster. A day begins at 00:00 UTC.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Usage {
+    /// "trunk" or "key".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The id of the trunk, or the API key.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub limits: ::core::option::Option<super::super::super::livekit::SipUsageLimits>,
+    #[prost(uint32, tag = "4")]
+    pub calls_today: u32,
+    #[prost(uint32, tag = "5")]
+    pub seconds_today: u32,
+    #[prost(uint32, tag = "6")]
+    pub calls_now: u32,
+    /// The destinations that a key has ever called, such as "DE".
+    #[prost(string, repeated, tag = "7")]
+    pub known_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListCallsRequest {
     /// "live", "ringing", "active", "ended" or "all".
@@ -1965,6 +1993,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListTrunkHealth"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists today's calls of the trunks and API keys that have limits.
+        pub async fn list_usage(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListUsageRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListUsageResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListUsage",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListUsage"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the agent workers and jobs of all nodes.
