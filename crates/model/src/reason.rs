@@ -94,6 +94,7 @@ reasons! {
     /// An error in this node.
     Internal = "internal", "An internal error occurred in the gateway.", "Search the gateway's log for the call's id.";
     /// The node that runs the room cannot be reached.
+    RoomMoved = "room-moved", "The caller lost contact with the node of its room, and entered the room again.", "Find the node that failed or paused: `tandem cluster status`.";
     RoomLost = "room-lost", "The node that runs the room cannot be reached.", "Call again: the room starts again on another node.";
     /// The call's node was killed or crashed. No other process could continue the call.
     NodeLost = "node-lost", "The node that carried the call stopped without ending it.", "Find out why the node's process ended; SIGTERM lets calls finish.";

@@ -1,32 +1,77 @@
-//! Polls the other nodes once a second. Their state decides where rooms open and which gateway places a call.
+//! Follows the other nodes. Their state decides where rooms run and which gateway places a call.
 
 use std::time::Duration;
 
 use tandem_control_plane::ControlPlane;
+use tandem_control_plane::nodes::{NodeState, PULSE_INTERVAL};
 use tandem_rooms::{Cluster, RoomNode};
-use tokio::time::interval;
+use tokio::sync::Notify;
+use tokio::time::sleep;
 
-/// How often each node is polled.
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often rooms are reported to their owner nodes while no node fails or returns.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A name that no room has.
 const NO_ROOM: &str = "";
 
-/// Polls the other nodes and updates the node list of the rooms, until aborted.
+/// Runs the failure detector and passes its verdicts to the rooms, until aborted.
 pub(crate) async fn poll_nodes(plane: ControlPlane, rooms: Cluster) {
-    let mut ticks = interval(POLL_INTERVAL);
+    let changed = Notify::new();
+    // Separate loops, because a report to a silent node must not delay the verdict on that node.
+    tokio::join!(
+        plane.detect_failures(),
+        update_room_nodes(&plane, &rooms, &changed),
+        report_rooms(&rooms, &changed),
+    );
+}
+
+async fn update_room_nodes(plane: &ControlPlane, rooms: &Cluster, changed: &Notify) {
+    let mut liveness = plane.nodes().watch_liveness();
     loop {
-        ticks.tick().await;
-        let members = plane.fetch_heartbeats().await.into_iter();
-        let with_rooms = members.filter(|(_, member, _)| member.roles.rooms);
-        let with_rooms = with_rooms.map(|(id, member, takes_work)| RoomNode {
+        let has_changed = tokio::select! {
+            Ok(()) = liveness.changed() => true,
+            () = sleep(PULSE_INTERVAL) => false,
+        };
+        rooms.set_nodes(room_nodes(plane));
+        if has_changed {
+            changed.notify_one();
+        }
+    }
+}
+
+fn room_nodes(plane: &ControlPlane) -> Vec<RoomNode> {
+    let liveness = plane.nodes().watch_liveness().borrow().clone();
+    let members = plane.status().members.into_iter();
+    let with_rooms = members.filter(|(_, status)| status.member.roles.rooms);
+    let nodes = with_rooms.map(|(id, status)| {
+        let is_reachable = liveness
+            .get(&id)
+            .is_none_or(|other| other.state == NodeState::Alive);
+        let is_draining = plane
+            .pulse_of(id)
+            .is_some_and(|(pulse, _)| pulse.is_draining);
+        RoomNode {
             id,
-            address: member.address,
-            // A draining node is alive for itself, as it still has its rooms.
-            is_alive: takes_work || id == plane.node_id(),
-        });
-        rooms.set_nodes(with_rooms.collect());
-        // This also keeps the connections between nodes open, so that no caller waits for one.
-        let (_, ()) = tokio::join!(rooms.list_rooms(&[NO_ROOM]), rooms.report_rooms());
+            address: status.member.address,
+            is_alive: is_reachable && !is_draining,
+        }
+    });
+    nodes.collect()
+}
+
+async fn report_rooms(rooms: &Cluster, changed: &Notify) {
+    loop {
+        // The list keeps the connections between nodes open, so that no caller waits for one.
+        let round = async {
+            tokio::join!(
+                rooms.list_rooms(&[NO_ROOM]),
+                rooms.report_rooms(),
+                sleep(REPORT_INTERVAL)
+            )
+        };
+        tokio::select! {
+            _ = round => {}
+            () = changed.notified() => {}
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod disk;
 mod failover;
 mod limits;
 mod phones;
@@ -13,6 +14,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
 pub use limits::{api_limited, call_limited, connection_limited, new_destination};
 pub use phones::{phone_bindings, phone_registration, phone_subscriptions};
@@ -132,6 +134,7 @@ fn describe() {
     webhook::describe();
     limits::describe();
     phones::describe();
+    disk::describe();
     recordings::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }

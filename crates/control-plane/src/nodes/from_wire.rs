@@ -4,7 +4,7 @@ use tandem_dispatch::placement::Load;
 use tandem_model::{CountryCode, Region, Revision};
 use tandem_wire::internal as wire;
 
-use super::{NodeFacts, Pulse};
+use super::{DiskUsage, Incarnation, NodeFacts, Pulse};
 
 /// Reads a heartbeat; `None` if a country is invalid, because ignoring it could lift a restriction.
 pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
@@ -28,5 +28,11 @@ pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         revision: Revision(pulse.revision),
         staleness: pulse.staleness_ms.map(Duration::from_millis),
         version: pulse.version.clone(),
+        incarnation: Incarnation(pulse.incarnation),
+        uptime: (pulse.incarnation != 0).then_some(Duration::from_secs(pulse.uptime_s)),
+        disk: (pulse.disk_total_bytes > 0).then_some(DiskUsage {
+            free_bytes: pulse.disk_free_bytes,
+            total_bytes: pulse.disk_total_bytes,
+        }),
     })
 }

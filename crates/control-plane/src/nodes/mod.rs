@@ -1,30 +1,29 @@
-//! The state of the cluster's nodes, from heartbeats once a second.
+//! The state of the cluster's nodes, from their heartbeats.
 
+mod detector;
 mod from_wire;
+mod liveness;
 mod service;
 mod to_wire;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use futures::future::join_all;
 use tandem_consensus::{Member, NodeId};
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
 use tandem_model::{CountryCode, Region, Revision};
-use tandem_wire::internal as wire;
-use tandem_wire::internal::nodes_client::NodesClient;
-use tokio::time::timeout;
+use tokio::sync::watch;
 
 use crate::ControlPlane;
 
+pub use detector::PULSE_INTERVAL;
+pub use liveness::{Incarnation, Liveness, NodeState};
 pub use service::NodesService;
 
 /// The time after a node's last heartbeat until the node gets no more calls.
 pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);
-/// The timeout for a node's heartbeat.
-const PULSE_TIMEOUT: Duration = Duration::from_millis(700);
 
 /// The configuration of a node, as other nodes see it.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -56,6 +55,19 @@ pub struct Pulse {
     pub staleness: Option<Duration>,
     /// The release that the node runs; empty if that release does not report it.
     pub version: String,
+    pub incarnation: Incarnation,
+    /// The time since the start of the process; `None` from earlier releases.
+    pub uptime: Option<Duration>,
+    /// `None` from earlier releases, and before the first measurement.
+    pub disk: Option<DiskUsage>,
+}
+
+/// The file system of a node's data directory.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DiskUsage {
+    /// Without the space that is reserved for root.
+    pub free_bytes: u64,
+    pub total_bytes: u64,
 }
 
 /// The state of this node and of the other members. Clones share the state.
@@ -72,6 +84,23 @@ struct Inner {
     is_draining: AtomicBool,
     /// The last heartbeat of each other member.
     heartbeats: Mutex<HashMap<NodeId, LastHeartbeat>>,
+    liveness: watch::Sender<BTreeMap<NodeId, Liveness>>,
+    process: Process,
+    disk: Mutex<Option<DiskUsage>>,
+}
+
+struct Process {
+    incarnation: Incarnation,
+    started_at: Instant,
+}
+
+impl Default for Process {
+    fn default() -> Self {
+        Self {
+            incarnation: Incarnation(rand::random::<u64>().max(1)),
+            started_at: Instant::now(),
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -101,6 +130,24 @@ impl Nodes {
         self.inner.cpu_permille.store(permille, Ordering::Relaxed);
     }
 
+    /// Sets the disk usage that this node reports.
+    pub fn set_disk(&self, disk: DiskUsage) {
+        *lock(&self.inner.disk) = Some(disk);
+    }
+
+    /// Identifies this run of the process.
+    #[must_use]
+    pub fn incarnation(&self) -> Incarnation {
+        self.inner.process.incarnation
+    }
+
+    /// Watches the verdicts of [`ControlPlane::detect_failures`] on the other members. A new member has none for up to
+    /// a second.
+    #[must_use]
+    pub fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
+        self.inner.liveness.subscribe()
+    }
+
     /// Stores a member's heartbeat.
     fn store_heartbeat(&self, node: NodeId, pulse: Pulse, at: Instant) {
         lock(&self.inner.heartbeats).insert(node, LastHeartbeat { pulse, at });
@@ -109,6 +156,9 @@ impl Nodes {
     /// Drops the heartbeats of nodes that are no members any more.
     fn retain_members(&self, is_member: impl Fn(NodeId) -> bool) {
         lock(&self.inner.heartbeats).retain(|node, _| is_member(*node));
+        self.inner
+            .liveness
+            .send_modify(|members| members.retain(|node, _| is_member(*node)));
     }
 
     fn last_heartbeat(&self, node: NodeId) -> Option<LastHeartbeat> {
@@ -135,6 +185,9 @@ impl ControlPlane {
             is_draining: own.is_draining.load(Ordering::Relaxed),
             revision: self.revision(),
             staleness: self.staleness(),
+            incarnation: own.process.incarnation,
+            uptime: Some(own.process.started_at.elapsed()),
+            disk: *lock(&own.disk),
         }
     }
 
@@ -184,40 +237,6 @@ impl ControlPlane {
             countries: pulse.facts.countries,
         })
     }
-
-    /// Fetches the heartbeats of all other members; to be called once a second. Returns each member, and whether it
-    /// answered and is not shutting down.
-    pub async fn fetch_heartbeats(&self) -> Vec<(NodeId, Member, bool)> {
-        let members = self.status().members;
-        self.nodes()
-            .retain_members(|node| members.contains_key(&node));
-        let asked = members.into_iter().map(|(id, status)| async move {
-            let takes_work = if id == self.node_id() {
-                !self.pulse().is_draining
-            } else {
-                self.fetch_heartbeat(id, &status.member.address).await
-            };
-            (id, status.member, takes_work)
-        });
-        join_all(asked).await
-    }
-
-    async fn fetch_heartbeat(&self, node: NodeId, address: &str) -> bool {
-        let asked = async {
-            let channel = self.channel(address).ok()?;
-            let request = self.to_node(wire::PulseRequest {
-                from: self.node_id(),
-            });
-            let answer = NodesClient::new(channel).pulse(request).await;
-            from_wire::pulse(&answer.ok()?.into_inner())
-        };
-        let Ok(Some(pulse)) = timeout(PULSE_TIMEOUT, asked).await else {
-            return false;
-        };
-        let takes_work = !pulse.is_draining;
-        self.nodes().store_heartbeat(node, pulse, Instant::now());
-        takes_work
-    }
 }
 
 impl Pulse {
@@ -258,6 +277,9 @@ mod tests {
             is_draining: false,
             revision: Revision(1),
             staleness: None,
+            incarnation: Incarnation(1),
+            uptime: None,
+            disk: None,
         }
     }
 

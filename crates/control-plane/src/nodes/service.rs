@@ -1,10 +1,11 @@
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{Nodes, NodesServer};
 use tonic::{Request, Response, Status};
 
-use super::to_wire;
+use super::{HEARTBEAT_EXPIRY, to_wire};
 use crate::ControlPlane;
 use crate::control_plane::Inner;
 
@@ -27,8 +28,10 @@ impl ControlPlane {
 impl Nodes for NodesService {
     async fn pulse(
         &self,
-        _: Request<wire::PulseRequest>,
+        request: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
+        let hold = Duration::from_millis(request.get_ref().hold_ms.into());
+        tokio::time::sleep(hold.min(HEARTBEAT_EXPIRY)).await;
         let plane = ControlPlane::upgrade(&self.plane);
         let plane = plane.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
         Ok(Response::new(to_wire::pulse(&plane.pulse())))

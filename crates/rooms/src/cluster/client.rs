@@ -455,6 +455,7 @@ impl JoinTask {
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Removed(_)
+                | Notice::Checkpoint(_)
                 | Notice::Key(_),
             )
             | None => Err(Status::internal("the first message is not an answer")),

@@ -85,6 +85,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
         Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) | Notice::Key(_) => None,
+        Notice::Checkpoint(_) => None,
     }
 }
 

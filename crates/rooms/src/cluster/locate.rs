@@ -139,6 +139,7 @@ impl Cluster {
             let held = wire::HeldRequest {
                 from: local.id,
                 rooms,
+                created_unix_nanos: Vec::new(),
             };
             let request = local.request(node.id, held);
             reports.spawn(async move {

@@ -258,6 +258,15 @@ impl wire::rooms_server::Rooms for Service {
         Ok(Response::new(ReceiverStream::new(stream)))
     }
 
+    async fn leave(
+        &self,
+        request: Request<wire::LeaveRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        self.rooms
+            .leave(&self.participant(request.get_ref().session)?);
+        Ok(Response::new(wire::Done {}))
+    }
+
     async fn set_attributes(
         &self,
         request: Request<wire::SetAttributesRequest>,
@@ -313,14 +322,14 @@ impl wire::rooms_server::Rooms for Service {
     async fn held(
         &self,
         request: Request<wire::HeldRequest>,
-    ) -> Result<Response<wire::Done>, Status> {
+    ) -> Result<Response<wire::HeldReply>, Status> {
         let request = request.into_inner();
         let now = std::time::Instant::now();
         for room in &request.rooms {
             self.local
                 .remember_host(from_wire::name(room)?, request.from, now);
         }
-        Ok(Response::new(wire::Done {}))
+        Ok(Response::new(wire::HeldReply::default()))
     }
 
     async fn create_room(

@@ -56,6 +56,8 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         attributes: attribute_map(&join.attributes),
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
+        sends_leave: false,
+        former: None,
     }
 }
 

@@ -1337,6 +1337,23 @@ pub struct NodeLoad {
     /// The release that the node runs. Empty if that release does not report it.
     #[prost(string, tag = "8")]
     pub version: ::prost::alloc::string::String,
+    /// Seconds since the start of the process. This field and the later ones are absent if the node does not report them.
+    #[prost(uint64, optional, tag = "9")]
+    pub uptime_s: ::core::option::Option<u64>,
+    /// The file system of storage.dir.
+    #[prost(uint64, optional, tag = "10")]
+    pub disk_free_bytes: ::core::option::Option<u64>,
+    #[prost(uint64, optional, tag = "11")]
+    pub disk_total_bytes: ::core::option::Option<u64>,
+    /// Grows with each new kind of stored setting. A setting can be used once every member has reached its level.
+    #[prost(uint32, optional, tag = "12")]
+    pub schema_level: ::core::option::Option<u32>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DrainRequest {
+    /// 0 for the node that receives the request.
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTrunkHealthRequest {
@@ -2417,6 +2434,56 @@ pub mod admin_client {
                 .insert(
                     GrpcMethod::new("tandem.admin.v1.Admin", "ClusterTransferLeader"),
                 );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue.
+        pub async fn drain(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DrainRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClusterStatusResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/Drain",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Drain"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lets a drained node take calls and rooms again.
+        pub async fn undrain(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DrainRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClusterStatusResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/Undrain",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Undrain"));
             self.inner.unary(req, path, codec).await
         }
     }

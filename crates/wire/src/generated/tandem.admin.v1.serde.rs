@@ -4777,6 +4777,106 @@ impl<'de> serde::Deserialize<'de> for Draft {
         deserializer.deserialize_struct("tandem.admin.v1.Draft", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for DrainRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DrainRequest", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for DrainRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "node_id",
+            "nodeId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            NodeId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = DrainRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.DrainRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<DrainRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut node_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(DrainRequest {
+                    node_id: node_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.DrainRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ExplainPlacementRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9552,6 +9652,18 @@ impl serde::Serialize for NodeLoad {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NodeLoad", len)?;
         if true {
             struct_ser.serialize_field("state", &self.state)?;
@@ -9583,6 +9695,24 @@ impl serde::Serialize for NodeLoad {
         if true {
             struct_ser.serialize_field("version", &self.version)?;
         }
+        if let Some(v) = self.uptime_s.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("uptime_s", ToString::to_string(&v).as_str())?;
+        }
+        if let Some(v) = self.disk_free_bytes.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("disk_free_bytes", ToString::to_string(&v).as_str())?;
+        }
+        if let Some(v) = self.disk_total_bytes.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("disk_total_bytes", ToString::to_string(&v).as_str())?;
+        }
+        if let Some(v) = self.schema_level.as_ref() {
+            struct_ser.serialize_field("schema_level", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -9605,6 +9735,14 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             "staleness_ms",
             "stalenessMs",
             "version",
+            "uptime_s",
+            "uptimeS",
+            "disk_free_bytes",
+            "diskFreeBytes",
+            "disk_total_bytes",
+            "diskTotalBytes",
+            "schema_level",
+            "schemaLevel",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -9617,6 +9755,10 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             Revision,
             StalenessMs,
             Version,
+            UptimeS,
+            DiskFreeBytes,
+            DiskTotalBytes,
+            SchemaLevel,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -9647,6 +9789,10 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                             "revision" => Ok(GeneratedField::Revision),
                             "stalenessMs" | "staleness_ms" => Ok(GeneratedField::StalenessMs),
                             "version" => Ok(GeneratedField::Version),
+                            "uptimeS" | "uptime_s" => Ok(GeneratedField::UptimeS),
+                            "diskFreeBytes" | "disk_free_bytes" => Ok(GeneratedField::DiskFreeBytes),
+                            "diskTotalBytes" | "disk_total_bytes" => Ok(GeneratedField::DiskTotalBytes),
+                            "schemaLevel" | "schema_level" => Ok(GeneratedField::SchemaLevel),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -9674,6 +9820,10 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                 let mut revision__ = None;
                 let mut staleness_ms__ = None;
                 let mut version__ = None;
+                let mut uptime_s__ = None;
+                let mut disk_free_bytes__ = None;
+                let mut disk_total_bytes__ = None;
+                let mut schema_level__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::State => {
@@ -9736,6 +9886,38 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                             }
                             version__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::UptimeS => {
+                            if uptime_s__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("uptimeS"));
+                            }
+                            uptime_s__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::DiskFreeBytes => {
+                            if disk_free_bytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("diskFreeBytes"));
+                            }
+                            disk_free_bytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::DiskTotalBytes => {
+                            if disk_total_bytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("diskTotalBytes"));
+                            }
+                            disk_total_bytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::SchemaLevel => {
+                            if schema_level__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("schemaLevel"));
+                            }
+                            schema_level__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -9750,6 +9932,10 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                     revision: revision__.unwrap_or_default(),
                     staleness_ms: staleness_ms__,
                     version: version__.unwrap_or_default(),
+                    uptime_s: uptime_s__,
+                    disk_free_bytes: disk_free_bytes__,
+                    disk_total_bytes: disk_total_bytes__,
+                    schema_level: schema_level__,
                 })
             }
         }

@@ -1208,6 +1208,25 @@ pub struct EnterRequest {
     /// Whether to suppress noise in the caller's audio.
     #[prost(bool, tag = "12")]
     pub suppresses_noise: bool,
+    /// Whether the requesting node calls Leave. If the stream ends without that, the participant waits for a gateway.
+    #[prost(bool, tag = "13")]
+    pub sends_leave: bool,
+    /// The participant that the caller was before it lost its room.
+    #[prost(message, optional, tag = "14")]
+    pub former: ::core::option::Option<ParticipantFacts>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveRequest {
+    #[prost(fixed64, tag = "1")]
+    pub session: u64,
+}
+/// The state that a caller takes to the next node of its room.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Checkpoint {
+    #[prost(message, optional, tag = "1")]
+    pub participant: ::core::option::Option<ParticipantFacts>,
+    #[prost(message, optional, tag = "2")]
+    pub settings: ::core::option::Option<RoomSettings>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomSettings {
@@ -1242,14 +1261,14 @@ pub struct AgentSettings {
         ::prost::alloc::string::String,
     >,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
 pub mod room_notice {
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Notice {
         #[prost(message, tag = "1")]
         Entered(super::Entered),
@@ -1275,6 +1294,9 @@ pub mod room_notice {
         /// The call is answered, and a recorder is in its room.
         #[prost(message, tag = "9")]
         Recorded(super::Done),
+        /// Sent after the answer, and after each change.
+        #[prost(message, tag = "10")]
+        Checkpoint(super::Checkpoint),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1356,6 +1378,15 @@ pub struct HeldRequest {
     pub from: u64,
     #[prost(string, repeated, tag = "2")]
     pub rooms: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For each of `rooms`. Empty from nodes with an earlier release.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub created_unix_nanos: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HeldReply {
+    /// The rooms of which the answering node has an older instance. Their participants must move there.
+    #[prost(string, repeated, tag = "1")]
+    pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateRoomRequest {
@@ -1572,7 +1603,7 @@ pub mod rooms_client {
             self
         }
         /// Joins a caller to a room; the requesting node relays the caller's audio. The first message is the answer. The
-        /// caller stays in the room until either side ends the stream.
+        /// caller stays in the room until either side ends the stream, but see `sends_leave`.
         pub async fn enter(
             &mut self,
             request: impl tonic::IntoRequest<super::EnterRequest>,
@@ -1596,6 +1627,28 @@ pub mod rooms_client {
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Enter"));
             self.inner.server_streaming(req, path, codec).await
+        }
+        /// Removes a caller whose call has ended.
+        pub async fn leave(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/Leave",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Leave"));
+            self.inner.unary(req, path, codec).await
         }
         /// Merges attributes into those of a participant. An empty value deletes the key.
         pub async fn set_attributes(
@@ -1689,7 +1742,7 @@ pub mod rooms_client {
         pub async fn held(
             &mut self,
             request: impl tonic::IntoRequest<super::HeldRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+        ) -> std::result::Result<tonic::Response<super::HeldReply>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -1840,11 +1893,16 @@ pub mod rooms_server {
             + std::marker::Send
             + 'static;
         /// Joins a caller to a room; the requesting node relays the caller's audio. The first message is the answer. The
-        /// caller stays in the room until either side ends the stream.
+        /// caller stays in the room until either side ends the stream, but see `sends_leave`.
         async fn enter(
             &self,
             request: tonic::Request<super::EnterRequest>,
         ) -> std::result::Result<tonic::Response<Self::EnterStream>, tonic::Status>;
+        /// Removes a caller whose call has ended.
+        async fn leave(
+            &self,
+            request: tonic::Request<super::LeaveRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
         /// Merges attributes into those of a participant. An empty value deletes the key.
         async fn set_attributes(
             &self,
@@ -1869,7 +1927,7 @@ pub mod rooms_server {
         async fn held(
             &self,
             request: tonic::Request<super::HeldRequest>,
-        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        ) -> std::result::Result<tonic::Response<super::HeldReply>, tonic::Status>;
         /// Requests of clients, for the node that has the room. Other nodes answer NOT_FOUND.
         async fn create_room(
             &self,
@@ -2010,6 +2068,49 @@ pub mod rooms_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/Leave" => {
+                    #[allow(non_camel_case_types)]
+                    struct LeaveSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::LeaveRequest>
+                    for LeaveSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::LeaveRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::leave(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LeaveSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -2195,7 +2296,7 @@ pub mod rooms_server {
                     struct HeldSvc<T: Rooms>(pub Arc<T>);
                     impl<T: Rooms> tonic::server::UnaryService<super::HeldRequest>
                     for HeldSvc<T> {
-                        type Response = super::Done;
+                        type Response = super::HeldReply;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
@@ -3896,6 +3997,9 @@ pub struct PulseRequest {
     /// The requesting node.
     #[prost(uint64, tag = "1")]
     pub from: u64,
+    /// Milliseconds to wait before the answer. The requester notices the end of this process by the broken request.
+    #[prost(uint32, tag = "2")]
+    pub hold_ms: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PulseReply {
@@ -3926,6 +4030,19 @@ pub struct PulseReply {
     /// The release that the node runs.
     #[prost(string, tag = "11")]
     pub version: ::prost::alloc::string::String,
+    /// Random for each start of the process. This field and the later ones are 0 from earlier releases.
+    #[prost(fixed64, tag = "12")]
+    pub incarnation: u64,
+    /// The number of fields of tandem.events.v1 that the node can read.
+    #[prost(uint32, tag = "13")]
+    pub schema_level: u32,
+    #[prost(uint64, tag = "14")]
+    pub uptime_s: u64,
+    /// The file system of the data directory.
+    #[prost(uint64, tag = "15")]
+    pub disk_free_bytes: u64,
+    #[prost(uint64, tag = "16")]
+    pub disk_total_bytes: u64,
 }
 /// Generated client implementations.
 pub mod nodes_client {
@@ -4018,7 +4135,7 @@ pub mod nodes_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Returns the node's state. Every other node calls this once a second.
+        /// Returns the node's state. Every other node always has one such request open.
         pub async fn pulse(
             &mut self,
             request: impl tonic::IntoRequest<super::PulseRequest>,
@@ -4055,7 +4172,7 @@ pub mod nodes_server {
     /// Generated trait containing gRPC methods that should be implemented for use with NodesServer.
     #[async_trait]
     pub trait Nodes: std::marker::Send + std::marker::Sync + 'static {
-        /// Returns the node's state. Every other node calls this once a second.
+        /// Returns the node's state. Every other node always has one such request open.
         async fn pulse(
             &self,
             request: tonic::Request<super::PulseRequest>,

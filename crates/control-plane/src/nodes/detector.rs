@@ -1,0 +1,193 @@
+//! The failure detector. It needs neither a leader nor a quorum.
+//!
+//! One request for a heartbeat is always open at each other member, which holds it for [`PULSE_INTERVAL`]. When a
+//! process ends, its kernel breaks that request and refuses the next connection.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::pin::pin;
+use std::time::{Duration, Instant};
+
+use futures::future::join_all;
+use tandem_consensus::peers::Purpose;
+use tandem_consensus::{NodeId, Status};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::nodes_client::NodesClient;
+use tokio::net::TcpStream;
+use tokio::time::{sleep, timeout};
+
+use super::{HEARTBEAT_EXPIRY, Incarnation, Liveness, NodeState, Nodes, Pulse, from_wire};
+use crate::ControlPlane;
+
+/// The time between two heartbeats of a member.
+pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
+/// Intervals without a heartbeat until a member is silent.
+const MISSED_PULSES: u32 = 4;
+/// The pause after a failed request. It doubles up to [`PULSE_INTERVAL`].
+const FIRST_RETRY: Duration = Duration::from_millis(10);
+/// How long [`ControlPlane::fetch_heartbeats`] waits for a member.
+const FETCH_TIMEOUT: Duration = Duration::from_millis(700);
+
+impl ControlPlane {
+    /// Keeps the heartbeats and the liveness of the other members current. Runs until it is dropped.
+    pub async fn detect_failures(&self) {
+        loop {
+            let others = other_members(&self.status());
+            self.nodes()
+                .retain_members(|node| others.contains_key(&node));
+            let watches = others
+                .iter()
+                .map(|(node, address)| self.watch_member(*node, address));
+            tokio::select! {
+                _ = join_all(watches), if !others.is_empty() => {}
+                () = self.members_changed(&others) => {}
+            }
+        }
+    }
+
+    /// Fetches the heartbeats of all other members now, for an answer that must show a recent change.
+    pub async fn fetch_heartbeats(&self) {
+        let others = other_members(&self.status());
+        let fetches = others.iter().map(|(node, address)| async move {
+            let request = self.request_pulse(address, Duration::ZERO);
+            if let Ok(Some(pulse)) = timeout(FETCH_TIMEOUT, request).await {
+                self.accept_pulse(*node, pulse);
+            }
+        });
+        join_all(fetches).await;
+    }
+
+    async fn members_changed(&self, known: &BTreeMap<NodeId, String>) {
+        while other_members(&self.status()) == *known {
+            sleep(PULSE_INTERVAL).await;
+        }
+    }
+
+    async fn watch_member(&self, node: NodeId, address: &str) {
+        let mut hold = Duration::ZERO;
+        loop {
+            let since = Instant::now();
+            let mut next = pin!(self.next_pulse(node, address, hold));
+            let pulse = tokio::select! {
+                biased;
+                pulse = &mut next => pulse,
+                () = missed_pulses() => {
+                    self.nodes().set_state(node, NodeState::Silent { since }, None);
+                    next.await
+                }
+            };
+            self.accept_pulse(node, pulse);
+            // Earlier releases do not hold the request.
+            if let Some(rest) = hold.checked_sub(since.elapsed()) {
+                sleep(rest).await;
+            }
+            hold = PULSE_INTERVAL;
+        }
+    }
+
+    /// Asks until the member answers, and marks it as dead if its port is closed.
+    async fn next_pulse(&self, node: NodeId, address: &str, mut hold: Duration) -> Pulse {
+        let mut pause = FIRST_RETRY;
+        loop {
+            let request = self.request_pulse(address, std::mem::take(&mut hold));
+            if let Ok(Some(pulse)) = timeout(HEARTBEAT_EXPIRY, request).await {
+                return pulse;
+            }
+            // A broken request proves nothing: the member also closes the connections of a node that was paused.
+            let connected = timeout(PULSE_INTERVAL, TcpStream::connect(address)).await;
+            if matches!(connected, Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused) {
+                self.nodes().set_state(node, NodeState::Dead, None);
+            }
+            sleep(pause).await;
+            pause = PULSE_INTERVAL.min(pause * 2);
+        }
+    }
+
+    async fn request_pulse(&self, address: &str, hold: Duration) -> Option<Pulse> {
+        let channel = self
+            .cluster()?
+            .channels
+            .channel(address, Purpose::Heartbeat)
+            .ok()?;
+        let request = self.to_node(wire::PulseRequest {
+            from: self.node_id(),
+            hold_ms: u32::try_from(hold.as_millis()).unwrap_or(u32::MAX),
+        });
+        let answer = NodesClient::new(channel).pulse(request).await;
+        from_wire::pulse(&answer.ok()?.into_inner())
+    }
+
+    fn accept_pulse(&self, node: NodeId, pulse: Pulse) {
+        let incarnation = pulse.incarnation;
+        self.nodes().store_heartbeat(node, pulse, Instant::now());
+        self.nodes()
+            .set_state(node, NodeState::Alive, Some(incarnation));
+    }
+}
+
+impl Nodes {
+    fn set_state(&self, node: NodeId, state: NodeState, answered: Option<Incarnation>) {
+        self.inner.liveness.send_if_modified(|members| {
+            let old = members.get(&node).copied();
+            let incarnation = answered
+                .or(old.map(|old| old.incarnation))
+                .unwrap_or_default();
+            let new = Liveness { incarnation, state };
+            // Silence adds nothing about a member that is already dead or silent.
+            let was_away = old.is_some_and(|old| old.state != NodeState::Alive);
+            if old == Some(new) || (was_away && matches!(state, NodeState::Silent { .. })) {
+                return false;
+            }
+            match state {
+                NodeState::Alive => tracing::info!(node, "a member answers"),
+                NodeState::Silent { .. } => tracing::warn!(node, "a member does not answer"),
+                NodeState::Dead => tracing::warn!(node, "a member is not running"),
+            }
+            members.insert(node, new);
+            true
+        });
+    }
+}
+
+/// Counts intervals and not time, so that a pause of this node, however long, counts as one.
+async fn missed_pulses() {
+    for _ in 0..MISSED_PULSES {
+        sleep(PULSE_INTERVAL).await;
+    }
+}
+
+/// The addresses of all members but this node.
+fn other_members(status: &Status) -> BTreeMap<NodeId, String> {
+    let others = status
+        .members
+        .iter()
+        .filter(|(id, _)| **id != status.node_id);
+    others
+        .map(|(id, other)| (*id, other.member.address.clone()))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_death_and_restart_end_an_incarnation() {
+        let (nodes, first) = (Nodes::default(), Incarnation(1));
+        let silent = NodeState::Silent {
+            since: Instant::now(),
+        };
+        for (state, answered, has_ended) in [
+            (silent, None, false),
+            (NodeState::Alive, Some(first), false),
+            (silent, None, false),
+            (NodeState::Dead, None, true),
+            (silent, None, true),
+            (NodeState::Alive, Some(Incarnation(2)), true),
+        ] {
+            nodes.set_state(7, state, answered);
+            let liveness = nodes.watch_liveness().borrow()[&7];
+            assert_eq!(liveness.has_ended(first), has_ended, "{liveness:?}");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+use std::time::Instant;
+
+/// One run of a node's process: random for each start. 0 if it is unknown, because the node has never answered or runs
+/// an earlier release.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
+pub struct Incarnation(pub u64);
+
+/// The failure detector's verdict on another member.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Liveness {
+    /// The process that answered last.
+    pub incarnation: Incarnation,
+    pub state: NodeState,
+}
+
+/// Whether a member answers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeState {
+    Alive,
+    /// No answer for a second. The node may be paused, cut off or without power, and may return with all its state.
+    Silent {
+        /// When the missing answer was requested.
+        since: Instant,
+    },
+    /// The node's machine refuses connections, so the process has ended.
+    Dead,
+}
+
+impl Liveness {
+    /// Whether this process of the node is known to have ended: the node is dead, or has restarted.
+    #[must_use]
+    pub fn has_ended(&self, incarnation: Incarnation) -> bool {
+        let is_known = self.incarnation != Incarnation::default();
+        self.state == NodeState::Dead || (is_known && self.incarnation != incarnation)
+    }
+}
