@@ -1,11 +1,12 @@
 //! Clusters of several processes, connected with TLS.
 
-use std::collections::BTreeSet;
+mod regions;
+mod replication;
+
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
@@ -13,8 +14,6 @@ use tandem_rtp_proto::Codec;
 
 use crate::outbound::Provider;
 use crate::support::{Net, Phone, TANDEM, TIMEOUT, post, talk_until, twirp_write, until};
-use crate::trunk_monitoring::{Peer, registering};
-use crate::{sipp, tool};
 
 /// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
 static CLUSTER_LOCK: Mutex<()> = Mutex::new(());
@@ -132,7 +131,7 @@ impl Cluster {
         self.restart(node);
     }
 
-    fn restart(&mut self, node: usize) {
+    pub(crate) fn restart(&mut self, node: usize) {
         let child = Command::new(TANDEM)
             .args(["serve", "--config"])
             .arg(self.dir.path().join(format!("{node}.toml")))
@@ -159,6 +158,19 @@ impl Cluster {
             let ended = until("it drains", || child.try_wait().expect("a child"));
             assert!(ended.success(), "{ended:?}");
         }
+    }
+
+    /// Sends a signal, such as `STOP` or `CONT`.
+    pub(crate) fn signal(&self, node: usize, name: &str) {
+        let sent = Command::new("kill")
+            .arg(format!("-{name}"))
+            .arg(self.pid(node).to_string())
+            .status();
+        assert!(sent.expect("kill runs").success());
+    }
+
+    fn pid(&self, node: usize) -> u32 {
+        self.nodes[node].as_ref().expect("it runs").id()
     }
 
     pub(crate) fn kill(&mut self, node: usize) {
@@ -258,85 +270,6 @@ pub(crate) fn placement(
     Some((number(&answer["node_id"]), answer))
 }
 
-#[test]
-fn explain_placement_by_country() {
-    let mut cluster = Cluster::start();
-    let set = |country: &str, more: &[&str]| {
-        let arguments = [&["region", "route", "set", country, "--regions"], more].concat();
-        cluster.tandem(1, &arguments);
-    };
-    set("DE", &["region-1,region-2", "--never-leave"]);
-    set("FR", &["region-1"]);
-    set("default", &["region-0"]);
-    let chosen = |cluster: &Cluster, node, country, expected: Option<u64>| {
-        until("the nodes know each other", || {
-            placement(cluster, node, country).filter(|(chosen, _)| *chosen == expected)
-        })
-    };
-    for node in 0..3 {
-        chosen(&cluster, node, "DE", Some(2));
-        chosen(&cluster, node, "FR", Some(2));
-        chosen(&cluster, node, "JP", Some(1));
-    }
-    let status = cluster.tandem(0, &["cluster", "status"]);
-    assert!(
-        status.contains("STATE") && status.contains("ready"),
-        "{status}"
-    );
-
-    // A killed node is skipped once it is no longer heard of. Calls that may not leave their regions then fail.
-    cluster.kill(1);
-    chosen(&cluster, 0, "DE", Some(3));
-    chosen(&cluster, 0, "FR", Some(1));
-    chosen(&cluster, 2, "DE", Some(3));
-    let explained = cluster.tandem(2, &["region", "explain", "--country", "DE"]);
-    assert!(explained.contains("not responding"), "{explained}");
-    cluster.kill(2);
-    let (_, answer) = chosen(&cluster, 0, "DE", None);
-    assert_eq!(answer["reason"], "gateways-away");
-    assert_eq!(
-        answer["text"],
-        "no gateway is available for the call to DE: region-1: 1 not responding; region-2: 1 not responding"
-    );
-}
-
-#[test]
-fn rule_applies_at_every_gateway() {
-    if !tool("sipp") {
-        return;
-    }
-    let mut cluster = Cluster::start();
-    let everyone =
-        json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
-    let through = cluster.http(2);
-    twirp_write(
-        through,
-        "/twirp/livekit.SIP/CreateSIPDispatchRule",
-        &everyone,
-    );
-    let revision = cluster.revision(2).expect("a revision");
-    for node in 0..3 {
-        until("the rule is at every node", || {
-            cluster.revision(node).filter(|at| *at >= revision)
-        });
-        assert_eq!(cluster.rules(node).len(), 1);
-        sipp_from(&cluster, node);
-    }
-    let status = cluster.tandem(1, &["cluster", "status"]);
-    for part in ["region-0", "region-1", "region-2", "voter, gateway, rooms"] {
-        assert!(status.contains(part), "{status}");
-    }
-
-    // A killed node catches up after its restart.
-    cluster.kill(1);
-    make_rule(&cluster, 2, "900");
-    cluster.restart(1);
-    until("it catches up", || {
-        (cluster.rules(1).len() == 2).then_some(())
-    });
-    sipp_from(&cluster, 1);
-}
-
 /// Creates a rule, again while the cluster has no leader. A try with an unknown outcome may have created it already.
 fn make_rule(cluster: &Cluster, node: usize, name: &str) {
     until("a rule is made", || {
@@ -344,15 +277,6 @@ fn make_rule(cluster: &Cluster, node: usize, name: &str) {
         let is_there = || cluster.rules(node).iter().any(|rule| rule["name"] == name);
         (made.0 == 200 || is_there()).then_some(())
     });
-}
-
-fn sipp_from(cluster: &Cluster, node: usize) {
-    sipp(
-        cluster.dir.path(),
-        cluster.sip(node),
-        "u1",
-        ["-r", "20", "-m", "20"],
-    );
 }
 
 /// How long the nodes may take to learn of all callers in a room.
@@ -488,143 +412,6 @@ fn room_spans_gateways() {
     cluster.kill(0);
 }
 
-#[test]
-fn rolling_restart_under_load() {
-    if !tool("sipp") {
-        return;
-    }
-    let mut cluster = Cluster::start();
-    make_rule(&cluster, 0, "900");
-    for node in 0..3 {
-        until("the rule is at every node", || {
-            (cluster.rules(node).len() == 1 + node).then_some(())
-        });
-        // Calls last one second each, so that all end by themselves while the node drains.
-        let load = Command::new("sipp")
-            .args([
-                "-sn",
-                "uac",
-                &cluster.sip(node).to_string(),
-                "-i",
-                "127.0.0.1",
-            ])
-            .args([
-                "-s", "+1900", "-r", "20", "-m", "30", "-d", "1000", "-nostdin",
-            ])
-            .current_dir(cluster.dir.path())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn();
-        let load = load.expect("sipp runs");
-        until("all calls are there", || {
-            let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
-            let request = json!({"which": "all", "limit": 1000, "node_id": node + 1});
-            let (_, calls) = post(cluster.http(node), path, &request).ok()?;
-            let of_node = calls["calls"].as_array().map_or(0, Vec::len);
-            (of_node >= 30).then_some(())
-        });
-        cluster.stop(node);
-        let ended = load.wait_with_output().expect("sipp ends");
-        let (screen, errors) = (&ended.stdout, &ended.stderr);
-        assert!(
-            ended.status.success(),
-            "calls of node {node} were dropped: {}\n{}",
-            String::from_utf8_lossy(screen),
-            String::from_utf8_lossy(errors)
-        );
-        let others = (0..3).find(|other| *other != node).expect("two others");
-        make_rule(&cluster, others, &format!("8{node}"));
-        cluster.restart(node);
-    }
-}
-
-#[test]
-fn killed_leaders_lose_no_acknowledged_write() {
-    let mut cluster = Cluster::start();
-    let acknowledged = Arc::new(Mutex::new(BTreeSet::new()));
-    let is_over = Arc::new(AtomicBool::new(false));
-    let writers: Vec<_> = (0..4)
-        .map(|writer| {
-            let nodes: Vec<SocketAddr> = (0..3).map(|node| cluster.http(node)).collect();
-            let (acknowledged, is_over) = (Arc::clone(&acknowledged), Arc::clone(&is_over));
-            std::thread::spawn(move || {
-                for count in 0_usize.. {
-                    if is_over.load(Ordering::Relaxed) {
-                        return;
-                    }
-                    let name = format!("{writer}{count:06}");
-                    let http = nodes[(writer + count) % nodes.len()];
-                    if create_rule(http, &name).is_ok_and(|(status, _)| status == 200) {
-                        acknowledged.lock().expect("no panics").insert(name);
-                    }
-                }
-            })
-        })
-        .collect();
-    for _ in 0..5 {
-        let leader = until("a leader is elected", || cluster.leader());
-        let before = acknowledged.lock().expect("no panics").len();
-        cluster.kill(leader);
-        until("writes continue", || {
-            (acknowledged.lock().expect("no panics").len() > before + 20).then_some(())
-        });
-        cluster.restart(leader);
-    }
-    is_over.store(true, Ordering::Relaxed);
-    writers
-        .into_iter()
-        .for_each(|writer| writer.join().expect("it writes"));
-    let revision = until("a leader is elected", || {
-        cluster.revision(cluster.leader()?)
-    });
-    let acknowledged = acknowledged.lock().expect("no panics");
-    for node in 0..3 {
-        until("all catch up", || {
-            cluster.revision(node).filter(|at| *at >= revision)
-        });
-        let names: Vec<String> = cluster
-            .rules(node)
-            .iter()
-            .map(|rule| rule["name"].as_str().unwrap_or_default().to_owned())
-            .collect();
-        let distinct: BTreeSet<_> = names.iter().cloned().collect();
-        assert_eq!(
-            distinct.len(),
-            names.len(),
-            "a rule is there twice at node {node}"
-        );
-        let lost: Vec<_> = acknowledged.difference(&distinct).collect();
-        assert!(lost.is_empty(), "node {node} has lost {lost:?}");
-    }
-}
-
-#[test]
-fn foreign_nodes_rejected() {
-    let mut cluster = Cluster::start();
-    make_rule(&cluster, 0, "1");
-    // One node has a certificate of another authority, the other belongs to another cluster.
-    cluster.certificates("others", &["n3"]);
-    cluster.add(3, "test", "others");
-    cluster.add(4, "elsewhere", "certs");
-    for stranger in [3, 4] {
-        let own = until("it answers", || cluster.status(stranger))["own"].clone();
-        let path = "/twirp/tandem.admin.v1.Admin/ClusterAddLearner";
-        until("it is added", || {
-            let (status, _) = post(cluster.http(0), path, &own).ok()?;
-            (status == 200).then_some(())
-        });
-    }
-    let revision = cluster.revision(0).expect("a revision");
-    make_rule(&cluster, 1, "2");
-    until("the cluster continues to work", || {
-        cluster.revision(2).filter(|at| *at > revision)
-    });
-    for stranger in [3, 4] {
-        assert_eq!(cluster.revision(stranger), Some(0));
-        assert!(cluster.rules(stranger).is_empty());
-    }
-}
-
 /// Places a call to the provider through a node.
 pub(crate) fn call_out(
     cluster: &Cluster,
@@ -648,111 +435,4 @@ pub(crate) fn hang_up(cluster: &Cluster, node: usize, provider: Provider) {
         (removed.0 == 200).then_some(())
     });
     provider.assert_success();
-}
-
-/// Counts the outbound calls that a node has placed.
-fn placed_by(cluster: &Cluster, node: usize) -> usize {
-    let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
-    let request = json!({"direction": "outbound", "node_id": node + 1});
-    let (_, answer) = post(cluster.http(node), path, &request).expect("it answers");
-    answer["calls"].as_array().expect("a list").len()
-}
-
-#[test]
-fn outbound_call_leaves_from_region_of_country() {
-    if !tool("sipp") {
-        return;
-    }
-    let mut cluster = Cluster::start();
-    let provider = |cluster: &Cluster| Provider::play(cluster.dir.path(), "answer", &[]);
-    let pinned = ["--regions", "region-1", "--never-leave"];
-    cluster.tandem(
-        0,
-        &[&["region", "route", "set", "DE"], &pinned[..]].concat(),
-    );
-    let ordered = ["--regions", "region-2,region-1"];
-    cluster.tandem(
-        0,
-        &[&["region", "route", "set", "FR"], &ordered[..]].concat(),
-    );
-    for (country, node) in [("DE", 1), ("FR", 2)] {
-        let callee = provider(&cluster);
-        until("the gateway is known", || {
-            let known = placement(&cluster, 0, country)?.0;
-            (known == Some(node + 1)).then_some(())
-        });
-        let (status, info) = call_out(&cluster, 0, country, &callee);
-        assert_eq!(status, 200, "{info}");
-        assert!(
-            info["participant_id"]
-                .as_str()
-                .is_some_and(|id| id.starts_with("PA_"))
-        );
-        let placed = [0, 1, 2].map(|node| placed_by(&cluster, node));
-        let mut expected = [0; 3];
-        expected[1] = 1;
-        expected[2] = usize::from(node == 2);
-        assert_eq!(placed, expected, "{country}");
-        hang_up(&cluster, 0, callee);
-    }
-    cluster.stop(2);
-    let callee = provider(&cluster);
-    until("the next region is taken", || {
-        (call_out(&cluster, 0, "FR", &callee).0 == 200).then_some(())
-    });
-    assert_eq!(placed_by(&cluster, 1), 2);
-    hang_up(&cluster, 0, callee);
-    cluster.restart(2);
-    cluster.stop(1);
-    let callee = provider(&cluster);
-    let (status, error) = call_out(&cluster, 0, "DE", &callee);
-    assert_eq!(
-        (status, &error["code"]),
-        (503, &json!("unavailable")),
-        "{error}"
-    );
-    let reason = error["meta"]["reason"].as_str().expect("a reason");
-    assert!(reason.starts_with("gateways-"), "{error}");
-    assert_eq!(placed_by(&cluster, 0), 0, "it left from elsewhere");
-}
-
-/// Returns each node's view of the only outbound trunk, as reported by one of them.
-fn trunk_health(cluster: &Cluster, node: usize) -> Vec<Value> {
-    let path = "/twirp/tandem.admin.v1.Admin/ListTrunkHealth";
-    let response = post(cluster.http(node), path, &json!({}));
-    let answer = response.ok().filter(|(status, _)| *status == 200);
-    let items = answer.and_then(|(_, answer)| answer["items"].as_array().cloned());
-    items.unwrap_or_default()
-}
-
-/// Returns the node that has registered the only trunk, once `count` nodes report its target as up.
-fn registering_node(cluster: &Cluster, observer: usize, count: usize) -> usize {
-    let holder = until("one node registers and all check the target", || {
-        let items = trunk_health(cluster, observer);
-        let is_up = |item: &&Value| item["targets"][0]["state"] == "up";
-        let registers = |item: &&Value| item["registration"]["state"] == "registered";
-        let holders: Vec<&Value> = items.iter().filter(registers).collect();
-        let [holder] = holders[..] else { return None };
-        let is_complete = items.iter().filter(is_up).count() == count;
-        number(&holder["node_id"]).filter(|_| is_complete)
-    });
-    usize::try_from(holder).expect("small") - 1
-}
-
-#[test]
-fn trunk_registration_failover() {
-    let mut cluster = Cluster::start();
-    let provider = Peer::start(false);
-    let mut trunk = registering(&json!({}));
-    let more = json!({"name": "line", "address": provider.address.to_string(), "numbers": ["+4930111"],
-        "health_interval": "1s"});
-    let fields = trunk.as_object_mut().expect("an object");
-    fields.extend(more.as_object().expect("an object").clone());
-    let path = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
-    twirp_write(cluster.http(1), path, &json!({ "trunk": trunk }));
-    let first = registering_node(&cluster, 2, 3);
-    cluster.kill(first);
-    let next = registering_node(&cluster, (first + 1) % 3, 2);
-    assert_ne!(next, first);
-    assert!(provider.senders("REGISTER").contains(&cluster.ip(next)));
 }
