@@ -89,6 +89,8 @@ reasons! {
     Draining = "draining", "The gateway is shutting down.", "Use another gateway, or try again later.";
     /// The node has reached its limit of calls.
     Overloaded = "overloaded", "The gateway has reached its limit of calls.", "Add a gateway, or raise limits.calls.";
+    /// The source has too many calls, or too many unconfirmed ones.
+    SourceLimit = "source-limit", "The caller's address has used up its share of calls.", "List the address in the trunk's allowed_addresses, and check that the peer sends ACK.";
     /// The peer violated the SIP protocol.
     ProtocolError = "protocol-error", "The peer violated the SIP protocol.", "Capture the call and check the last request.";
     /// An error in this node.

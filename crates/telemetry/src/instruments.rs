@@ -1,5 +1,6 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+mod authentication;
 mod disk;
 mod failover;
 mod limits;
@@ -14,6 +15,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use authentication::{auth_failed, locked_out};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
 pub use limits::{api_limited, call_limited, connection_limited, new_destination};
@@ -131,6 +133,7 @@ fn describe() {
     describe_log();
     describe_clients();
     failover::describe();
+    authentication::describe();
     webhook::describe();
     limits::describe();
     phones::describe();
