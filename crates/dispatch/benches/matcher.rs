@@ -300,6 +300,7 @@ fn matches(
             pin,
             authenticated: None,
             is_private: false,
+            account: None,
         };
         let matcher = shared
             .read()

@@ -1,7 +1,9 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_model::{DispatchRule, InboundTrunk, PinInput, ReasonCode, Revision, TrunkId};
+use tandem_model::{
+    AccountId, DispatchRule, InboundTrunk, PinInput, ReasonCode, Revision, TrunkId,
+};
 
 /// The facts of an inbound call that decide its verdict.
 #[derive(Clone, Copy, Debug)]
@@ -16,6 +18,8 @@ pub struct Attempt<'a> {
     pub pin: PinInput,
     /// The trunk whose digest credentials the caller has given.
     pub authenticated: Option<&'a TrunkId>,
+    /// The account whose digest credentials the caller has given. `caller` is then its caller ID.
+    pub account: Option<&'a AccountId>,
     /// Whether the caller asks for privacy (RFC 3323 §4.2). The number is then hidden, as by a rule with
     /// `hide_phone_number`.
     pub is_private: bool,

@@ -33,6 +33,7 @@ pub fn attempt(test: &PolicyTest) -> Attempt<'_> {
         pin: test.pin,
         authenticated: None,
         is_private: test.is_private,
+        account: None,
     }
 }
 

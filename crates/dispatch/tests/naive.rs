@@ -429,6 +429,7 @@ fn index_agrees_with_linear_matcher() {
                     pin,
                     authenticated,
                     is_private: false,
+                    account: None,
                 };
                 let expected = naive(&catalog, setting, &attempt);
                 let (explained, considered) = matcher.explain(&attempt);

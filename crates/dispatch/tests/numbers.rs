@@ -78,6 +78,7 @@ impl World {
             pin: PinInput::NotAsked,
             authenticated: None,
             is_private: false,
+            account: None,
         };
         let code = |matcher: &Matcher| matcher.evaluate(&attempt).verdict.code();
         let followed = code(&self.1);

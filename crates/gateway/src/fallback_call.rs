@@ -51,6 +51,7 @@ impl Gateway {
             from_number: trunk.spec.numbers.choose(&mut rand::rng())?.clone(),
             display_name: None,
             dtmf: "".into(),
+            phones: None,
         };
         let room = self.services.plane.calls().get(&call.id)?.room?;
         let mut request = request_into_room(

@@ -89,6 +89,7 @@ impl Intake<'_> {
             source: self.flow.peer.ip(),
             pin: PinInput::NotAsked,
             authenticated,
+            account: None,
         }
     }
 }

@@ -126,6 +126,7 @@ impl LiveCall {
             pin,
             authenticated: inbound.trunk.as_ref().map(|trunk| &trunk.id),
             is_private: self.facts.is_private,
+            account: None,
         }
     }
 

@@ -51,6 +51,7 @@ pub(crate) fn outbound(request: &OutboundRequest, sip_call_id: &str, flow: Flow)
             revision: request.revision,
             pin: PinInput::NotAsked,
             is_private: false,
+            account: None,
         }),
         ..begun(&request.call, Direction::Outbound, parties)
     }
@@ -115,6 +116,7 @@ pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
         revision: decision.revision,
         pin: PinInput::NotAsked,
         is_private: false,
+        account: None,
     }
 }
 

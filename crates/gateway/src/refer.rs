@@ -427,6 +427,7 @@ fn dial(
         from_number,
         display_name: None,
         dtmf: "".into(),
+        phones: None,
         trunk: trunk.spec.clone(),
     })
 }
@@ -450,6 +451,7 @@ pub(crate) fn request_into_room(
         wait_until_answered: true,
         ends_with_asker: false,
         may_be_repeat: false,
+        role: None,
         revision,
     }
 }

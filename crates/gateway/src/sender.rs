@@ -166,6 +166,7 @@ impl crate::Services {
                     source,
                     pin: PinInput::NotAsked,
                     authenticated: None,
+                    account: None,
                 });
                 let trunk = decision.trunk.as_ref();
                 trunk.is_some_and(|trunk| lists(&trunk.spec.allowed_addresses))

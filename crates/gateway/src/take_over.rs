@@ -140,6 +140,7 @@ impl Gateway {
             source: intake.flow.peer.ip(),
             pin: PinInput::NotAsked,
             authenticated: None,
+            account: None,
         };
         let decision = self.decide(&attempt, &span);
         match &decision.verdict {

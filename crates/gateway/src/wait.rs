@@ -71,6 +71,7 @@ impl Gateway {
             Fallback::Number(number, trunk) => {
                 ("number", self.order_fallback_call(slot, &number, &trunk))
             }
+            Fallback::Account(_) => ("account", None),
             Fallback::Room(room) => ("room", self.move_to_fallback(slot, room)),
         };
         instruments::wait_fallback(kind);

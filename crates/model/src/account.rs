@@ -68,6 +68,14 @@ impl Account {
 }
 
 impl AccountSpec {
+    /// The caller ID: the number, else the user.
+    #[must_use]
+    pub fn caller_id(&self) -> &str {
+        self.number
+            .as_ref()
+            .map_or(&*self.user, PhoneNumber::as_str)
+    }
+
     /// The stored options, or the defaults.
     #[must_use]
     pub fn options(&self) -> &AccountOptions {

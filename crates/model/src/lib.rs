@@ -15,6 +15,7 @@ mod policy_test;
 mod reason;
 mod registration;
 mod revision;
+mod ring;
 mod room;
 mod route;
 mod rule;
@@ -41,6 +42,7 @@ pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use revision::{Revision, Timestamp};
+pub use ring::{ACCOUNTS_TRUNK, BRIDGE_ATTRIBUTE, BranchRole, RingPolicy, RingStrategy};
 pub use room::{AgentDispatch, InvalidRoomName, RECORDING_ATTRIBUTE, RoomConfig, RoomName};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
@@ -52,7 +54,7 @@ pub use trunk::{
     MediaConfig, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, SipTransport, Stamps,
 };
 pub use usage_limits::{Quota, UsageLimits};
-pub use wait::{Fallback, InvalidWait, WaitPolicy};
+pub use wait::{Fallback, InvalidAttribute, WaitPolicy};
 pub use webhook::{
     InvalidUrl, UnknownEvent, Webhook, WebhookEvent, WebhookKey, WebhookSpec, WebhookUrl,
 };

@@ -114,6 +114,16 @@ reasons! {
     GatewaysFull = "gateways-full", "All gateways in the country's regions have reached their limit of calls.", "Add a gateway there, raise limits.calls, or allow another region.";
     /// The callee hung up.
     CalleeHangup = "callee-hangup", "The callee hung up.", "Nothing to do.";
+    /// The called account has no registered phone.
+    NotRegistered = "not-registered", "The called account has no registered phone.", "Register a phone, and check that the account exists and is enabled.";
+    /// The registered phone did not respond to the INVITE.
+    PhoneSilent = "phone-silent", "The registered phone did not respond to the INVITE.", "Check the phone's network, and turn on its keep-alives.";
+    /// Another phone answered the call first.
+    AnsweredElsewhere = "answered-elsewhere", "Another phone answered the call first.", "Nothing to do.";
+    /// The other party of a call between two phones hung up.
+    OtherPartyHangup = "other-party-hangup", "The other party of a call between two phones hung up.", "Nothing to do.";
+    /// Too many calls from this caller to this number ring at once.
+    LoopDetected = "loop-detected", "Too many calls from this caller to this number ring at once.", "Check that no phone or fallback number leads back to the called number.";
     /// The callee is busy.
     Busy = "busy", "The callee is busy.", "Call again later.";
     /// The callee or the provider rejected the call.

@@ -27,16 +27,18 @@ pub struct WaitPolicy {
 pub enum Fallback {
     /// The agent with this name replaces the agents of the room.
     Agent(Box<str>),
+    /// The phones of the account with this user, number or id ring.
+    Account(Box<str>),
     /// The number is called into the room, over this outbound trunk.
     Number(PhoneNumber, TrunkId),
     /// The caller moves to this room.
     Room(RoomName),
 }
 
-/// An attribute `tandem.wait.*` is unknown, malformed, or lacks another one.
+/// An attribute `tandem.wait.*` or `tandem.ring.*` is unknown, malformed, or lacks another one.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("attribute {name} is {value:?}: {remedy}")]
-pub struct InvalidWait {
+pub struct InvalidAttribute {
     name: Box<str>,
     value: Box<str>,
     remedy: String,
@@ -49,20 +51,9 @@ impl WaitPolicy {
     /// Reads the attributes of a rule, or of its caller. `None` if they set no policy. Empty values count as absent.
     ///
     /// # Errors
-    /// [`InvalidWait`] for the first wrong attribute.
-    pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidWait> {
-        let mut policy: Option<Self> = None;
-        for (name, value) in attributes {
-            if let Some(key) = name.strip_prefix(PREFIX).filter(|_| !value.is_empty()) {
-                let read = policy.get_or_insert_default().set(key, value, attributes);
-                read.map_err(|remedy| InvalidWait {
-                    name: name.clone(),
-                    value: value.clone(),
-                    remedy,
-                })?;
-            }
-        }
-        Ok(policy)
+    /// [`InvalidAttribute`] for the first wrong attribute.
+    pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
+        read_policy(PREFIX, attributes, Self::set)
     }
 
     /// The names of the sounds that the configuration of a gateway must have.
@@ -80,8 +71,11 @@ impl WaitPolicy {
             "announcement" => self.announcement = Some(value.into()),
             "music" => self.music = Some(value.into()),
             "timeout" => self.timeout = Some(timeout(value)?),
-            "fallback" => self.fallback = Some(fallback(value, attributes)?),
-            "trunk" => return required("fallback", attributes).map(|_| ()),
+            "fallback" => {
+                required(PREFIX, "timeout", attributes)?;
+                self.fallback = Some(fallback(PREFIX, value, attributes)?);
+            }
+            "trunk" => return required(PREFIX, "fallback", attributes).map(|_| ()),
             _ => {
                 return Err(format!(
                     "after {PREFIX:?} write announcement, music, timeout, fallback or trunk"
@@ -92,15 +86,39 @@ impl WaitPolicy {
     }
 }
 
-fn required<'a>(key: &str, attributes: &'a Attributes) -> Result<&'a str, String> {
-    let name = format!("{PREFIX}{key}");
+/// Passes each attribute with this prefix to `set`, by key and value. `None` if there is none.
+pub(crate) fn read_policy<Policy: Default>(
+    prefix: &str,
+    attributes: &Attributes,
+    set: fn(&mut Policy, &str, &str, &Attributes) -> Result<(), String>,
+) -> Result<Option<Policy>, InvalidAttribute> {
+    let mut policy = None;
+    for (name, value) in attributes {
+        if let Some(key) = name.strip_prefix(prefix).filter(|_| !value.is_empty()) {
+            let read = set(policy.get_or_insert_default(), key, value, attributes);
+            read.map_err(|remedy| InvalidAttribute {
+                name: name.clone(),
+                value: value.clone(),
+                remedy,
+            })?;
+        }
+    }
+    Ok(policy)
+}
+
+pub(crate) fn required<'a>(
+    prefix: &str,
+    key: &str,
+    attributes: &'a Attributes,
+) -> Result<&'a str, String> {
+    let name = format!("{prefix}{key}");
     match attributes.get(name.as_str()) {
         Some(value) if !value.is_empty() => Ok(value),
         Some(_) | None => Err(format!("set {name}, too")),
     }
 }
 
-fn timeout(text: &str) -> Result<Duration, String> {
+pub(crate) fn timeout(text: &str) -> Result<Duration, String> {
     let seconds = [('s', 1), ('m', 60), ('h', 3_600)]
         .into_iter()
         .find_map(|(unit, factor)| {
@@ -115,26 +133,32 @@ fn timeout(text: &str) -> Result<Duration, String> {
     ))
 }
 
-fn fallback(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
-    required("timeout", attributes)?;
+pub(crate) fn fallback(
+    prefix: &str,
+    text: &str,
+    attributes: &Attributes,
+) -> Result<Fallback, String> {
     let parts = text
         .split_once(':')
         .map(|(kind, target)| (kind, target.trim()));
     match parts.filter(|(_, target)| !target.is_empty()) {
         Some(("agent", name)) => Ok(Fallback::Agent(name.into())),
+        Some(("account", name)) => Ok(Fallback::Account(name.into())),
         Some(("room", name)) => RoomName::try_new(name)
             .map(Fallback::Room)
             .map_err(|fault| fault.to_string()),
         Some(("number", number)) => {
             let number = PhoneNumber::new(number);
             number.check().map_err(|fault| fault.to_string())?;
-            let trunk = TrunkId::try_new(required("trunk", attributes)?);
+            let trunk = TrunkId::try_new(required(prefix, "trunk", attributes)?);
             Ok(Fallback::Number(
                 number,
-                trunk.map_err(|fault| format!("{PREFIX}trunk: {fault}"))?,
+                trunk.map_err(|fault| format!("{prefix}trunk: {fault}"))?,
             ))
         }
-        Some(_) | None => Err("write agent:NAME, number:NUMBER or room:NAME".to_owned()),
+        Some(_) | None => {
+            Err("write agent:NAME, account:USER, number:NUMBER or room:NAME".to_owned())
+        }
     }
 }
 
@@ -142,7 +166,7 @@ fn fallback(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
 mod tests {
     use super::*;
 
-    fn read(pairs: &[(&str, &str)]) -> Result<Option<WaitPolicy>, InvalidWait> {
+    fn read(pairs: &[(&str, &str)]) -> Result<Option<WaitPolicy>, InvalidAttribute> {
         let attributes = pairs
             .iter()
             .map(|(key, value)| (format!("{PREFIX}{key}").into(), (*value).into()));

@@ -60,6 +60,7 @@ pub(crate) fn call(record: &CallRecord) -> wire::Call {
     };
     let trunk = verdict.and_then(|verdict| verdict.trunk.as_ref());
     let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
+    let account = verdict.and_then(|verdict| verdict.account.as_ref());
     let trunk_chosen = trunk.map(|id| candidate("trunk", id.as_str(), Considered::Chosen));
     let rule_chosen = rule.map(|id| candidate("rule", id.as_str(), Considered::Chosen));
     wire::Call {
@@ -91,6 +92,7 @@ pub(crate) fn call(record: &CallRecord) -> wire::Call {
             .map(|verdict| verdict.code.to_owned())
             .unwrap_or_default(),
         trunk_id: trunk.map(ToString::to_string).unwrap_or_default(),
+        sip_account_id: account.map(ToString::to_string).unwrap_or_default(),
         rule_id: rule.map(ToString::to_string).unwrap_or_default(),
         considered: trunk_chosen.into_iter().chain(rule_chosen).collect(),
         revision: verdict

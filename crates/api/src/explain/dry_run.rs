@@ -48,6 +48,7 @@ impl Api {
             pin: from_wire::pin(self.plane.vault(), request.pin.as_deref()),
             authenticated: None,
             is_private: asks_for_privacy(fields(request)),
+            account: None,
         };
         from_wire::number("to", call.called)?;
         from_wire::number("from", call.caller)?;

@@ -249,6 +249,7 @@ fn outbound_request(
             from_number: from_number(&request.sip_number, &trunk)?,
             display_name: request.display_name.map(Into::into),
             dtmf: request.dtmf.into(),
+            phones: None,
             trunk,
         },
         participant: OutboundParticipant {
@@ -264,6 +265,7 @@ fn outbound_request(
         wait_until_answered: request.wait_until_answered,
         ends_with_asker: !context.has_idempotency_key,
         may_be_repeat: context.has_idempotency_key,
+        role: None,
         revision,
     })
 }

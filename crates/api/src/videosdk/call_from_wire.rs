@@ -170,6 +170,7 @@ fn room(
         pin: PinInput::NotAsked,
         authenticated: None,
         is_private: false,
+        account: None,
     };
     let room = room_name(rule, &attempt, suffix).map_err(|error| wrong("sipCallTo", error))?;
     Ok(room.as_str().to_owned())

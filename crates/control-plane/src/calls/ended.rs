@@ -214,6 +214,7 @@ mod tests {
                 revision: Revision(7),
                 pin: tandem_model::PinInput::Skipped,
                 is_private: true,
+                account: None,
             }),
             room: RoomName::try_new("call_é_1").ok(),
             identity: Some("sip_+1".into()),

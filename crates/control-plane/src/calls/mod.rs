@@ -13,8 +13,8 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tandem_model::{
-    CallId, DispatchRuleId, PhoneNumber, PinInput, ReasonCode, Revision, RoomName, Timestamp,
-    TrunkId,
+    AccountId, CallId, DispatchRuleId, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
+    Timestamp, TrunkId,
 };
 
 use ended_calls::EndedCalls;
@@ -169,6 +169,8 @@ pub struct VerdictRecord {
     pub code: &'static str,
     /// The trunk that admitted the call.
     pub trunk: Option<TrunkId>,
+    /// The account of the phone that calls or is called.
+    pub account: Option<AccountId>,
     /// The rule that took the call.
     pub rule: Option<DispatchRuleId>,
     /// The catalog revision of the decision.

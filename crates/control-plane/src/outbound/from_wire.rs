@@ -2,14 +2,14 @@ use std::time::Duration;
 
 use tandem_consensus::decode_trunk;
 use tandem_model::{
-    AllowedDestinations, CallId, DispatchRuleId, ParticipantSid, PhoneNumber, Quota, ReasonCode,
-    Revision, RoomName, TrunkId, UsageLimits,
+    AccountId, AllowedDestinations, BranchRole, CallId, DispatchRuleId, ParticipantSid,
+    PhoneNumber, Quota, ReasonCode, Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
 
 use super::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    PlacedCall, Sponsor,
+    Phones, PlacedCall, Sponsor,
 };
 
 /// Reads a request from another node.
@@ -17,6 +17,7 @@ use super::{
 /// # Errors
 /// The name of the field that cannot be read, as from a node of another release.
 pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'static str> {
+    let role = role(request.role());
     let trunk_id = match request.trunk_id.as_str() {
         "" => None,
         id => Some(TrunkId::try_new(id).map_err(|_| "trunk_id")?),
@@ -44,6 +45,12 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
             from_number: PhoneNumber::new(&request.from_number),
             display_name: request.display_name.map(Into::into),
             dtmf: request.dtmf.into(),
+            phones: AccountId::try_new(request.account_id)
+                .ok()
+                .map(|account| Phones {
+                    account,
+                    bindings: request.bindings,
+                }),
         },
         participant: OutboundParticipant {
             room: RoomName::try_new(&request.room).map_err(|_| "room")?,
@@ -66,6 +73,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         // The sending node has checked the other gateways already.
         may_be_repeat: false,
         revision: Revision(request.revision),
+        role,
     })
 }
 
@@ -83,6 +91,14 @@ fn sponsor(sponsor: wire::Sponsor) -> Option<Sponsor> {
             },
         },
     })
+}
+
+fn role(role: wire::BranchRole) -> Option<BranchRole> {
+    match role {
+        wire::BranchRole::Unspecified => None,
+        wire::BranchRole::Lead => Some(BranchRole::Lead),
+        wire::BranchRole::Standby => Some(BranchRole::Standby),
+    }
 }
 
 /// Reads a placed call; `None` if the participant's id is invalid.
@@ -110,6 +126,6 @@ pub(super) fn failed(why: wire::Failed) -> CallFailed {
 }
 
 /// Reads a reason code. Unknown codes of later releases become `Internal`.
-fn reason(code: &str) -> ReasonCode {
+pub(super) fn reason(code: &str) -> ReasonCode {
     ReasonCode::of_code(code).unwrap_or(ReasonCode::Internal)
 }

@@ -18,6 +18,7 @@ mod place;
 mod relocate;
 mod request;
 mod service;
+mod settle;
 mod to_wire;
 mod transfer;
 
@@ -28,7 +29,8 @@ pub use place::{MAX_TRIES, PlaceError, PlacesCalls};
 pub use relocate::{MoveError, MoveRequest};
 pub use request::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    PlacedCall, Sponsor,
+    Phones, PlacedCall, Sponsor,
 };
 pub use service::CallsService;
+pub use settle::Settlement;
 pub use transfer::{TransferError, TransferRequest, Transferred};

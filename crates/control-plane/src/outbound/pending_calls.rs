@@ -11,7 +11,7 @@ use tandem_model::{CallId, ReasonCode};
 
 use super::{
     CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
-    TransferError, TransferRequest, Transferred,
+    Settlement, TransferError, TransferRequest, Transferred,
 };
 
 /// The time for which a placed call is remembered by its id.
@@ -34,6 +34,16 @@ pub trait Originate: Send + Sync + 'static {
     /// # Errors
     /// [`GatewayBusy`]; the call then continues.
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
+
+    /// Connects or ends a call that has a role. Resolves with a connected call once it is in its room. By default, no
+    /// call is connected.
+    fn settle(
+        &self,
+        _call: &CallId,
+        _settlement: Settlement,
+    ) -> BoxFuture<'static, Option<PlacedCall>> {
+        std::future::ready(None).boxed()
+    }
 
     /// Transfers the peer of a call, and resolves with the outcome.
     fn transfer(

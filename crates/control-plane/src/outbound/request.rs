@@ -1,8 +1,9 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AllowedDestinations, Attributes, CallId, CountryCode, DispatchRuleId, OutboundTrunkSpec,
-    ParticipantSid, PhoneNumber, ReasonCode, Region, Revision, RoomName, TrunkId, UsageLimits,
+    AccountId, AllowedDestinations, Attributes, BranchRole, CallId, CountryCode, DispatchRuleId,
+    OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Revision, RoomName,
+    TrunkId, UsageLimits,
 };
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
@@ -32,6 +33,8 @@ pub struct OutboundRequest {
     pub may_be_repeat: bool,
     /// The catalog revision that the request was made from.
     pub revision: Revision,
+    /// Set if the call is one of several that ring for one answer.
+    pub role: Option<BranchRole>,
 }
 
 /// The API key or account that a call is placed for. The default adds no limit to those of the trunk.
@@ -62,6 +65,17 @@ pub struct Dial {
     pub display_name: Option<Box<str>>,
     /// DTMF digits to send after the answer; `w` waits half a second.
     pub dtmf: Box<str>,
+    /// Registered phones that are called in place of the trunk's address.
+    pub phones: Option<Phones>,
+}
+
+/// Registered phones of one account.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Phones {
+    /// Their account.
+    pub account: AccountId,
+    /// The keys of their bindings. Empty for all of them.
+    pub bindings: Vec<u64>,
 }
 
 /// Addresses of an INVITE from the request, in place of those generated from numbers and trunk. They are already valid

@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status, Streaming};
 use tracing::{Instrument as _, Span};
 
 use super::pending_calls::SharedCall;
-use super::{NotTaken, OutboundRequest, from_wire, to_wire};
+use super::{NotTaken, OutboundRequest, Settlement, from_wire, to_wire};
 use crate::ControlPlane;
 use crate::control_plane::Inner;
 
@@ -126,6 +126,10 @@ impl HandOver {
     }
 }
 
+fn call_id(text: &str) -> Result<CallId, Status> {
+    CallId::try_new(text).map_err(|error| Status::invalid_argument(format!("call_id: {error}")))
+}
+
 fn not_taken(why: &NotTaken) -> FromGateway {
     FromGateway::NotTaken(to_wire::not_taken(why))
 }
@@ -148,12 +152,26 @@ impl Calls for CallsService {
         Ok(Response::new(unfold(hand_over, HandOver::next).boxed()))
     }
 
+    async fn settle(
+        &self,
+        request: Request<wire::SettleRequest>,
+    ) -> Result<Response<wire::SettleReply>, Status> {
+        let (plane, request) = (self.plane()?, request.into_inner());
+        let settlement = match request.end_reason.as_str() {
+            "" => Settlement::Connect,
+            code => Settlement::End(from_wire::reason(code)),
+        };
+        let call = call_id(&request.call_id)?;
+        let connected = plane.settle(plane.node_id(), &call, settlement).await;
+        let placed = connected.as_ref().map(to_wire::placed);
+        Ok(Response::new(wire::SettleReply { placed }))
+    }
+
     async fn has_placed(
         &self,
         request: Request<wire::HasPlacedRequest>,
     ) -> Result<Response<wire::HasPlacedReply>, Status> {
-        let call = CallId::try_new(request.into_inner().call_id);
-        let call = call.map_err(|error| Status::invalid_argument(format!("call_id: {error}")))?;
+        let call = call_id(&request.into_inner().call_id)?;
         let has_placed = self.plane()?.pending_calls().contains(&call);
         Ok(Response::new(wire::HasPlacedReply { has_placed }))
     }

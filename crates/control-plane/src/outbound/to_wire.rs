@@ -1,6 +1,7 @@
 use std::time::Duration;
 
 use tandem_consensus::{NodeId, encode_trunk};
+use tandem_model::BranchRole;
 use tandem_wire::internal as wire;
 
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, Sponsor};
@@ -16,6 +17,7 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
     let attributes = attributes.map(|(name, value)| (name.to_string(), value.to_string()));
     let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
     let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
+    let phones = dial.phones.as_ref();
     wire::PlaceRequest {
         from,
         sponsor: Some(sponsor(&request.sponsor)),
@@ -47,6 +49,13 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         to_user: text(&dial.own.to_user),
         from_header: text(&dial.own.from),
         revision: request.revision.0,
+        account_id: phones
+            .map(|phones| phones.account.to_string())
+            .unwrap_or_default(),
+        bindings: phones
+            .map(|phones| phones.bindings.clone())
+            .unwrap_or_default(),
+        role: role(request.role).into(),
         rule_id: request
             .rule
             .as_ref()
@@ -65,6 +74,14 @@ fn sponsor(sponsor: &Sponsor) -> wire::Sponsor {
         minutes_per_day: quota.minutes_per_day,
         calls_at_once: quota.calls_at_once,
         calls_per_second: quota.calls_per_second,
+    }
+}
+
+fn role(role: Option<BranchRole>) -> wire::BranchRole {
+    match role {
+        None => wire::BranchRole::Unspecified,
+        Some(BranchRole::Lead) => wire::BranchRole::Lead,
+        Some(BranchRole::Standby) => wire::BranchRole::Standby,
     }
 }
 

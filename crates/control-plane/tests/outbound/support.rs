@@ -337,6 +337,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             from_number: PhoneNumber::new("+4930111"),
             display_name: Some("Anna".into()),
             dtmf: "1w2".into(),
+            phones: None,
         },
         participant: OutboundParticipant {
             room: RoomName::try_new("meeting").expect("a name"),
@@ -356,6 +357,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         wait_until_answered: false,
         ends_with_asker: true,
         may_be_repeat: false,
+        role: None,
         revision: Revision(1),
     }
 }

@@ -173,7 +173,7 @@ fn fallback_trunk(object: &Object) -> Option<TrunkId> {
     };
     match wait_policy(&rule.spec.attributes).ok()??.fallback? {
         Fallback::Number(_, trunk) => Some(trunk),
-        Fallback::Agent(_) | Fallback::Room(_) => None,
+        Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
     }
 }
 

@@ -308,6 +308,9 @@ pub struct ExplainRequest {
     /// Changes that the dry run assumes.
     #[prost(message, optional, tag = "9")]
     pub draft: ::core::option::Option<Draft>,
+    /// The id, user or number of the SIP account that calls, in place of `from`.
+    #[prost(string, tag = "10")]
+    pub account: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainResponse {
@@ -358,6 +361,9 @@ pub struct ExplainResponse {
     /// The routing that a recorded call would get at the latest revision, if it differs.
     #[prost(message, optional, tag = "16")]
     pub now: ::core::option::Option<CallRouting>,
+    /// The SIP account of the phone that calls or is called.
+    #[prost(string, tag = "17")]
+    pub sip_account_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {
@@ -836,6 +842,9 @@ pub struct Call {
     /// Irregularities that did not end the call.
     #[prost(message, repeated, tag = "27")]
     pub notices: ::prost::alloc::vec::Vec<Notice>,
+    /// The SIP account of the phone that calls or is called.
+    #[prost(string, tag = "42")]
+    pub sip_account_id: ::prost::alloc::string::String,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -653,6 +653,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -743,6 +746,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("notices", &self.notices)?;
         }
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
         struct_ser.end()
     }
 }
@@ -796,6 +802,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "peer_reason",
             "peerReason",
             "notices",
+            "sip_account_id",
+            "sipAccountId",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -829,6 +837,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             MediaEncryption,
             PeerReason,
             Notices,
+            SipAccountId,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -880,6 +889,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "mediaEncryption" | "media_encryption" => Ok(GeneratedField::MediaEncryption),
                             "peerReason" | "peer_reason" => Ok(GeneratedField::PeerReason),
                             "notices" => Ok(GeneratedField::Notices),
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -928,6 +938,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut media_encryption__ = None;
                 let mut peer_reason__ = None;
                 let mut notices__ = None;
+                let mut sip_account_id__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1110,6 +1121,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             notices__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1145,6 +1162,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     media_encryption: media_encryption__.unwrap_or_default(),
                     peer_reason: peer_reason__.unwrap_or_default(),
                     notices: notices__.unwrap_or_default(),
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
                 })
             }
         }
@@ -5248,6 +5266,9 @@ impl serde::Serialize for ExplainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRequest", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -5276,6 +5297,9 @@ impl serde::Serialize for ExplainRequest {
             struct_ser.serialize_field("revision", ToString::to_string(&v).as_str())?;
         }
         struct_ser.serialize_field("draft", &self.draft)?;
+        if true {
+            struct_ser.serialize_field("account", &self.account)?;
+        }
         struct_ser.end()
     }
 }
@@ -5296,6 +5320,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             "callId",
             "revision",
             "draft",
+            "account",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -5309,6 +5334,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             CallId,
             Revision,
             Draft,
+            Account,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5340,6 +5366,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             "callId" | "call_id" => Ok(GeneratedField::CallId),
                             "revision" => Ok(GeneratedField::Revision),
                             "draft" => Ok(GeneratedField::Draft),
+                            "account" => Ok(GeneratedField::Account),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5368,6 +5395,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                 let mut call_id__ = None;
                 let mut revision__ = None;
                 let mut draft__ = None;
+                let mut account__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -5428,6 +5456,12 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             }
                             draft__ = map_.next_value()?;
                         }
+                        GeneratedField::Account => {
+                            if account__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("account"));
+                            }
+                            account__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5443,6 +5477,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                     call_id: call_id__.unwrap_or_default(),
                     revision: revision__,
                     draft: draft__,
+                    account: account__.unwrap_or_default(),
                 })
             }
         }
@@ -5457,6 +5492,9 @@ impl serde::Serialize for ExplainResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -5554,6 +5592,9 @@ impl serde::Serialize for ExplainResponse {
             struct_ser.serialize_field("notices", &self.notices)?;
         }
         struct_ser.serialize_field("now", &self.now)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
         struct_ser.end()
     }
 }
@@ -5586,6 +5627,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "callId",
             "notices",
             "now",
+            "sip_account_id",
+            "sipAccountId",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -5606,6 +5649,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             CallId,
             Notices,
             Now,
+            SipAccountId,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -5644,6 +5688,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "callId" | "call_id" => Ok(GeneratedField::CallId),
                             "notices" => Ok(GeneratedField::Notices),
                             "now" => Ok(GeneratedField::Now),
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -5679,6 +5724,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut call_id__ = None;
                 let mut notices__ = None;
                 let mut now__ = None;
+                let mut sip_account_id__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -5785,6 +5831,12 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             now__ = map_.next_value()?;
                         }
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -5807,6 +5859,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     call_id: call_id__.unwrap_or_default(),
                     notices: notices__.unwrap_or_default(),
                     now: now__,
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
                 })
             }
         }

@@ -86,6 +86,14 @@ pub struct PlaceRequest {
     /// The id of the routing rule that places the call. Empty for none.
     #[prost(string, tag = "26")]
     pub rule_id: ::prost::alloc::string::String,
+    /// The account whose phones are called in place of the trunk's address. Empty for none.
+    #[prost(string, tag = "40")]
+    pub account_id: ::prost::alloc::string::String,
+    /// The keys of the account's bindings to call.
+    #[prost(fixed64, repeated, tag = "41")]
+    pub bindings: ::prost::alloc::vec::Vec<u64>,
+    #[prost(enumeration = "BranchRole", tag = "42")]
+    pub role: i32,
     #[prost(message, optional, tag = "32")]
     pub sponsor: ::core::option::Option<Sponsor>,
 }
@@ -173,6 +181,53 @@ pub struct HasPlacedRequest {
 pub struct HasPlacedReply {
     #[prost(bool, tag = "1")]
     pub has_placed: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SettleRequest {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The reason code with which the call ends. Empty to connect it.
+    #[prost(string, tag = "2")]
+    pub end_reason: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SettleReply {
+    /// Present if the call is connected.
+    #[prost(message, optional, tag = "1")]
+    pub placed: ::core::option::Option<Placed>,
+}
+/// The part of a call among several that ring for one answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum BranchRole {
+    /// The call is independent.
+    Unspecified = 0,
+    /// The call is in the room while it rings, and stays there after a refusal until it is settled.
+    Lead = 1,
+    /// The call enters the room when it is connected.
+    Standby = 2,
+}
+impl BranchRole {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "BRANCH_ROLE_UNSPECIFIED",
+            Self::Lead => "BRANCH_ROLE_LEAD",
+            Self::Standby => "BRANCH_ROLE_STANDBY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "BRANCH_ROLE_UNSPECIFIED" => Some(Self::Unspecified),
+            "BRANCH_ROLE_LEAD" => Some(Self::Lead),
+            "BRANCH_ROLE_STANDBY" => Some(Self::Standby),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod calls_client {
@@ -314,6 +369,28 @@ pub mod calls_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Calls", "HasPlaced"));
             self.inner.unary(req, path, codec).await
         }
+        /// Connects or ends one of several calls that ring for one answer.
+        pub async fn settle(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SettleRequest>,
+        ) -> std::result::Result<tonic::Response<super::SettleReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Calls/Settle",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Calls", "Settle"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -347,6 +424,11 @@ pub mod calls_server {
             &self,
             request: tonic::Request<super::HasPlacedRequest>,
         ) -> std::result::Result<tonic::Response<super::HasPlacedReply>, tonic::Status>;
+        /// Connects or ends one of several calls that ring for one answer.
+        async fn settle(
+            &self,
+            request: tonic::Request<super::SettleRequest>,
+        ) -> std::result::Result<tonic::Response<super::SettleReply>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct CallsServer<T> {
@@ -496,6 +578,49 @@ pub mod calls_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HasPlacedSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Calls/Settle" => {
+                    #[allow(non_camel_case_types)]
+                    struct SettleSvc<T: Calls>(pub Arc<T>);
+                    impl<T: Calls> tonic::server::UnaryService<super::SettleRequest>
+                    for SettleSvc<T> {
+                        type Response = super::SettleReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SettleRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Calls>::settle(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SettleSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

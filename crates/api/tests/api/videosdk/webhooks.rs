@@ -117,6 +117,7 @@ fn record(servers: &Servers, number: u128) -> CallRecord {
             trunk: Some(TrunkId::from_random(1)),
             rule: None,
             revision: Revision(1),
+            account: None,
         }),
         room: None,
         identity: None,

@@ -1,0 +1,125 @@
+use std::time::Duration;
+
+use crate::wait::{fallback, read_policy, required, timeout};
+use crate::{Attributes, Fallback, InvalidAttribute};
+
+const PREFIX: &str = "tandem.ring.";
+
+/// Stands for all accounts where LiveKit's API expects the id of a trunk.
+pub const ACCOUNTS_TRUNK: &str = "accounts";
+
+/// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
+/// have left it, the last one is hung up.
+pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
+
+/// The accounts whose phones ring for the callers of a dispatch rule.
+///
+/// A rule sets it by the attributes `tandem.ring.*`, because LiveKit's SDKs cannot send other fields.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct RingPolicy {
+    /// Users, numbers or ids, at most [`Self::MAX_ACCOUNTS`]. They are looked up for each call.
+    pub accounts: Vec<Box<str>>,
+    /// The order in which they ring.
+    pub strategy: RingStrategy,
+    /// How long each account rings; [`Self::DEFAULT_TIMEOUT`] if absent.
+    pub timeout: Option<Duration>,
+    /// Takes the call if no account answers. Without it, the call is refused.
+    pub fallback: Option<Fallback>,
+}
+
+/// The order in which the accounts of a rule ring.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum RingStrategy {
+    /// All at once.
+    #[default]
+    All,
+    /// One after the other.
+    InOrder,
+    /// Only the first one that is registered and has no call.
+    One,
+}
+
+/// The part of an outbound call among several that ring for one answer. Their requester *settles* each of them: it
+/// connects the first one that is answered, and ends the others.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BranchRole {
+    /// Is in the room while it rings, and stands for all branches there. After a refusal it stays until it is settled.
+    Lead,
+    /// Enters the room when it is connected.
+    Standby,
+}
+
+impl RingPolicy {
+    /// The most accounts of one rule.
+    pub const MAX_ACCOUNTS: usize = 32;
+    /// About five rings.
+    pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
+
+    /// Reads the attributes of a rule. `None` if they set no policy. Empty values count as absent.
+    ///
+    /// # Errors
+    /// [`InvalidAttribute`] for the first wrong attribute.
+    pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
+        read_policy(PREFIX, attributes, Self::set)
+    }
+
+    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match key {
+            "accounts" => self.accounts = accounts(value)?,
+            "strategy" => self.strategy = strategy(value)?,
+            "timeout" => self.timeout = Some(timeout(value)?),
+            "fallback" => self.fallback = Some(fallback(PREFIX, value, attributes)?),
+            "trunk" => return required(PREFIX, "fallback", attributes).map(|_| ()),
+            _ => {
+                return Err(format!(
+                    "after {PREFIX:?} write accounts, strategy, timeout, fallback or trunk"
+                ));
+            }
+        }
+        required(PREFIX, "accounts", attributes).map(|_| ())
+    }
+}
+
+fn accounts(text: &str) -> Result<Vec<Box<str>>, String> {
+    let names = text
+        .split(',')
+        .map(str::trim)
+        .filter(|name| !name.is_empty());
+    let names: Vec<_> = names.map(Box::from).collect();
+    let most = RingPolicy::MAX_ACCOUNTS;
+    match (1..=most).contains(&names.len()) {
+        true => Ok(names),
+        false => Err(format!("write 1 to {most} users, separated by commas")),
+    }
+}
+
+fn strategy(text: &str) -> Result<RingStrategy, &'static str> {
+    match text {
+        "all" => Ok(RingStrategy::All),
+        "in-order" => Ok(RingStrategy::InOrder),
+        "one" => Ok(RingStrategy::One),
+        _ => Err("write all, in-order or one"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_name_the_remedy() {
+        for (key, value, remedy) in [
+            ("acounts", "ann", "accounts, strategy"),
+            ("accounts", " , ", "1 to 32 users"),
+            ("accounts", &*"ann,".repeat(33), "1 to 32 users"),
+            ("strategy", "random", "in-order"),
+            ("timeout", "5s", "set tandem.ring.accounts"),
+            ("fallback", "number:1", "set tandem.ring.trunk"),
+        ] {
+            let attributes =
+                Attributes::from_iter([(format!("{PREFIX}{key}").into(), value.into())]);
+            let text = RingPolicy::of(&attributes).expect_err(remedy).to_string();
+            assert!(text.contains(remedy), "{text}");
+        }
+    }
+}
