@@ -154,6 +154,8 @@ reasons! {
     TrunkTlsFailed = "trunk-tls-failed", "The TLS handshake with the provider failed.", "Check that the port speaks TLS 1.2 or 1.3, and that the provider accepts this node's certificate if it requires one.";
     /// The two sides do not agree on media encryption, or on its cipher suites.
     NoCommonCrypto = "no-common-crypto", "The two sides do not agree on media encryption.", "Set media_encryption of the trunk and rule to match the peer; allow accepts both. Keys are SDES over RTP/SAVP or RTP/AVP.";
+    /// The media connection of a call over WebSocket was not established.
+    WebRtcFailed = "webrtc-failed", "ICE or DTLS with a browser did not complete, or its certificate differs from its fingerprint.", "Check that the browser reaches rtp.ports over UDP at the advertised address.";
     /// The requester disconnected before the answer.
     AskerGone = "asker-gone", "The client closed the connection before the call was answered.", "Keep the connection open, or leave wait_until_answered unset.";
     /// The address belongs to this node, or to a network that it must not call.
