@@ -8,6 +8,13 @@ use tandem_sip_proto::{HeaderName, Message};
 
 use crate::gateway::Gateway;
 
+/// The kind of object that credentials belong to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Principal {
+    Trunk,
+    Account,
+}
+
 /// The result of checking digest credentials.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum CredentialCheck {
@@ -74,25 +81,41 @@ impl Gateway {
             };
             let method = request.method().as_bytes();
             let is_right = credentials.prove(&auth.username, &realm, &password, method);
-            let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
-            let mut nonces = self.shared.nonces();
-            result = match (is_right, nonces.check(&credentials, source, unix_s)) {
-                (_, Nonce::Stale) => CredentialCheck::Stale,
-                (_, Nonce::Foreign) => result,
-                (false, Nonce::Fresh) => CredentialCheck::Wrong,
-                (true, Nonce::Fresh) => {
-                    nonces.accept(&credentials, source, unix_s);
-                    return CredentialCheck::Valid;
-                }
-            };
+            match self.judge_digest(Principal::Trunk, &credentials, is_right, source) {
+                CredentialCheck::Valid => return CredentialCheck::Valid,
+                CredentialCheck::Missing => {}
+                refused @ (CredentialCheck::Stale | CredentialCheck::Wrong) => result = refused,
+            }
         }
         result
+    }
+
+    /// Checks the nonce of credentials, and uses it up if they are right. Every digest of a peer passes here.
+    pub(crate) fn judge_digest(
+        &mut self,
+        principal: Principal,
+        credentials: &Credentials,
+        is_right: bool,
+        source: IpAddr,
+    ) -> CredentialCheck {
+        let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let mut nonces = self.shared.nonces(principal);
+        let nonce = match is_right {
+            true => nonces.accept(credentials, source, unix_s),
+            false => nonces.check(credentials, source, unix_s),
+        };
+        match (is_right, nonce) {
+            (_, Nonce::Stale) => CredentialCheck::Stale,
+            (_, Nonce::Foreign) => CredentialCheck::Missing,
+            (false, Nonce::Fresh) => CredentialCheck::Wrong,
+            (true, Nonce::Fresh) => CredentialCheck::Valid,
+        }
     }
 
     /// The values of `Proxy-Authenticate`, one for each configured digest algorithm.
     pub(crate) fn challenges(&self, auth: &Auth, source: IpAddr, is_stale: bool) -> Vec<String> {
         let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
-        let nonce = self.shared.nonces().issue(source, unix_s);
+        let nonce = self.shared.nonces(Principal::Trunk).issue(source, unix_s);
         let realm = self.realm(auth);
         self.config
             .digests

@@ -3,6 +3,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tandem_sip_proto::digest::NonceKeeper;
 
+use crate::auth::Principal;
 use crate::trunk_monitor::TrunkMonitor;
 
 /// State of all SIP threads of a gateway.
@@ -10,6 +11,9 @@ pub(crate) struct Shared {
     calls: AtomicUsize,
     /// Shared, or credentials could be replayed once on each thread.
     nonces: Mutex<NonceKeeper>,
+    /// Has a key of this process only. A digest does not cover Contact, so a REGISTER that could be replayed at another
+    /// node, or after a restart, would divert the account's calls.
+    account_nonces: Mutex<NonceKeeper>,
     /// The first thread sends its requests, and the others only read it.
     trunk_monitor: Mutex<TrunkMonitor>,
 }
@@ -19,6 +23,7 @@ impl Shared {
         Self {
             calls: AtomicUsize::new(0),
             nonces: Mutex::new(nonces),
+            account_nonces: Mutex::new(NonceKeeper::new(rand::random())),
             trunk_monitor: Mutex::new(trunk_monitor),
         }
     }
@@ -35,8 +40,12 @@ impl Shared {
         self.calls.fetch_sub(1, Ordering::Relaxed);
     }
 
-    pub(crate) fn nonces(&self) -> MutexGuard<'_, NonceKeeper> {
-        self.nonces.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn nonces(&self, principal: Principal) -> MutexGuard<'_, NonceKeeper> {
+        let nonces = match principal {
+            Principal::Trunk => &self.nonces,
+            Principal::Account => &self.account_nonces,
+        };
+        nonces.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn trunk_monitor(&self) -> MutexGuard<'_, TrunkMonitor> {
