@@ -223,7 +223,12 @@ impl Gateway {
             Method::Prack => self.handle_prack(tx, message, flow, endpoint, now),
             Method::Info => self.handle_info(tx, message, flow, endpoint, now),
             Method::Refer => self.handle_refer(tx, message, flow, endpoint, now),
-            Method::Ack | Method::Cancel | Method::Unserved(_) | Method::Unknown(_) => {
+            Method::Ack
+            | Method::Cancel
+            | Method::Register
+            | Method::Subscribe
+            | Method::Unserved(_)
+            | Method::Unknown(_) => {
                 endpoint.respond(
                     tx,
                     &Reply::new(405).header("Allow", tandem_sip_proto::ALLOW),

@@ -169,7 +169,12 @@ impl Gateway {
                 }
             }
             Method::Ack | Method::Bye | Method::Cancel => return,
-            Method::Prack | Method::Info | Method::Unserved(_) | Method::Unknown(_) => return,
+            Method::Prack
+            | Method::Info
+            | Method::Register
+            | Method::Subscribe
+            | Method::Unserved(_)
+            | Method::Unknown(_) => return,
         }
         self.drive(slot, endpoint, now);
     }
@@ -215,7 +220,12 @@ impl Gateway {
             Method::Update | Method::Invite => self.refresh_failed(slot, method, failure, now),
             Method::Notify => self.handle_notify_response(slot, None, endpoint, now),
             Method::Ack | Method::Bye | Method::Cancel | Method::Options => return,
-            Method::Prack | Method::Info | Method::Unserved(_) | Method::Unknown(_) => return,
+            Method::Prack
+            | Method::Info
+            | Method::Register
+            | Method::Subscribe
+            | Method::Unserved(_)
+            | Method::Unknown(_) => return,
         }
         self.drive(slot, endpoint, now);
     }

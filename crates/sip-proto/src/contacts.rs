@@ -15,8 +15,7 @@ impl Contacts {
         let read = |value| {
             let contact = NameAddr::parse(value).ok()?;
             let uri = contact.uri();
-            let quality = contact.param(b"q").flatten();
-            let quality = quality.map_or(Some(1000), thousandths)?;
+            let quality = contact.quality()?;
             uri.is_sip().then(|| (quality, uri.as_target().to_vec()))
         };
         let mut contacts: Vec<(u16, Vec<u8>)> = message
@@ -26,6 +25,14 @@ impl Contacts {
             .collect();
         contacts.sort_by_key(|(quality, _)| std::cmp::Reverse(*quality));
         Self(contacts.into_iter().map(|(_, uri)| uri).collect())
+    }
+}
+
+impl NameAddr<'_> {
+    /// The `q` of a Contact in thousandths; 1,000 by default, and `None` if it is malformed.
+    #[must_use]
+    pub fn quality(&self) -> Option<u16> {
+        self.param(b"q").flatten().map_or(Some(1000), thousandths)
     }
 }
 

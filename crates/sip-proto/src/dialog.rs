@@ -323,7 +323,10 @@ impl Dialog {
     /// The flow for a request to this URI: to its IP address if that is usable, otherwise to the source of the peer's
     /// messages. On TCP and TLS, the dialog's connection is used while it is open.
     fn flow_to(&self, uri: &[u8]) -> Flow {
-        let parsed = Uri::parse(uri).ok();
+        // The host of a GRUU is the registrar, not the peer (RFC 5627 §3.1).
+        let parsed = Uri::parse(uri)
+            .ok()
+            .filter(|uri| uri.param(b"gr").is_none());
         let port = parsed.and_then(|uri| uri.port());
         let port = port.unwrap_or_else(|| self.flow.transport.default_port());
         let address = parsed.and_then(|uri| Some(SocketAddr::new(uri.ip()?, port)));

@@ -4,7 +4,6 @@ mod client;
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::net::IpAddr;
 
 use md5::Md5;
@@ -60,13 +59,14 @@ fn joined<D: sha2::Digest>(parts: &[&[u8]]) -> Vec<u8> {
 }
 
 fn hex(octets: &[u8]) -> String {
-    octets.iter().fold(
-        String::with_capacity(octets.len() * 2),
-        |mut text, octet| {
-            let _ = write!(text, "{octet:02x}");
-            text
-        },
-    )
+    // `write!` would take longer than the hash.
+    let digit = |value: u8| char::from(b"0123456789abcdef"[usize::from(value)]);
+    let mut text = String::with_capacity(octets.len() * 2);
+    for octet in octets {
+        text.push(digit(octet >> 4));
+        text.push(digit(octet & 15));
+    }
+    text
 }
 
 /// The value of a `Proxy-Authenticate` or `WWW-Authenticate` field.
@@ -147,6 +147,16 @@ impl Credentials {
     }
 
     #[must_use]
+    pub fn realm(&self) -> &[u8] {
+        &self.realm
+    }
+
+    #[must_use]
+    pub fn algorithm(&self) -> Algorithm {
+        self.algorithm
+    }
+
+    #[must_use]
     pub fn nonce(&self) -> &[u8] {
         &self.nonce
     }
@@ -170,9 +180,13 @@ impl Credentials {
             & constant_time_eq(&self.realm, realm.as_bytes());
         // RFC 2617 §3.2.2.2 hashes the text between the quotes. Some clients include the escapes, some do not.
         let written = |text: &str| -> String { text.chars().flat_map(escaped).collect() };
+        let has_escapes = [username, realm]
+            .iter()
+            .any(|text| text.contains(['"', '\\']));
         names
             & (self.is_response(username, realm, password, method)
-                | self.is_response(&written(username), &written(realm), password, method))
+                | (has_escapes
+                    && self.is_response(&written(username), &written(realm), password, method)))
     }
 
     fn is_response(&self, username: &str, realm: &str, password: &str, method: &[u8]) -> bool {

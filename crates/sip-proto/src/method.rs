@@ -23,6 +23,10 @@ pub enum Method<'a> {
     Notify,
     /// RFC 6086.
     Info,
+    /// RFC 3261 §10.
+    Register,
+    /// RFC 6665.
+    Subscribe,
     /// A standard method that is not supported.
     Unserved(&'a [u8]),
     /// An unknown method.
@@ -30,12 +34,9 @@ pub enum Method<'a> {
 }
 
 /// Standard methods that are answered with 405 instead of 501.
-const UNSERVED: [&[u8]; 4] = [b"REGISTER", b"SUBSCRIBE", b"MESSAGE", b"PUBLISH"];
+const UNSERVED: [&[u8]; 2] = [b"MESSAGE", b"PUBLISH"];
 
 impl<'a> Method<'a> {
-    /// RFC 3261 §10. Sent, but not accepted.
-    pub const REGISTER: Method<'static> = Method::Unserved(b"REGISTER");
-
     /// Parses a method name.
     #[must_use]
     pub fn of(text: &'a [u8]) -> Self {
@@ -50,6 +51,8 @@ impl<'a> Method<'a> {
             b"REFER" => Self::Refer,
             b"NOTIFY" => Self::Notify,
             b"INFO" => Self::Info,
+            b"REGISTER" => Self::Register,
+            b"SUBSCRIBE" => Self::Subscribe,
             other if UNSERVED.contains(&other) => Self::Unserved(other),
             other => Self::Unknown(other),
         }
@@ -68,6 +71,8 @@ impl<'a> Method<'a> {
             Self::Refer => b"REFER",
             Self::Notify => b"NOTIFY",
             Self::Info => b"INFO",
+            Self::Register => b"REGISTER",
+            Self::Subscribe => b"SUBSCRIBE",
             Self::Unserved(text) | Self::Unknown(text) => text,
         }
     }

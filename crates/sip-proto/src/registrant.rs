@@ -379,7 +379,7 @@ impl Registrant {
             ("Supported", "path".to_owned()),
         ];
         let headers = headers.map(|(name, value)| (name.to_owned(), value.into_bytes()));
-        let request = OutgoingRequest::new(Method::REGISTER, registrar.clone(), headers.into());
+        let request = OutgoingRequest::new(Method::Register, registrar.clone(), headers.into());
         let mut request = request.of(self.owner).with_host_name(host.clone());
         let uri = request.uri.clone();
         add_credentials(self.digest.as_mut(), &mut request, &uri);

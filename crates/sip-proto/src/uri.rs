@@ -117,7 +117,8 @@ impl<'a> Uri<'a> {
     }
 
     /// The URI without its header fields, which a Request-URI must not have (RFC 3261 §19.1.1).
-    pub(crate) fn as_target(&self) -> &'a [u8] {
+    #[must_use]
+    pub fn as_target(&self) -> &'a [u8] {
         &self.raw[..self.raw.len() - self.parts.headers.length()]
     }
 

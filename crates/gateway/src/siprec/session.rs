@@ -211,6 +211,8 @@ impl RecordingSession {
             | Method::Notify
             | Method::Info
             | Method::Refer
+            | Method::Register
+            | Method::Subscribe
             | Method::Unserved(_)
             | Method::Unknown(_) => return Err(405),
         }

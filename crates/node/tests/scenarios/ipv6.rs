@@ -31,7 +31,7 @@ const CASES: [Case<'_>; 11] = [
         "[2001:db8::9:1]",
         "Contact: \"Caller\" <sip:caller@[2001:db8::1]>\r\n",
         "",
-        405,
+        401,
     ),
     (
         "4.2",
@@ -47,7 +47,7 @@ const CASES: [Case<'_>; 11] = [
         "[2001:db8::9:1]",
         "Contact: \"Caller\" <sip:caller@[2001:db8::1]>\r\n",
         "",
-        405,
+        401,
     ),
     (
         "4.4",
@@ -55,7 +55,7 @@ const CASES: [Case<'_>; 11] = [
         "[2001:db8::9:1]",
         "Contact: \"Caller\" <sip:caller@[2001:db8::1]>\r\n",
         "",
-        405,
+        401,
     ),
     (
         "4.5, with delimiters",

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use super::Endpoint;
 use crate::build::Builder;
 use crate::dialog::is_sips;
-use crate::{CSeq, Flow, HeaderName, HostName, Message, Method, Transport, Uri};
+use crate::{CSeq, Flow, HeaderName, HostName, Message, Method, Transmit, Transport, Uri};
 
 /// The maximum size of a request over UDP if TCP is available (RFC 3261 §18.1.1).
 pub const LARGE_OCTETS: usize = 1300;
@@ -171,6 +171,13 @@ pub(super) struct SendPlan {
 }
 
 impl Endpoint {
+    /// Sends a request once, without a transaction. Responses to it are ignored.
+    pub fn request_once(&mut self, request: &OutgoingRequest, flow: Flow) {
+        let id = self.fresh_id();
+        let bytes = request.write(&format!("z9hG4bK{:x}-{id:x}", self.config.seed), flow);
+        self.transmits.push_back(Transmit { flow, bytes });
+    }
+
     /// Chooses TCP for large requests, with UDP as the fallback for peers that accept no connection (RFC 3261 §18.1.1).
     /// A URI that names UDP keeps it: some peers accept connections, but serve no SIP on them.
     pub(super) fn send_plan(

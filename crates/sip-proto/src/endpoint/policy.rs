@@ -7,7 +7,8 @@ use crate::session_description::BodyRefusal;
 use crate::{Flow, HeaderName, Message, Method, Transmit};
 
 /// The supported methods; the value of `Allow`.
-pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, PRACK, UPDATE, NOTIFY, INFO, REFER";
+pub const ALLOW: &str =
+    "INVITE, ACK, BYE, CANCEL, OPTIONS, PRACK, UPDATE, NOTIFY, INFO, REFER, REGISTER, SUBSCRIBE";
 
 /// The body types that may contain a session description; the value of `Accept`.
 pub const SESSION_BODIES: &str = "application/sdp, multipart/mixed";
@@ -16,6 +17,9 @@ pub const SESSION_BODIES: &str = "application/sdp, multipart/mixed";
 /// (RFC 3891), REFER without subscription (RFC 4488) and reliable provisional responses (RFC 3262).
 const SUPPORTED: [&[u8]; 4] = [b"timer", b"replaces", b"norefersub", b"100rel"];
 
+/// Extensions that a REGISTER may require (RFC 3327, RFC 5626, RFC 5627).
+const OF_REGISTRAR: [&[u8]; 3] = [b"path", b"outbound", b"gruu"];
+
 impl Endpoint {
     /// Refuses requests that no transaction user could serve (RFC 3261 §8.2.1 to §8.2.3). Returns whether the request
     /// was refused.
@@ -23,7 +27,16 @@ impl Endpoint {
     /// The response is stateless: each retransmission of the request gets the same one (§8.2.7).
     pub(super) fn refuse_unserved(&mut self, request: &Message, flow: Flow) -> bool {
         let required = request.list(HeaderName::Require);
-        let is_unserved = |tag: &&[u8]| !SUPPORTED.iter().any(|own| tag.eq_ignore_ascii_case(own));
+        let of_method: &[&[u8]] = match request.method() == Method::Register {
+            true => &OF_REGISTRAR,
+            false => &[],
+        };
+        let is_unserved = |tag: &&[u8]| {
+            !SUPPORTED
+                .iter()
+                .chain(of_method)
+                .any(|own| tag.eq_ignore_ascii_case(own))
+        };
         // A recorder repeats this tag in its requests (RFC 7866 §6.2). A new call with it takes this node for a recorder.
         let required = required
             .filter(|tag| !tag.eq_ignore_ascii_case(b"siprec") || is_outside_dialog(request));
@@ -47,6 +60,8 @@ impl Endpoint {
             | Method::Ack
             | Method::Bye
             | Method::Cancel
+            | Method::Register
+            | Method::Subscribe
             | Method::Options => {
                 if !has_served_scheme(request) {
                     Reply::new(416)

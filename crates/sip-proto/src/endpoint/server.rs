@@ -144,6 +144,8 @@ impl Endpoint {
             | Method::Notify
             | Method::Info
             | Method::Prack
+            | Method::Register
+            | Method::Subscribe
             | Method::Unserved(_)
             | Method::Unknown(_) => {
                 self.handle_new(request, key, flow, now);

@@ -111,7 +111,7 @@ fn refused_requests_leave_no_state() {
     let mut rig = Rig::new();
     for number in 0..1_000 {
         let mut request = numbered(number);
-        request.method = ["REGISTER", "NEW", "CANCEL", "ACK"][number % 4].to_owned();
+        request.method = ["PUBLISH", "NEW", "CANCEL", "ACK"][number % 4].to_owned();
         rig.receive(&request);
     }
     rig.assert_empty();

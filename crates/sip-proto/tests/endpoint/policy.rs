@@ -30,14 +30,7 @@ fn passes(request: &Request) {
 
 #[test]
 fn unsupported_methods() {
-    for method in [
-        "REGISTER",
-        "MESSAGE",
-        "SUBSCRIBE",
-        "REFER",
-        "UPDATE",
-        "PUBLISH",
-    ] {
+    for method in ["MESSAGE", "REFER", "UPDATE", "PUBLISH"] {
         let answer = refusal(&Request::new(method));
         assert_eq!(
             (answer.status(), answer.header("Allow")),
