@@ -3785,13 +3785,11 @@ pub struct PhoneBinding {
     pub call_id_hash: u64,
     #[prost(uint32, tag = "16")]
     pub cseq: u32,
-    /// The revision of the account that the phone has authenticated with, and a hash of its user and sealed password.
-    #[prost(uint64, tag = "17")]
-    pub revision: u64,
-    #[prost(fixed64, tag = "18")]
+    /// A hash of the user and the sealed password that the phone has authenticated with.
+    #[prost(fixed64, tag = "17")]
     pub credentials_hash: u64,
     /// Whether requests go to the source of the REGISTER instead of the port in its Contact.
-    #[prost(bool, tag = "19")]
+    #[prost(bool, tag = "18")]
     pub uses_source: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
