@@ -14,6 +14,7 @@ use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
 use tandem_webhooks::Webhooks;
 
+use crate::accounts::servers::SipServers;
 use crate::agents::Agents;
 use crate::auth::Grant;
 use crate::context::Context;
@@ -33,6 +34,7 @@ pub struct Api {
     pub(crate) agents: Agents,
     pub(crate) recordings: Recordings,
     pub(crate) capture: Capture,
+    pub(crate) sip_servers: SipServers,
     pub(crate) webhooks: Webhooks,
     pub(crate) signing_keys: SigningKeyGenerator,
     pub(crate) forwarder: Forwarder,

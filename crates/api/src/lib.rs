@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! servers     http  grpc               Twirp and gRPC call the same methods, by the table in `methods.rs`
-//! protocols   livekit  signal  agents  egress  admin  objects  videosdk  webhooks
+//! protocols   livekit  signal  agents  egress  admin  accounts  objects  videosdk  webhooks
 //! cluster     forward                  requests that another node has to serve
 //! shared      api  call  context  auth  error
 //! ```
@@ -11,6 +11,7 @@
 //! commands, or names the wrong field; `to_wire.rs` converts objects to responses. Commands are decided by
 //! `tandem-control-plane`, and rooms are managed by `tandem-rooms`. Read [`Api`] and [`serve`] first.
 
+mod accounts;
 mod admin;
 mod agents;
 mod api;
@@ -39,6 +40,7 @@ mod traced;
 mod videosdk;
 mod webhooks;
 
+pub use accounts::servers::SipServers;
 pub use admin::watch::WatchBounds;
 pub use api::{Answer, Api};
 pub use auth::{Caller, Keys};

@@ -24,6 +24,7 @@ use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
 use crate::Api;
+use crate::accounts::servers::SipServers;
 use crate::admin::ready::Readiness;
 use crate::admin::watch::{WatchBounds, Watchers};
 use crate::agents::Agents;
@@ -241,6 +242,12 @@ pub async fn serve_with(
 }
 
 impl Running {
+    /// The list that `ListSIPServer` returns.
+    #[must_use]
+    pub fn sip_servers(&self) -> &SipServers {
+        &self.served.api.sip_servers
+    }
+
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
     pub fn drain(&self) {
         self.is_draining.store(true, Ordering::Relaxed);
@@ -286,7 +293,7 @@ fn new_api(
         recordings,
         reveal_secrets: config.reveal_secrets,
         capture: config.capture.clone(),
-
+        sip_servers: SipServers::default(),
         webhooks: notifier.webhooks.clone(),
         signing_keys: SigningKeyGenerator::default(),
         wait_timeout: options.wait_timeout,

@@ -211,6 +211,13 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(routes.map(Event::CountryRouteSet))
         .chain(key.map(Event::WebhookKeySet))
         .chain(webhooks.map(Event::WebhookCreated))
+        .chain(
+            catalog
+                .accounts()
+                .iter()
+                .cloned()
+                .map(Event::AccountCreated),
+        )
         .chain(tests.cloned().map(Event::PolicyTestsSet))
 }
 

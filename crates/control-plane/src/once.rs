@@ -4,7 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use sha2::{Digest, Sha256};
-use tandem_model::{Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec};
+use tandem_model::{
+    Account, AccountSpec, Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec,
+};
 use tandem_provisioning::{
     Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, RoutingRuleUpdate, decide,
 };
@@ -81,6 +83,14 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::CreateWebhook(spec, _) => is_webhook(recorded, None, spec),
         Command::ReplaceWebhook(id, spec) => is_webhook(recorded, Some(id), spec),
         Command::DeleteWebhook(id) => matches!(event, Event::WebhookDeleted(gone) if gone == id),
+        Command::CreateAccount(spec) => event
+            .account()
+            .is_some_and(|one| is_account(vault, one, spec)),
+        Command::ReplaceAccount(id, spec) => event
+            .account()
+            .is_some_and(|one| one.id == *id && is_account(vault, one, spec)),
+        Command::UpdateAccount(id, _) => event.account().is_some_and(|one| one.id == *id),
+        Command::DeleteAccount(id) => matches!(event, Event::AccountDeleted(gone) if gone == id),
         Command::Apply(draft) => is_drafted(vault, draft, recorded),
         Command::Rollback(rollback) => rollback.may_have_led_to(&recorded.events),
         Command::All(commands) => {
@@ -131,9 +141,22 @@ fn take_secret(vault: &Vault, object: &mut Object) -> Option<String> {
         Object::DispatchRule(rule) => {
             return vault.open_pin(&Arc::make_mut(rule).spec.pin.take()?).ok();
         }
+        Object::Account(account) => {
+            return vault
+                .open(&Arc::make_mut(account).spec.password.take()?)
+                .ok();
+        }
         Object::CountryRoute(_) | Object::Webhook(_) => return None,
     };
     vault.open(&auth.password.take()?).ok()
+}
+
+/// A command without a password keeps the stored one, so it matches every password.
+fn is_account(vault: &Vault, recorded: &Account, wanted: &AccountSpec) -> bool {
+    let (mut recorded, mut wanted) = (recorded.spec.clone(), wanted.clone());
+    let passwords = recorded.password.take().zip(wanted.password.take());
+    recorded == wanted
+        && passwords.is_none_or(|(one, other)| vault.open(&one) == vault.open(&other))
 }
 
 /// Searches all events, because the first webhook's event comes after that of its signing key.

@@ -112,6 +112,9 @@ impl Matcher {
                 | Event::WebhookCreated(_)
                 | Event::WebhookUpdated(_)
                 | Event::WebhookDeleted(_)
+                | Event::AccountCreated(_)
+                | Event::AccountUpdated(_)
+                | Event::AccountDeleted(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
             }

@@ -2,8 +2,8 @@ use std::net::IpAddr;
 use std::sync::LazyLock;
 
 use crate::{
-    AccountId, AllowedAddress, Attributes, MediaConfig, PhoneNumber, Region, Sealed, Stamps,
-    TrunkId,
+    AccountId, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Region,
+    Sealed, Stamps, TrunkId,
 };
 
 /// The credentials and settings with which phones register, call and are called.
@@ -46,6 +46,8 @@ pub struct AccountOptions {
     pub attributes: Attributes,
     /// Source addresses that may register and call; empty accepts every source.
     pub allowed_addresses: Vec<AllowedAddress>,
+    /// The outside numbers that the account may call, and transfer calls to.
+    pub allowed_destinations: AllowedDestinations,
     /// The only region whose gateways accept the account's requests; `None` allows every region.
     pub region: Option<Region>,
     /// The trunk for calls to numbers outside the cluster.

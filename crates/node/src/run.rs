@@ -5,6 +5,7 @@ mod livekit;
 mod own_ports;
 mod rooms;
 mod shut_down;
+mod sip_servers;
 
 use std::convert::Infallible;
 use std::net::IpAddr;
@@ -102,6 +103,7 @@ pub(crate) fn run(config: &Config) -> Result<()> {
     raise_descriptor_limit();
     let ended = runtime.block_on(async {
         let node = build(config).await?;
+        sip_servers::publish(&config.sip, &node);
         banner::print(config, &node);
         let (reason, log_stopped) = wait_for_stop(&node).await?;
         let lost = match &reason {

@@ -12,7 +12,7 @@ use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::numbers::{NumberIndex, contains_number};
 use crate::{Accounts, Change, Envelope, Event};
 
-/// All trunks, rules, country routes and webhooks at one revision. Cloning it is cheap: the maps share structure.
+/// All trunks, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
@@ -147,7 +147,7 @@ impl Catalog {
         self.inbound_trunks.len() + self.dispatch_rules.len()
     }
 
-    /// How many trunks, rules, country routes and webhooks there are.
+    /// How many trunks, rules, country routes, webhooks and accounts there are.
     #[must_use]
     pub fn object_count(&self) -> usize {
         self.inbound_trunks.len()
@@ -155,6 +155,7 @@ impl Catalog {
             + self.dispatch_rules.len()
             + self.country_routes.len()
             + self.webhooks.len()
+            + self.accounts.len()
     }
 
     /// Applies a recorded envelope. Only the log's state machine calls this.
@@ -244,6 +245,10 @@ impl Catalog {
             Event::WebhookDeleted(id) => {
                 self.webhooks.remove(id);
             }
+            Event::AccountCreated(account) | Event::AccountUpdated(account) => {
+                self.accounts.insert(account);
+            }
+            Event::AccountDeleted(id) => self.accounts.remove(id),
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
         }

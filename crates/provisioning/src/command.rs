@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_model::{
-    AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
-    DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration, RuleDirection, RuleKind, Sealed,
-    SealedPin, SipTransport, TrunkId, UsageLimits, WebhookId, WebhookKey, WebhookSpec,
+    AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
+    Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
+    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration,
+    RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, UsageLimits, WebhookId,
+    WebhookKey, WebhookSpec,
 };
 
-use crate::{Draft, Rollback};
+use crate::{AccountUpdate, Draft, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -61,6 +62,14 @@ pub enum Command {
     ReplaceWebhook(WebhookId, Box<WebhookSpec>),
     /// Removes a webhook.
     DeleteWebhook(WebhookId),
+    /// Adds an account.
+    CreateAccount(Box<AccountSpec>),
+    /// Replaces an account. Without a password, the stored one is kept.
+    ReplaceAccount(AccountId, Box<AccountSpec>),
+    /// Changes the fields that the update sets.
+    UpdateAccount(AccountId, Box<AccountUpdate>),
+    /// Removes an account.
+    DeleteAccount(AccountId),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -1,3 +1,4 @@
+mod account;
 mod follow;
 mod inbound;
 mod outbound;
@@ -129,6 +130,10 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         }
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
+        Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
+        Command::ReplaceAccount(id, spec) => account::replace(catalog, id, spec, recorded_at),
+        Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
+        Command::DeleteAccount(id) => account::delete(catalog, id),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),

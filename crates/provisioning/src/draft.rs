@@ -64,6 +64,9 @@ fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
             replace_prefix(&mut trunk.spec.numbers, prefix);
             Some((trunk.id.clone(), prefix.into()))
         }
-        Object::DispatchRule(_) | Object::CountryRoute(_) | Object::Webhook(_) => None,
+        Object::DispatchRule(_)
+        | Object::CountryRoute(_)
+        | Object::Webhook(_)
+        | Object::Account(_) => None,
     }
 }

@@ -1,8 +1,9 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId, InboundTrunk, OutboundTrunk,
-    PolicyTest, Revision, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey,
+    Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId,
+    InboundTrunk, OutboundTrunk, PolicyTest, Revision, Timestamp, TrunkId, Webhook, WebhookId,
+    WebhookKey,
 };
 
 use crate::Actor;
@@ -44,6 +45,12 @@ pub enum Event {
     WebhookKeySet(Arc<WebhookKey>),
     /// The tests that every change must pass were replaced.
     PolicyTestsSet(Arc<[PolicyTest]>),
+    /// An account was created.
+    AccountCreated(Arc<Account>),
+    /// An account was changed.
+    AccountUpdated(Arc<Account>),
+    /// An account was deleted; rules that name it are kept.
+    AccountDeleted(AccountId),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -53,6 +60,7 @@ enum ObjectRef<'a> {
     DispatchRule(&'a Arc<DispatchRule>),
     CountryRoute(&'a Arc<CountryRoute>),
     Webhook(&'a Arc<Webhook>),
+    Account(&'a Arc<Account>),
 }
 
 impl Event {
@@ -101,6 +109,15 @@ impl Event {
         Some(webhook)
     }
 
+    /// The account that the event creates or changes.
+    #[must_use]
+    pub fn account(&self) -> Option<&Arc<Account>> {
+        let ObjectRef::Account(account) = self.object_ref()? else {
+            return None;
+        };
+        Some(account)
+    }
+
     /// The object that the event creates or changes, in its new state.
     #[must_use]
     pub fn object(&self) -> Option<Object> {
@@ -110,6 +127,7 @@ impl Event {
             ObjectRef::DispatchRule(rule) => Object::DispatchRule(Arc::clone(rule)),
             ObjectRef::CountryRoute(route) => Object::CountryRoute(Arc::clone(route)),
             ObjectRef::Webhook(webhook) => Object::Webhook(Arc::clone(webhook)),
+            ObjectRef::Account(account) => Object::Account(Arc::clone(account)),
         })
     }
 
@@ -122,6 +140,7 @@ impl Event {
             (Self::DispatchRuleDeleted(id), _) => ObjectId::DispatchRule(id.clone()),
             (Self::CountryRouteDeleted(destination), _) => ObjectId::CountryRoute(*destination),
             (Self::WebhookDeleted(id), _) => ObjectId::Webhook(id.clone()),
+            (Self::AccountDeleted(id), _) => ObjectId::Account(id.clone()),
             (_, object) => object?.id(),
         })
     }
@@ -141,11 +160,15 @@ impl Event {
             Self::WebhookCreated(webhook) | Self::WebhookUpdated(webhook) => {
                 ObjectRef::Webhook(webhook)
             }
+            Self::AccountCreated(account) | Self::AccountUpdated(account) => {
+                ObjectRef::Account(account)
+            }
             Self::InboundTrunkDeleted(_)
             | Self::OutboundTrunkDeleted(_)
             | Self::DispatchRuleDeleted(_)
             | Self::CountryRouteDeleted(_)
             | Self::WebhookDeleted(_)
+            | Self::AccountDeleted(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
         })

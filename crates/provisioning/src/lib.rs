@@ -4,6 +4,7 @@
 //! all events. Both are pure: ids, wall-clock time and random bits are passed in as [`Facts`]. `tandem-dispatch` finds
 //! the rule for a call; `tandem-consensus` replicates the log.
 
+mod account_update;
 mod accounts;
 mod actor;
 mod catalog;
@@ -20,6 +21,7 @@ mod refusal;
 pub mod texts;
 mod validate;
 
+pub use account_update::AccountUpdate;
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
 pub use catalog::Catalog;

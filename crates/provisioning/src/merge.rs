@@ -80,6 +80,12 @@ impl ListElement for AllowedAddress {
     }
 }
 
+impl ListElement for String {
+    fn is_empty(&self) -> bool {
+        self.as_str().is_empty()
+    }
+}
+
 impl ListElement for TrunkId {
     fn is_empty(&self) -> bool {
         self.as_str().is_empty()

@@ -2,8 +2,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use tandem_model::{
-    CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk, Stamps,
-    TrunkId, Webhook, WebhookId,
+    Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk,
+    OutboundTrunk, Stamps, TrunkId, Webhook, WebhookId,
 };
 
 use crate::{Catalog, Event};
@@ -21,6 +21,8 @@ pub enum Object {
     CountryRoute(Arc<CountryRoute>),
     /// An endpoint for call events.
     Webhook(Arc<Webhook>),
+    /// The credentials and settings of phones.
+    Account(Arc<Account>),
 }
 
 /// The kind and the id of an [`Object`]. Trunks sort before the rules that name them.
@@ -36,6 +38,8 @@ pub enum ObjectId {
     CountryRoute(Destination),
     /// Names a webhook.
     Webhook(WebhookId),
+    /// Names an account.
+    Account(AccountId),
 }
 
 impl Object {
@@ -48,18 +52,29 @@ impl Object {
             Self::DispatchRule(rule) => ObjectId::DispatchRule(rule.id.clone()),
             Self::CountryRoute(route) => ObjectId::CountryRoute(route.destination),
             Self::Webhook(webhook) => ObjectId::Webhook(webhook.id.clone()),
+            Self::Account(account) => ObjectId::Account(account.id.clone()),
         }
     }
 
-    /// The label for people; empty for routes and webhooks, which have none.
+    /// The label for people, or an account's user; empty for routes and webhooks, which have none.
     #[must_use]
     pub fn name(&self) -> &str {
         match self {
             Self::InboundTrunk(trunk) => &trunk.spec.name,
             Self::OutboundTrunk(trunk) => &trunk.spec.name,
             Self::DispatchRule(rule) => &rule.spec.name,
+            Self::Account(account) => &account.spec.user,
             Self::CountryRoute(_) | Self::Webhook(_) => "",
         }
+    }
+
+    /// `None` for other kinds of objects.
+    #[must_use]
+    pub fn as_account(&self) -> Option<&Account> {
+        let Self::Account(account) = self else {
+            return None;
+        };
+        Some(account)
     }
 
     /// Compares all but ids and times. Secrets are compared as ciphertext.
@@ -71,6 +86,7 @@ impl Object {
             (Self::DispatchRule(one), Self::DispatchRule(other)) => one.spec == other.spec,
             (Self::CountryRoute(one), Self::CountryRoute(other)) => one.spec == other.spec,
             (Self::Webhook(one), Self::Webhook(other)) => one.spec == other.spec,
+            (Self::Account(one), Self::Account(other)) => one.spec == other.spec,
             _ => false,
         }
     }
@@ -82,6 +98,7 @@ impl Object {
             Self::DispatchRule(rule) => rule.stamps,
             Self::CountryRoute(route) => route.stamps,
             Self::Webhook(webhook) => webhook.stamps,
+            Self::Account(account) => account.stamps,
         }
     }
 
@@ -92,6 +109,7 @@ impl Object {
             Self::DispatchRule(rule) => Arc::make_mut(rule).stamps = stamps,
             Self::CountryRoute(route) => Arc::make_mut(route).stamps = stamps,
             Self::Webhook(webhook) => Arc::make_mut(webhook).stamps = stamps,
+            Self::Account(account) => Arc::make_mut(account).stamps = stamps,
         }
         self
     }
@@ -105,6 +123,7 @@ impl Object {
             Self::DispatchRule(rule) => Event::DispatchRuleCreated(rule),
             Self::CountryRoute(route) => Event::CountryRouteSet(route),
             Self::Webhook(webhook) => Event::WebhookCreated(webhook),
+            Self::Account(account) => Event::AccountCreated(account),
         }
     }
 
@@ -115,6 +134,7 @@ impl Object {
             Self::DispatchRule(rule) => Event::DispatchRuleUpdated(rule),
             Self::CountryRoute(route) => Event::CountryRouteSet(route),
             Self::Webhook(webhook) => Event::WebhookUpdated(webhook),
+            Self::Account(account) => Event::AccountUpdated(account),
         }
     }
 }
@@ -129,6 +149,7 @@ impl ObjectId {
             Self::DispatchRule(_) => "dispatch_rule",
             Self::CountryRoute(_) => "country_route",
             Self::Webhook(_) => "webhook",
+            Self::Account(_) => "account",
         }
     }
 
@@ -140,6 +161,7 @@ impl ObjectId {
             Self::DispatchRule(id) => id.as_str(),
             Self::CountryRoute(destination) => destination.as_str(),
             Self::Webhook(id) => id.as_str(),
+            Self::Account(id) => id.as_str(),
         }
     }
 
@@ -150,6 +172,7 @@ impl ObjectId {
             Self::DispatchRule(id) => Event::DispatchRuleDeleted(id),
             Self::CountryRoute(destination) => Event::CountryRouteDeleted(destination),
             Self::Webhook(id) => Event::WebhookDeleted(id),
+            Self::Account(id) => Event::AccountDeleted(id),
         }
     }
 }
@@ -170,6 +193,7 @@ impl Catalog {
             ObjectId::DispatchRule(id) => Object::DispatchRule(self.dispatch_rule(id)?.clone()),
             ObjectId::CountryRoute(id) => Object::CountryRoute(self.country_route(*id)?.clone()),
             ObjectId::Webhook(id) => Object::Webhook(self.webhook(id)?.clone()),
+            ObjectId::Account(id) => Object::Account(self.accounts().by_id(id.as_str())?.clone()),
         })
     }
 
@@ -181,5 +205,6 @@ impl Catalog {
             .chain(self.dispatch_rules().cloned().map(Object::DispatchRule))
             .chain(self.country_routes().cloned().map(Object::CountryRoute))
             .chain(self.webhooks().cloned().map(Object::Webhook))
+            .chain(self.accounts().iter().cloned().map(Object::Account))
     }
 }

@@ -62,3 +62,5 @@ pub const ROUTE_NOT_FOUND: &str = "requested country route does not exist";
 /// An inbound trunk that would accept every caller.
 pub const TRUNK_IS_OPEN: &str = "for security, one of the fields must be set: \
     AuthUsername+AuthPassword, AllowedAddresses or Numbers";
+/// The request names an account that does not exist.
+pub const ACCOUNT_NOT_FOUND: &str = "requested sip account does not exist";

@@ -76,13 +76,21 @@ impl Section {
         id: Some("id"),
         terms: None,
     };
+    /// The credentials and settings of phones.
+    pub const ACCOUNTS: Self = Self {
+        list: "accounts",
+        kind: "account",
+        id: Some("sip_account_id"),
+        terms: None,
+    };
     /// All sections, in the order of an export.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self::INBOUND_TRUNKS,
         Self::OUTBOUND_TRUNKS,
         Self::DISPATCH_RULES,
         Self::COUNTRY_ROUTES,
         Self::WEBHOOKS,
+        Self::ACCOUNTS,
     ];
 
     /// The section that lists objects of this kind.
@@ -94,6 +102,7 @@ impl Section {
             Kind::DispatchRule(_) => Self::DISPATCH_RULES,
             Kind::CountryRoute(_) => Self::COUNTRY_ROUTES,
             Kind::Webhook(_) => Self::WEBHOOKS,
+            Kind::Account(_) => Self::ACCOUNTS,
         }
     }
 }
@@ -135,7 +144,10 @@ pub fn fields(object: &Object) -> Option<(Section, Map<String, Value>)> {
 pub fn is_secret(path: &str) -> bool {
     match path.strip_prefix(EGRESS) {
         Some(rest) => rest.split('.').any(|name| EGRESS_SECRETS.contains(&name)),
-        None => path == "auth_password" || (path.starts_with("rule.") && path.ends_with(".pin")),
+        None => {
+            matches!(path, "auth_password" | "password")
+                || (path.starts_with("rule.") && path.ends_with(".pin"))
+        }
     }
 }
 

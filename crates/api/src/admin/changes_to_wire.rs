@@ -49,6 +49,9 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::WebhookCreated(one) => Kind::WebhookCreated(webhook(one)),
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.to_string()),
+        Event::AccountCreated(one) => Kind::AccountCreated(writer.account(one)),
+        Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
+        Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
             tests: tests.iter().map(policy_test).collect(),
         }),

@@ -53,8 +53,9 @@ fn kinds(kind: &str) -> Result<&'static [ObjectKind], ApiError> {
         "dispatch_rule" => &[ObjectKind::DispatchRule],
         "country_route" => &[ObjectKind::CountryRoute],
         "webhook" => &[ObjectKind::Webhook],
+        "account" => &[ObjectKind::Account],
         _ => {
-            let remedy = "write trunk, inbound_trunk, outbound_trunk, dispatch_rule, country_route or webhook";
+            let remedy = "write trunk, inbound_trunk, outbound_trunk, dispatch_rule, account, country_route or webhook";
             return Err(invalid("kind", kind, remedy));
         }
     })

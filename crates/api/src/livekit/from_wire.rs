@@ -246,7 +246,7 @@ impl Reader<'_> {
         }
     }
 
-    fn secret(&self, password: &str) -> Option<Sealed> {
+    pub(crate) fn secret(&self, password: &str) -> Option<Sealed> {
         (!password.is_empty()).then(|| self.0.seal(password))
     }
 }
@@ -277,11 +277,11 @@ fn numbers(texts: &[String]) -> Vec<PhoneNumber> {
     texts.iter().map(|text| PhoneNumber::new(text)).collect()
 }
 
-fn addresses(texts: &[String]) -> Result<Vec<AllowedAddress>, ApiError> {
+pub(crate) fn addresses(texts: &[String]) -> Result<Vec<AllowedAddress>, ApiError> {
     texts.iter().map(|text| address(text)).collect()
 }
 
-fn address(text: &str) -> Result<AllowedAddress, ApiError> {
+pub(crate) fn address(text: &str) -> Result<AllowedAddress, ApiError> {
     AllowedAddress::try_new(text).map_err(|error| {
         ApiError::invalid(format!("allowed_addresses: {error}")).with("field", "allowed_addresses")
     })
@@ -304,7 +304,7 @@ pub(crate) fn map(map: Map) -> BTreeMap<Box<str>, Box<str>> {
         .collect()
 }
 
-fn list<T>(
+pub(crate) fn list<T>(
     change: &wire::ListUpdate,
     read: impl Fn(&str) -> Result<T, ApiError>,
 ) -> Result<ListChange<T>, ApiError> {

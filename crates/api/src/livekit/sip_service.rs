@@ -31,7 +31,7 @@ impl Api {
     }
 
     /// Like [`Self::writer`], but a caller that may only read receives no secrets.
-    fn writer_for(&self, context: &Context) -> Writer<'_> {
+    pub(crate) fn writer_for(&self, context: &Context) -> Writer<'_> {
         let mut writer = self.writer();
         if context.caller.check(Grant::SipAdmin).is_err() {
             writer.shows = ShownSecrets::Nothing;

@@ -389,7 +389,7 @@ pub(crate) fn timestamp(at: Timestamp) -> WireTimestamp {
     }
 }
 
-fn media(media: &MediaConfig) -> wire::SipMediaConfig {
+pub(crate) fn media(media: &MediaConfig) -> wire::SipMediaConfig {
     let codec = |codec: &tandem_model::CodecChoice| wire::SipCodec {
         name: codec.name.to_string(),
         rate: codec.rate,

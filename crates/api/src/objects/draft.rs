@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use tandem_control_plane::{Vault, now};
-use tandem_model::{DispatchRuleId, TrunkId};
+use tandem_model::{AccountId, DispatchRuleId, TrunkId};
 use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin as wire;
@@ -147,7 +147,7 @@ impl<'a> DraftReader<'a> {
                 Some(kind) => stored.identify(kind),
                 None => Err(wrong(
                     "",
-                    "the object is empty: set a trunk, a rule, a route or a webhook",
+                    "the object is empty: set a trunk, a rule, an account, a route or a webhook",
                 )),
             };
             match id.map(|id| self.positions.entry(id)) {
@@ -213,6 +213,9 @@ impl<'a> DraftReader<'a> {
                     .ok()
                     .map(ObjectId::DispatchRule)
             }
+            (Refusal::Conflict { other, .. }, ObjectId::Account(_)) => {
+                AccountId::try_new(other).ok().map(ObjectId::Account)
+            }
             (Refusal::Conflict { other, .. }, _) => {
                 TrunkId::try_new(other).ok().map(ObjectId::InboundTrunk)
             }
@@ -252,6 +255,10 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
                 rule.attributes.get_mut(WAIT_TRUNK),
             )
         }
+        Some(Kind::Account(account)) => (
+            "outbound_trunk_id".to_owned(),
+            Some(&mut account.outbound_trunk_id),
+        ),
         Some(Kind::CountryRoute(_) | Kind::Webhook(_)) | None => return found,
     };
     let outbound = outbound.filter(|id| !id.is_empty());

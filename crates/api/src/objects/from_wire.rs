@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use tandem_control_plane::Vault;
 use tandem_model::{
-    AllowedAddress, CallerPattern, CountryRoute, CountryRouteSpec, DispatchRule, DispatchRuleSpec,
-    HeaderRules, InboundTrunk, OutboundTrunk, PhoneNumber, RuleDirection, RuleKind, RuleTerms,
-    Stamps, TrunkTerms, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
+    Account, AllowedAddress, CallerPattern, CountryRoute, CountryRouteSpec, DispatchRule,
+    DispatchRuleSpec, HeaderRules, InboundTrunk, OutboundTrunk, PhoneNumber, RuleDirection,
+    RuleKind, RuleTerms, Stamps, TrunkTerms, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Object, ObjectId};
 use tandem_wire::admin as wire;
@@ -70,6 +70,10 @@ pub(super) fn object(
             (ObjectId::Webhook(id), Some(Kind::Webhook(message)), None, None) => {
                 let spec = webhook(vault, &message, stored)?;
                 Object::Webhook(Arc::new(Webhook { id, stamps, spec }))
+            }
+            (ObjectId::Account(id), Some(Kind::Account(info)), None, None) => {
+                let spec = reader.account(info, stored.and_then(Object::as_account))?;
+                Object::Account(Arc::new(Account { id, stamps, spec }))
             }
             _ => {
                 return Err(wrong(

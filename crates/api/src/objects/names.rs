@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
-use tandem_model::{DispatchRuleId, IdSuffix, TrunkId, WebhookId, WebhookUrl};
+use tandem_model::{AccountId, DispatchRuleId, IdSuffix, TrunkId, WebhookId, WebhookUrl};
 use tandem_provisioning::{Object, ObjectId};
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::Section;
@@ -76,6 +76,16 @@ impl Names {
                     DispatchRuleId::PREFIX,
                 )?;
                 DispatchRuleId::try_new(id).map(ObjectId::DispatchRule)
+            }
+            Kind::Account(account) if account.user.is_empty() => {
+                return Err(wrong(
+                    "user",
+                    "the account has no user: add one, such as ann",
+                ));
+            }
+            Kind::Account(account) => {
+                let id = id(&account.sip_account_id, &account.user, AccountId::PREFIX)?;
+                AccountId::try_new(id).map(ObjectId::Account)
             }
             Kind::CountryRoute(route) => Ok(ObjectId::CountryRoute(destination(&route.country)?)),
             Kind::Webhook(webhook) => {

@@ -22,6 +22,7 @@ pub(super) fn wrong(field: &str, text: impl Display) -> ApiError {
 /// The error of a refused object, with a remedy where LiveKit's text has none.
 pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
     let (field, remedy) = match &refusal {
+        Refusal::Conflict { .. } if matches!(id, ObjectId::Account(_)) => return refusal.into(),
         Refusal::Conflict { .. } if matches!(id, ObjectId::DispatchRule(_)) => (
             "numbers",
             "give one of the rules other trunk_ids, numbers, inbound_numbers or another PIN",

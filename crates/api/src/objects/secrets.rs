@@ -50,6 +50,7 @@ fn visit(object: &mut wire::Object, mut visit: impl FnMut(&str, &mut String)) {
     match &mut object.kind {
         Some(Kind::InboundTrunk(trunk)) => visit("auth_password", &mut trunk.auth_password),
         Some(Kind::OutboundTrunk(trunk)) => visit("auth_password", &mut trunk.auth_password),
+        Some(Kind::Account(account)) => visit("password", &mut account.password),
         Some(Kind::DispatchRule(rule)) => {
             if let Some(kind) = rule.rule.as_mut().and_then(|rule| rule.rule.as_mut()) {
                 // One path for all kinds, so that a rule keeps its PIN when its kind changes.

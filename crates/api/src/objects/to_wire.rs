@@ -40,6 +40,7 @@ pub(super) fn with_secrets(vault: &Vault, object: &Object) -> wire::Object {
         }
         Object::CountryRoute(route) => Kind::CountryRoute(country_route(route)),
         Object::Webhook(one) => Kind::Webhook(webhook(one)),
+        Object::Account(account) => Kind::Account(writer.account(account)),
     };
     message.kind = Some(kind);
     message

@@ -312,7 +312,7 @@ fn encrypted_as(stored: Option<&MediaConfig>, encryption: MediaEncryption) -> Me
 }
 
 /// The metadata as JSON; empty for an empty map.
-fn metadata_json(map: &std::collections::BTreeMap<Box<str>, Box<str>>) -> Box<str> {
+pub(super) fn metadata_json(map: &std::collections::BTreeMap<Box<str>, Box<str>>) -> Box<str> {
     if map.is_empty() {
         return "".into();
     }

@@ -8,6 +8,7 @@
 //! A routing rule is a dispatch rule with the trunks of its numbers; a gateway is a trunk. Both APIs share the stored
 //! objects. Read `route::ENDPOINTS` and `serve.rs` first.
 
+mod accounts;
 mod answer;
 mod auth;
 mod call_from_wire;

@@ -9,7 +9,8 @@ use super::route::{ENDPOINTS, Endpoint, LEGACY_RULES, Operation};
 const PAGING: [&str; 2] = ["page", "perPage"];
 
 /// The filters of each list.
-const FILTERS: [(Operation, &[&str]); 8] = [
+const FILTERS: [(Operation, &[&str]); 9] = [
+    (Operation::ListAccounts, &["search"]),
     (Operation::ListRecordings, &["roomId", "sessionId", "query"]),
     (Operation::ListRooms, &["query"]),
     (
@@ -125,7 +126,9 @@ fn parameters(endpoint: &Endpoint) -> Vec<Value> {
 }
 
 /// The schemas of request bodies.
-const BODIES: [(Operation, &str); 19] = [
+const BODIES: [(Operation, &str); 21] = [
+    (Operation::CreateAccount, "NewAccount"),
+    (Operation::UpdateAccount, "AccountChange"),
     (Operation::StartRecording, "NewRecording"),
     (Operation::EndRecording, "RecordingName"),
     (Operation::CreateRoom, "NewRoom"),
@@ -188,10 +191,15 @@ fn answer(endpoint: &Endpoint) -> Value {
         | Operation::UpdateNumberGateway
         | Operation::EndRecording
         | Operation::DeleteRecording
+        | Operation::DeleteAccount
         | Operation::DeleteWebhook => reference("Message"),
         Operation::CreateWebhook | Operation::GetWebhook | Operation::UpdateWebhook => {
             reference("Webhook")
         }
+        Operation::CreateAccount | Operation::GetAccount | Operation::UpdateAccount => {
+            reference("Account")
+        }
+        Operation::ListAccounts => page("Account"),
         Operation::ListWebhooks => page("Webhook"),
         Operation::PublicKey => object(&["publicKey"], json!({"publicKey": text()})),
         Operation::ListCalls => page("Call"),
@@ -297,6 +305,7 @@ fn schemas() -> Value {
         rule_schemas(),
         gateway_schemas(),
         number_schemas(),
+        account_schemas(),
         call_schemas(),
         webhook_schemas(),
         room_schemas(),
@@ -377,6 +386,23 @@ fn number_schemas() -> Value {
             "phoneNumber": object(&["phoneNumberId", "e164"], json!({"phoneNumberId": text(), "e164": text()})),
             "inbound": {"type": ["object", "null"]}, "outbound": {"type": ["object", "null"]},
         })),
+    })
+}
+
+fn account_schemas() -> Value {
+    let shown = json!({
+        "user": some_text(), "name": text_or_null(), "number": text_or_null(), "identity": text_or_null(),
+        "allowedAddresses": texts(), "allowedDestinations": texts(), "geoRegion": text_or_null(),
+        "gatewayId": text_or_null(), "disabled": flag(), "attributes": map(), "metadata": {"type": "object"},
+    });
+    let written = with(
+        shown.clone(),
+        json!({"password": some_text(), "metadata": map()}),
+    );
+    json!({
+        "NewAccount": object(&["user", "password"], written.clone()),
+        "AccountChange": {"type": "object", "properties": written},
+        "Account": object(&["id", "user", "disabled"], with(object_fields(), shown)),
     })
 }
 

@@ -40,6 +40,11 @@ pub(crate) enum Operation {
     GetWebhook,
     UpdateWebhook,
     DeleteWebhook,
+    CreateAccount,
+    ListAccounts,
+    GetAccount,
+    UpdateAccount,
+    DeleteAccount,
     CreateRoom,
     ListRooms,
     GetRoom,
@@ -127,6 +132,11 @@ endpoints! {
     GET "sip/webhooks/{id}" GetWebhook;
     PATCH "sip/webhooks/{id}" UpdateWebhook;
     DELETE "sip/webhooks/{id}" DeleteWebhook;
+    POST "sip/accounts" CreateAccount;
+    GET "sip/accounts" ListAccounts;
+    GET "sip/accounts/{id}" GetAccount;
+    PATCH "sip/accounts/{id}" UpdateAccount;
+    DELETE "sip/accounts/{id}" DeleteAccount;
     POST "rooms" CreateRoom;
     GET "rooms" ListRooms;
     POST "rooms/deactivate" EndRoom;

@@ -14,7 +14,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
-use super::DecodeError;
+use super::{DecodeError, account};
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 type Parsed<T> = Result<T, DecodeError>;
@@ -63,6 +63,9 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::WebhookCreated(one) => Event::WebhookCreated(webhook(one)?),
         Kind::WebhookUpdated(one) => Event::WebhookUpdated(webhook(one)?),
         Kind::WebhookDeleted(id) => Event::WebhookDeleted(webhook_id(id)?),
+        Kind::AccountCreated(one) => Event::AccountCreated(account::decode(one)?),
+        Kind::AccountUpdated(one) => Event::AccountUpdated(account::decode(one)?),
+        Kind::AccountDeleted(id) => Event::AccountDeleted(account::id(&id)?),
         Kind::WebhookKeySet(key) => Event::WebhookKeySet(webhook_key(key)),
         Kind::PolicyTestsSet(tests) => {
             Event::PolicyTestsSet(super::policy_tests::from_wire(tests)?)
@@ -301,7 +304,7 @@ fn agent(agent: wire::AgentDispatch) -> Parsed<AgentDispatch> {
     })
 }
 
-fn stamps(stamps: wire::Stamps) -> Stamps {
+pub(super) fn stamps(stamps: wire::Stamps) -> Stamps {
     Stamps {
         created_at: timestamp(stamps.created_at_unix_nanos),
         updated_at: timestamp(stamps.updated_at_unix_nanos),
@@ -335,7 +338,7 @@ fn header_rules(rules: wire::HeaderRules) -> Parsed<HeaderRules> {
     })
 }
 
-fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
+pub(super) fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
     let codecs = media.codecs.into_iter().map(|codec| CodecChoice {
         name: codec.name.into(),
         rate: codec.rate,
@@ -376,7 +379,7 @@ fn country(text: &str) -> Parsed<Option<CountryCode>> {
     Ok(Some(country))
 }
 
-fn address(text: &str) -> Parsed<AllowedAddress> {
+pub(super) fn address(text: &str) -> Parsed<AllowedAddress> {
     AllowedAddress::try_new(text).map_err(|_| invalid("allowed_addresses"))
 }
 
@@ -397,7 +400,7 @@ fn numbers(texts: &[String]) -> Vec<PhoneNumber> {
 }
 
 /// Rejects unsorted pairs: encoding the map again would give other bytes.
-fn map(pairs: Vec<wire::Pair>) -> Parsed<Headers> {
+pub(super) fn map(pairs: Vec<wire::Pair>) -> Parsed<Headers> {
     if !pairs.is_sorted_by(|one, next| one.key < next.key) {
         return Err(invalid("order of pairs"));
     }
@@ -414,14 +417,14 @@ fn span(span: wire::Span) -> Parsed<Duration> {
     Ok(Duration::new(span.seconds, span.nanos))
 }
 
-fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
+pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
     items.into_iter().map(parse).collect()
 }
 
-fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
+pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
     field.ok_or(invalid(name))
 }
 
-fn invalid(field: &'static str) -> DecodeError {
+pub(super) fn invalid(field: &'static str) -> DecodeError {
     DecodeError::Invalid { field }
 }

@@ -1,5 +1,6 @@
 //! Encodes envelopes as `tandem.events.v1`, which every later release must read, and the messages between nodes.
 
+mod account;
 mod from_wire;
 mod outline;
 mod policy_tests;

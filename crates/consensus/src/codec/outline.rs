@@ -72,6 +72,7 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
         7..=9 => (Some(ObjectKind::DispatchRule), number == 9),
         10..=11 => (Some(ObjectKind::CountryRoute), number == 11),
         12..=14 => (Some(ObjectKind::Webhook), number == 14),
+        17..=19 => (Some(ObjectKind::Account), number == 19),
         _ => (None, false),
     };
     let object = match kind {

@@ -11,6 +11,7 @@ use tandem_model::{
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
+use super::account;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 pub(super) fn envelope(envelope: &Envelope) -> wire::Envelope {
@@ -53,6 +54,9 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
+        Event::AccountCreated(one) => Kind::AccountCreated(account::encode(one)),
+        Event::AccountUpdated(one) => Kind::AccountUpdated(account::encode(one)),
+        Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(super::policy_tests::to_wire(tests)),
     };
     wire::Event { kind: Some(kind) }
@@ -274,7 +278,7 @@ fn agent(agent: &AgentDispatch) -> wire::AgentDispatch {
     }
 }
 
-fn stamps(stamps: Stamps) -> wire::Stamps {
+pub(super) fn stamps(stamps: Stamps) -> wire::Stamps {
     wire::Stamps {
         created_at_unix_nanos: stamps.created_at.unix_nanos,
         updated_at_unix_nanos: stamps.updated_at.unix_nanos,
@@ -303,7 +307,7 @@ fn header_rules(rules: &HeaderRules) -> wire::HeaderRules {
     }
 }
 
-fn media(media: &MediaConfig) -> wire::MediaConfig {
+pub(super) fn media(media: &MediaConfig) -> wire::MediaConfig {
     wire::MediaConfig {
         only_listed_codecs: media.only_listed_codecs,
         codecs: media.codecs.iter().map(codec).collect(),
@@ -342,7 +346,7 @@ fn numbers(numbers: &[PhoneNumber]) -> Vec<String> {
     texts.collect()
 }
 
-fn addresses(addresses: &[AllowedAddress]) -> Vec<String> {
+pub(super) fn addresses(addresses: &[AllowedAddress]) -> Vec<String> {
     let addresses = addresses.iter();
     addresses
         .map(|address| address.as_str().to_owned())
@@ -360,7 +364,7 @@ fn texts(texts: &[Box<str>]) -> Vec<String> {
     texts.iter().map(ToString::to_string).collect()
 }
 
-fn pairs(map: &Headers) -> Vec<wire::Pair> {
+pub(super) fn pairs(map: &Headers) -> Vec<wire::Pair> {
     let pairs = map.iter().map(|(key, value)| wire::Pair {
         key: key.to_string(),
         value: value.to_string(),

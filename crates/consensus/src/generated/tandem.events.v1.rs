@@ -572,6 +572,40 @@ impl Transport {
         }
     }
 }
+/// The credentials and settings of phones. An empty text is an unset value.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Account {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub stamps: ::core::option::Option<Stamps>,
+    #[prost(string, tag = "3")]
+    pub user: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", optional, tag = "4")]
+    pub sealed_password: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(string, tag = "5")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub number: ::prost::alloc::string::String,
+    #[prost(bool, tag = "7")]
+    pub is_disabled: bool,
+    #[prost(string, tag = "8")]
+    pub identity: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub metadata: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "10")]
+    pub attributes: ::prost::alloc::vec::Vec<Pair>,
+    #[prost(string, repeated, tag = "11")]
+    pub allowed_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "12")]
+    pub region: ::prost::alloc::string::String,
+    #[prost(string, tag = "13")]
+    pub outbound_trunk_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "14")]
+    pub media: ::core::option::Option<MediaConfig>,
+    #[prost(string, repeated, tag = "15")]
+    pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Envelope {
@@ -597,7 +631,7 @@ pub struct Envelope {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -638,5 +672,11 @@ pub mod event {
         WebhookKeySet(super::WebhookKey),
         #[prost(message, tag = "16")]
         PolicyTestsSet(super::PolicyTests),
+        #[prost(message, tag = "17")]
+        AccountCreated(super::Account),
+        #[prost(message, tag = "18")]
+        AccountUpdated(super::Account),
+        #[prost(string, tag = "19")]
+        AccountDeleted(::prost::alloc::string::String),
     }
 }

@@ -15,15 +15,18 @@ pub enum ObjectKind {
     CountryRoute = 3,
     /// A webhook.
     Webhook = 4,
+    /// A SIP account.
+    Account = 5,
 }
 
 impl ObjectKind {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::InboundTrunk,
         Self::OutboundTrunk,
         Self::DispatchRule,
         Self::CountryRoute,
         Self::Webhook,
+        Self::Account,
     ];
 
     pub(super) fn bit(self) -> u8 {

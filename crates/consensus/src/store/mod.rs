@@ -40,5 +40,6 @@ const WRITER_QUEUE: usize = 1_024;
 /// Number of keys that one step of a purge deletes: a few milliseconds of work.
 const PURGE_CHUNK_KEYS: usize = 1_000;
 
-/// Size of sled's page cache for the log, in bytes.
-const LOG_CACHE_BYTES: u64 = 64 << 20;
+/// Size of sled's page cache for the log, in bytes. Small, because the newest entries are in memory anyway, and older
+/// ones are read once: at a start, or for a node that catches up.
+const LOG_CACHE_BYTES: u64 = 2 << 20;

@@ -242,6 +242,11 @@ impl Client {
         self.call_within(ANSWER_TIMEOUT, method, body)
     }
 
+    /// The host in the node's URL.
+    pub(super) fn host(&self) -> Option<String> {
+        Some(self.base.parse::<Uri>().ok()?.host()?.to_owned())
+    }
+
     fn call_within(
         &self,
         limit: Duration,

@@ -60,6 +60,17 @@ pub(super) fn into_fields(value: Value) -> Fields {
     }
 }
 
+/// Turns a list into the `ListUpdate` that replaces the stored one. Other values stay as they are.
+pub(super) fn to_list_update(value: &mut Value) {
+    if let Value::Array(items) = value {
+        *value = if items.is_empty() {
+            json!({ "clear": true })
+        } else {
+            json!({ "set": items })
+        };
+    }
+}
+
 /// Serializes a repeated option. Each use has values separated by commas, or a JSON array such as `[]`.
 pub(super) fn list<S: Serializer>(uses: &[String], serializer: S) -> Result<S::Ok, S::Error> {
     let values = uses.iter().flat_map(|text| {

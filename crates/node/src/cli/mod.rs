@@ -3,6 +3,7 @@
 //! [`Cli`] defines the arguments. [`run`] carries out every command except `dev` and `serve`, as a client of a running
 //! node. Results go to standard output and errors to standard error; [`Exit`] has the exit codes.
 
+mod account;
 mod age;
 mod agent;
 mod apply;
@@ -110,6 +111,9 @@ pub enum ClientCommand {
     /// Create, list, show, change and delete dispatch rules
     #[command(subcommand)]
     Rule(rule::RuleCommand),
+    /// Manage the SIP accounts of phones, and show which are registered
+    #[command(subcommand)]
+    Account(account::AccountCommand),
     /// Explain why a call was routed or rejected, or how it would be
     Explain(explain::ExplainArgs),
     /// Replay past calls against files, and list those that would change (exit code 2)
@@ -137,13 +141,13 @@ pub enum ClientCommand {
     Recording(recording::RecordingCommand),
     /// List changes with their author and comment, or export them for an audit
     History(Box<history::list::HistoryArgs>),
-    /// Show trunks, rules, routes and webhooks, now or in the past
+    /// Show trunks, rules, accounts, routes and webhooks, now or in the past
     Get(history::get::GetArgs),
     /// Compare two revisions; exit with 2 if they differ
     Diff(history::diff::DiffArgs),
     /// Restore one object, undo one revision, or return everything to a revision
     Rollback(history::rollback::RollbackArgs),
-    /// List the events that changed trunks, rules, routes and webhooks
+    /// List the events that changed trunks, rules, accounts, routes and webhooks
     Events(history::events::EventsArgs),
     /// Follow changes as they are recorded
     Watch(history::events::EventsArgs),
@@ -156,9 +160,9 @@ pub enum ClientCommand {
     /// Set the regions that calls to a country leave from
     #[command(subcommand)]
     Region(args::RegionCommand),
-    /// Give the cluster the trunks, rules, routes and webhooks of some files, in one revision
+    /// Give the cluster the trunks, rules, accounts, routes and webhooks of some files, in one revision
     Apply(apply::ApplyArgs),
-    /// Write all trunks, rules, routes and webhooks as files for `apply`, without secrets
+    /// Write all trunks, rules, accounts, routes and webhooks as files for `apply`, without secrets
     Export(export::ExportArgs),
     /// Read the trunks and rules of a LiveKit server or VideoSDK account into files for `apply`
     Import(import::ImportArgs),
@@ -183,6 +187,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Config(command) => config::run(&command, out),
         ClientCommand::Trunk(command) => trunk::run(command, out),
         ClientCommand::Rule(command) => rule::run(command, out),
+        ClientCommand::Account(command) => account::run(&command, out),
         ClientCommand::Explain(args) => explain::run(&args, out),
         ClientCommand::WhatIf(args) => what_if::run(&args, out),
         ClientCommand::Test(args) => policy_test::run(&args, out),

@@ -8,8 +8,8 @@ use tandem_model::{Timestamp, TrunkId};
 
 use super::{stamps, webhook};
 use crate::validate::{
-    check_auth, check_inbound, check_outbound, check_route, check_rule, check_rule_claims,
-    check_rule_headers, check_trunk_claims, wait_policy,
+    check_account, check_auth, check_inbound, check_outbound, check_route, check_rule,
+    check_rule_claims, check_rule_headers, check_trunk_claims, wait_policy,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -124,6 +124,7 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         }
         Object::CountryRoute(route) => check_route(route.destination, &route.spec),
         Object::Webhook(one) => webhook::check_new(catalog, &one.spec),
+        Object::Account(account) => check_account(catalog.accounts(), account),
     }
 }
 

@@ -134,7 +134,10 @@ fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Res
 fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
     let trunk = |id: &ObjectId| match id {
         ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) => Some(id.clone()),
-        ObjectId::DispatchRule(_) | ObjectId::CountryRoute(_) | ObjectId::Webhook(_) => None,
+        ObjectId::DispatchRule(_)
+        | ObjectId::CountryRoute(_)
+        | ObjectId::Webhook(_)
+        | ObjectId::Account(_) => None,
     };
     let deleted: HashSet<_> = draft.delete.iter().filter_map(trunk).collect();
     if deleted.is_empty() {
@@ -159,6 +162,7 @@ fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
 fn used_trunks(object: &Object) -> &[TrunkId] {
     let terms = match object {
         Object::DispatchRule(rule) => return &rule.spec.scope.trunk_ids,
+        Object::Account(account) => return account.spec.options().outbound_trunk.as_slice(),
         Object::InboundTrunk(trunk) => trunk.spec.terms.as_deref(),
         Object::OutboundTrunk(trunk) => trunk.spec.terms.as_deref(),
         Object::CountryRoute(_) | Object::Webhook(_) => None,

@@ -1972,6 +1972,15 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::PolicyTestsSet(v) => {
                     struct_ser.serialize_field("policy_tests_set", v)?;
                 }
+                change_event::Kind::AccountCreated(v) => {
+                    struct_ser.serialize_field("account_created", v)?;
+                }
+                change_event::Kind::AccountUpdated(v) => {
+                    struct_ser.serialize_field("account_updated", v)?;
+                }
+                change_event::Kind::AccountDeleted(v) => {
+                    struct_ser.serialize_field("account_deleted", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -2016,6 +2025,12 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "webhookKeySet",
             "policy_tests_set",
             "policyTestsSet",
+            "account_created",
+            "accountCreated",
+            "account_updated",
+            "accountUpdated",
+            "account_deleted",
+            "accountDeleted",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -2036,6 +2051,9 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             WebhookDeleted,
             WebhookKeySet,
             PolicyTestsSet,
+            AccountCreated,
+            AccountUpdated,
+            AccountDeleted,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -2074,6 +2092,9 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "webhookDeleted" | "webhook_deleted" => Ok(GeneratedField::WebhookDeleted),
                             "webhookKeySet" | "webhook_key_set" => Ok(GeneratedField::WebhookKeySet),
                             "policyTestsSet" | "policy_tests_set" => Ok(GeneratedField::PolicyTestsSet),
+                            "accountCreated" | "account_created" => Ok(GeneratedField::AccountCreated),
+                            "accountUpdated" | "account_updated" => Ok(GeneratedField::AccountUpdated),
+                            "accountDeleted" | "account_deleted" => Ok(GeneratedField::AccountDeleted),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -2202,6 +2223,26 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::PolicyTestsSet)
 ;
+                        }
+                        GeneratedField::AccountCreated => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountCreated"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::AccountCreated)
+;
+                        }
+                        GeneratedField::AccountUpdated => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountUpdated"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::AccountUpdated)
+;
+                        }
+                        GeneratedField::AccountDeleted => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountDeleted"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::AccountDeleted);
                         }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
@@ -4081,6 +4122,99 @@ impl<'de> serde::Deserialize<'de> for CountryRoute {
         deserializer.deserialize_struct("tandem.admin.v1.CountryRoute", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CreateSipAccountRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateSIPAccountRequest", len)?;
+        struct_ser.serialize_field("account", &self.account)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CreateSipAccountRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "account",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Account,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "account" => Ok(GeneratedField::Account),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CreateSipAccountRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CreateSIPAccountRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CreateSipAccountRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut account__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Account => {
+                            if account__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("account"));
+                            }
+                            account__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CreateSipAccountRequest {
+                    account: account__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CreateSIPAccountRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for DeleteCountryRouteRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -4174,6 +4308,102 @@ impl<'de> serde::Deserialize<'de> for DeleteCountryRouteRequest {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.DeleteCountryRouteRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for DeleteSipAccountRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DeleteSIPAccountRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for DeleteSipAccountRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = DeleteSipAccountRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.DeleteSIPAccountRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<DeleteSipAccountRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(DeleteSipAccountRequest {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.DeleteSIPAccountRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for DeleteWebhookRequest {
@@ -6759,6 +6989,195 @@ impl<'de> serde::Deserialize<'de> for GetObjectsResponse {
         deserializer.deserialize_struct("tandem.admin.v1.GetObjectsResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for GetSipAccountRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetSIPAccountRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetSipAccountRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetSipAccountRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetSIPAccountRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetSipAccountRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetSipAccountRequest {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetSIPAccountRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GetSipAccountResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetSIPAccountResponse", len)?;
+        struct_ser.serialize_field("account", &self.account)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetSipAccountResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "account",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Account,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "account" => Ok(GeneratedField::Account),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetSipAccountResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetSIPAccountResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetSipAccountResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut account__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Account => {
+                            if account__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("account"));
+                            }
+                            account__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetSipAccountResponse {
+                    account: account__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetSIPAccountResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for HangUpCallRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -8564,6 +8983,672 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
         deserializer.deserialize_struct("tandem.admin.v1.ListHistoryResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ListSipAccountRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPAccountRequest", len)?;
+        if true {
+            struct_ser.serialize_field("account_ids", &self.account_ids)?;
+        }
+        struct_ser.serialize_field("page", &self.page)?;
+        if true {
+            struct_ser.serialize_field("search", &self.search)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipAccountRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "account_ids",
+            "accountIds",
+            "page",
+            "search",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AccountIds,
+            Page,
+            Search,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "accountIds" | "account_ids" => Ok(GeneratedField::AccountIds),
+                            "page" => Ok(GeneratedField::Page),
+                            "search" => Ok(GeneratedField::Search),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipAccountRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPAccountRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipAccountRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut account_ids__ = None;
+                let mut page__ = None;
+                let mut search__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AccountIds => {
+                            if account_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountIds"));
+                            }
+                            account_ids__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Page => {
+                            if page__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("page"));
+                            }
+                            page__ = map_.next_value()?;
+                        }
+                        GeneratedField::Search => {
+                            if search__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("search"));
+                            }
+                            search__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipAccountRequest {
+                    account_ids: account_ids__.unwrap_or_default(),
+                    page: page__,
+                    search: search__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPAccountRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSipAccountResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPAccountResponse", len)?;
+        if true {
+            struct_ser.serialize_field("items", &self.items)?;
+        }
+        if let Some(v) = self.next_page.as_ref() {
+            struct_ser.serialize_field("next_page", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipAccountResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "items",
+            "next_page",
+            "nextPage",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Items,
+            NextPage,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "items" => Ok(GeneratedField::Items),
+                            "nextPage" | "next_page" => Ok(GeneratedField::NextPage),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipAccountResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPAccountResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipAccountResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut items__ = None;
+                let mut next_page__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Items => {
+                            if items__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("items"));
+                            }
+                            items__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextPage => {
+                            if next_page__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPage"));
+                            }
+                            next_page__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipAccountResponse {
+                    items: items__.unwrap_or_default(),
+                    next_page: next_page__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPAccountResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSipPresenceRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPPresenceRequest", len)?;
+        if true {
+            struct_ser.serialize_field("account_ids", &self.account_ids)?;
+        }
+        struct_ser.serialize_field("page", &self.page)?;
+        if true {
+            struct_ser.serialize_field("search", &self.search)?;
+        }
+        if true {
+            struct_ser.serialize_field("state", &self.state)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipPresenceRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "account_ids",
+            "accountIds",
+            "page",
+            "search",
+            "state",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AccountIds,
+            Page,
+            Search,
+            State,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "accountIds" | "account_ids" => Ok(GeneratedField::AccountIds),
+                            "page" => Ok(GeneratedField::Page),
+                            "search" => Ok(GeneratedField::Search),
+                            "state" => Ok(GeneratedField::State),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipPresenceRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPPresenceRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipPresenceRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut account_ids__ = None;
+                let mut page__ = None;
+                let mut search__ = None;
+                let mut state__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AccountIds => {
+                            if account_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("accountIds"));
+                            }
+                            account_ids__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Page => {
+                            if page__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("page"));
+                            }
+                            page__ = map_.next_value()?;
+                        }
+                        GeneratedField::Search => {
+                            if search__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("search"));
+                            }
+                            search__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::State => {
+                            if state__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("state"));
+                            }
+                            state__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipPresenceRequest {
+                    account_ids: account_ids__.unwrap_or_default(),
+                    page: page__,
+                    search: search__.unwrap_or_default(),
+                    state: state__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPPresenceRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSipPresenceResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPPresenceResponse", len)?;
+        if true {
+            struct_ser.serialize_field("items", &self.items)?;
+        }
+        if let Some(v) = self.next_page.as_ref() {
+            struct_ser.serialize_field("next_page", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipPresenceResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "items",
+            "next_page",
+            "nextPage",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Items,
+            NextPage,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "items" => Ok(GeneratedField::Items),
+                            "nextPage" | "next_page" => Ok(GeneratedField::NextPage),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipPresenceResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPPresenceResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipPresenceResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut items__ = None;
+                let mut next_page__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Items => {
+                            if items__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("items"));
+                            }
+                            items__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextPage => {
+                            if next_page__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPage"));
+                            }
+                            next_page__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipPresenceResponse {
+                    items: items__.unwrap_or_default(),
+                    next_page: next_page__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPPresenceResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSipServerRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPServerRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipServerRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipServerRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPServerRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipServerRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(ListSipServerRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPServerRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSipServerResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListSIPServerResponse", len)?;
+        if true {
+            struct_ser.serialize_field("items", &self.items)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipServerResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "items",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Items,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "items" => Ok(GeneratedField::Items),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipServerResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListSIPServerResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipServerResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut items__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Items => {
+                            if items__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("items"));
+                            }
+                            items__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipServerResponse {
+                    items: items__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListSIPServerResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ListTrunkHealthRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9673,6 +10758,162 @@ impl<'de> serde::Deserialize<'de> for MediaFact {
         deserializer.deserialize_struct("tandem.admin.v1.MediaFact", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for MessageCounts {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.MessageCounts", len)?;
+        if true {
+            struct_ser.serialize_field("new", &self.new)?;
+        }
+        if true {
+            struct_ser.serialize_field("old", &self.old)?;
+        }
+        if true {
+            struct_ser.serialize_field("new_urgent", &self.new_urgent)?;
+        }
+        if true {
+            struct_ser.serialize_field("old_urgent", &self.old_urgent)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for MessageCounts {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "new",
+            "old",
+            "new_urgent",
+            "newUrgent",
+            "old_urgent",
+            "oldUrgent",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            New,
+            Old,
+            NewUrgent,
+            OldUrgent,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "new" => Ok(GeneratedField::New),
+                            "old" => Ok(GeneratedField::Old),
+                            "newUrgent" | "new_urgent" => Ok(GeneratedField::NewUrgent),
+                            "oldUrgent" | "old_urgent" => Ok(GeneratedField::OldUrgent),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = MessageCounts;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.MessageCounts")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<MessageCounts, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut new__ = None;
+                let mut old__ = None;
+                let mut new_urgent__ = None;
+                let mut old_urgent__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::New => {
+                            if new__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("new"));
+                            }
+                            new__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Old => {
+                            if old__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("old"));
+                            }
+                            old__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::NewUrgent => {
+                            if new_urgent__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("newUrgent"));
+                            }
+                            new_urgent__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::OldUrgent => {
+                            if old_urgent__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("oldUrgent"));
+                            }
+                            old_urgent__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(MessageCounts {
+                    new: new__.unwrap_or_default(),
+                    old: old__.unwrap_or_default(),
+                    new_urgent: new_urgent__.unwrap_or_default(),
+                    old_urgent: old_urgent__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.MessageCounts", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for NodeLoad {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -10165,6 +11406,9 @@ impl serde::Serialize for Object {
                 object::Kind::Webhook(v) => {
                     struct_ser.serialize_field("webhook", v)?;
                 }
+                object::Kind::Account(v) => {
+                    struct_ser.serialize_field("account", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -10190,6 +11434,7 @@ impl<'de> serde::Deserialize<'de> for Object {
             "country_route",
             "countryRoute",
             "webhook",
+            "account",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -10201,6 +11446,7 @@ impl<'de> serde::Deserialize<'de> for Object {
             DispatchRule,
             CountryRoute,
             Webhook,
+            Account,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -10230,6 +11476,7 @@ impl<'de> serde::Deserialize<'de> for Object {
                             "dispatchRule" | "dispatch_rule" => Ok(GeneratedField::DispatchRule),
                             "countryRoute" | "country_route" => Ok(GeneratedField::CountryRoute),
                             "webhook" => Ok(GeneratedField::Webhook),
+                            "account" => Ok(GeneratedField::Account),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -10299,6 +11546,13 @@ impl<'de> serde::Deserialize<'de> for Object {
                                 return Err(serde::de::Error::duplicate_field("webhook"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::Webhook)
+;
+                        }
+                        GeneratedField::Account => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("account"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::Account)
 ;
                         }
                         GeneratedField::__SkipField__ => {
@@ -12624,6 +13878,1220 @@ impl<'de> serde::Deserialize<'de> for RunPolicyTestsResponse {
         deserializer.deserialize_struct("tandem.admin.v1.RunPolicyTestsResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for SipAccountInfo {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountInfo", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("user", &self.user)?;
+        }
+        if true {
+            struct_ser.serialize_field("password", &self.password)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        if true {
+            struct_ser.serialize_field("identity", &self.identity)?;
+        }
+        if true {
+            struct_ser.serialize_field("metadata", &self.metadata)?;
+        }
+        if true {
+            struct_ser.serialize_field("attributes", &self.attributes)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_addresses", &self.allowed_addresses)?;
+        }
+        if true {
+            struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("outbound_trunk_id", &self.outbound_trunk_id)?;
+        }
+        if let Some(v) = self.media.as_ref() {
+            struct_ser.serialize_field("media", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("disabled", &self.disabled)?;
+        }
+        struct_ser.serialize_field("created_at", &self.created_at)?;
+        struct_ser.serialize_field("updated_at", &self.updated_at)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipAccountInfo {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+            "user",
+            "password",
+            "name",
+            "number",
+            "identity",
+            "metadata",
+            "attributes",
+            "allowed_addresses",
+            "allowedAddresses",
+            "allowed_destinations",
+            "allowedDestinations",
+            "region",
+            "outbound_trunk_id",
+            "outboundTrunkId",
+            "media",
+            "disabled",
+            "created_at",
+            "createdAt",
+            "updated_at",
+            "updatedAt",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            User,
+            Password,
+            Name,
+            Number,
+            Identity,
+            Metadata,
+            Attributes,
+            AllowedAddresses,
+            AllowedDestinations,
+            Region,
+            OutboundTrunkId,
+            Media,
+            Disabled,
+            CreatedAt,
+            UpdatedAt,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "user" => Ok(GeneratedField::User),
+                            "password" => Ok(GeneratedField::Password),
+                            "name" => Ok(GeneratedField::Name),
+                            "number" => Ok(GeneratedField::Number),
+                            "identity" => Ok(GeneratedField::Identity),
+                            "metadata" => Ok(GeneratedField::Metadata),
+                            "attributes" => Ok(GeneratedField::Attributes),
+                            "allowedAddresses" | "allowed_addresses" => Ok(GeneratedField::AllowedAddresses),
+                            "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
+                            "region" => Ok(GeneratedField::Region),
+                            "outboundTrunkId" | "outbound_trunk_id" => Ok(GeneratedField::OutboundTrunkId),
+                            "media" => Ok(GeneratedField::Media),
+                            "disabled" => Ok(GeneratedField::Disabled),
+                            "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
+                            "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipAccountInfo;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPAccountInfo")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipAccountInfo, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                let mut user__ = None;
+                let mut password__ = None;
+                let mut name__ = None;
+                let mut number__ = None;
+                let mut identity__ = None;
+                let mut metadata__ = None;
+                let mut attributes__ = None;
+                let mut allowed_addresses__ = None;
+                let mut allowed_destinations__ = None;
+                let mut region__ = None;
+                let mut outbound_trunk_id__ = None;
+                let mut media__ = None;
+                let mut disabled__ = None;
+                let mut created_at__ = None;
+                let mut updated_at__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::User => {
+                            if user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("user"));
+                            }
+                            user__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Password => {
+                            if password__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("password"));
+                            }
+                            password__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Identity => {
+                            if identity__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("identity"));
+                            }
+                            identity__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Metadata => {
+                            if metadata__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("metadata"));
+                            }
+                            metadata__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Attributes => {
+                            if attributes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attributes"));
+                            }
+                            attributes__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::AllowedAddresses => {
+                            if allowed_addresses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedAddresses"));
+                            }
+                            allowed_addresses__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AllowedDestinations => {
+                            if allowed_destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedDestinations"));
+                            }
+                            allowed_destinations__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::OutboundTrunkId => {
+                            if outbound_trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outboundTrunkId"));
+                            }
+                            outbound_trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Media => {
+                            if media__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("media"));
+                            }
+                            media__ = map_.next_value()?;
+                        }
+                        GeneratedField::Disabled => {
+                            if disabled__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disabled"));
+                            }
+                            disabled__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CreatedAt => {
+                            if created_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("createdAt"));
+                            }
+                            created_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::UpdatedAt => {
+                            if updated_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("updatedAt"));
+                            }
+                            updated_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipAccountInfo {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                    user: user__.unwrap_or_default(),
+                    password: password__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    number: number__.unwrap_or_default(),
+                    identity: identity__.unwrap_or_default(),
+                    metadata: metadata__.unwrap_or_default(),
+                    attributes: attributes__.unwrap_or_default(),
+                    allowed_addresses: allowed_addresses__.unwrap_or_default(),
+                    allowed_destinations: allowed_destinations__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
+                    outbound_trunk_id: outbound_trunk_id__.unwrap_or_default(),
+                    media: media__,
+                    disabled: disabled__.unwrap_or_default(),
+                    created_at: created_at__,
+                    updated_at: updated_at__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPAccountInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipAccountUpdate {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountUpdate", len)?;
+        if let Some(v) = self.user.as_ref() {
+            struct_ser.serialize_field("user", v)?;
+        }
+        if let Some(v) = self.password.as_ref() {
+            struct_ser.serialize_field("password", v)?;
+        }
+        if let Some(v) = self.name.as_ref() {
+            struct_ser.serialize_field("name", v)?;
+        }
+        if let Some(v) = self.number.as_ref() {
+            struct_ser.serialize_field("number", v)?;
+        }
+        if let Some(v) = self.identity.as_ref() {
+            struct_ser.serialize_field("identity", v)?;
+        }
+        if let Some(v) = self.metadata.as_ref() {
+            struct_ser.serialize_field("metadata", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("attributes", &self.attributes)?;
+        }
+        struct_ser.serialize_field("allowed_addresses", &self.allowed_addresses)?;
+        struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
+        if let Some(v) = self.region.as_ref() {
+            struct_ser.serialize_field("region", v)?;
+        }
+        if let Some(v) = self.outbound_trunk_id.as_ref() {
+            struct_ser.serialize_field("outbound_trunk_id", v)?;
+        }
+        struct_ser.serialize_field("media", &self.media)?;
+        if let Some(v) = self.disabled.as_ref() {
+            struct_ser.serialize_field("disabled", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "user",
+            "password",
+            "name",
+            "number",
+            "identity",
+            "metadata",
+            "attributes",
+            "allowed_addresses",
+            "allowedAddresses",
+            "allowed_destinations",
+            "allowedDestinations",
+            "region",
+            "outbound_trunk_id",
+            "outboundTrunkId",
+            "media",
+            "disabled",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            User,
+            Password,
+            Name,
+            Number,
+            Identity,
+            Metadata,
+            Attributes,
+            AllowedAddresses,
+            AllowedDestinations,
+            Region,
+            OutboundTrunkId,
+            Media,
+            Disabled,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "user" => Ok(GeneratedField::User),
+                            "password" => Ok(GeneratedField::Password),
+                            "name" => Ok(GeneratedField::Name),
+                            "number" => Ok(GeneratedField::Number),
+                            "identity" => Ok(GeneratedField::Identity),
+                            "metadata" => Ok(GeneratedField::Metadata),
+                            "attributes" => Ok(GeneratedField::Attributes),
+                            "allowedAddresses" | "allowed_addresses" => Ok(GeneratedField::AllowedAddresses),
+                            "allowedDestinations" | "allowed_destinations" => Ok(GeneratedField::AllowedDestinations),
+                            "region" => Ok(GeneratedField::Region),
+                            "outboundTrunkId" | "outbound_trunk_id" => Ok(GeneratedField::OutboundTrunkId),
+                            "media" => Ok(GeneratedField::Media),
+                            "disabled" => Ok(GeneratedField::Disabled),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipAccountUpdate;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPAccountUpdate")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipAccountUpdate, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut user__ = None;
+                let mut password__ = None;
+                let mut name__ = None;
+                let mut number__ = None;
+                let mut identity__ = None;
+                let mut metadata__ = None;
+                let mut attributes__ = None;
+                let mut allowed_addresses__ = None;
+                let mut allowed_destinations__ = None;
+                let mut region__ = None;
+                let mut outbound_trunk_id__ = None;
+                let mut media__ = None;
+                let mut disabled__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::User => {
+                            if user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("user"));
+                            }
+                            user__ = map_.next_value()?;
+                        }
+                        GeneratedField::Password => {
+                            if password__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("password"));
+                            }
+                            password__ = map_.next_value()?;
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = map_.next_value()?;
+                        }
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = map_.next_value()?;
+                        }
+                        GeneratedField::Identity => {
+                            if identity__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("identity"));
+                            }
+                            identity__ = map_.next_value()?;
+                        }
+                        GeneratedField::Metadata => {
+                            if metadata__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("metadata"));
+                            }
+                            metadata__ = map_.next_value()?;
+                        }
+                        GeneratedField::Attributes => {
+                            if attributes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attributes"));
+                            }
+                            attributes__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, _>>()?
+                            );
+                        }
+                        GeneratedField::AllowedAddresses => {
+                            if allowed_addresses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedAddresses"));
+                            }
+                            allowed_addresses__ = map_.next_value()?;
+                        }
+                        GeneratedField::AllowedDestinations => {
+                            if allowed_destinations__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allowedDestinations"));
+                            }
+                            allowed_destinations__ = map_.next_value()?;
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = map_.next_value()?;
+                        }
+                        GeneratedField::OutboundTrunkId => {
+                            if outbound_trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outboundTrunkId"));
+                            }
+                            outbound_trunk_id__ = map_.next_value()?;
+                        }
+                        GeneratedField::Media => {
+                            if media__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("media"));
+                            }
+                            media__ = map_.next_value()?;
+                        }
+                        GeneratedField::Disabled => {
+                            if disabled__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disabled"));
+                            }
+                            disabled__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipAccountUpdate {
+                    user: user__,
+                    password: password__,
+                    name: name__,
+                    number: number__,
+                    identity: identity__,
+                    metadata: metadata__,
+                    attributes: attributes__.unwrap_or_default(),
+                    allowed_addresses: allowed_addresses__,
+                    allowed_destinations: allowed_destinations__,
+                    region: region__,
+                    outbound_trunk_id: outbound_trunk_id__,
+                    media: media__,
+                    disabled: disabled__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPAccountUpdate", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipContact {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPContact", len)?;
+        if true {
+            struct_ser.serialize_field("uri", &self.uri)?;
+        }
+        if true {
+            struct_ser.serialize_field("source", &self.source)?;
+        }
+        if true {
+            struct_ser.serialize_field("transport", &self.transport)?;
+        }
+        if true {
+            struct_ser.serialize_field("user_agent", &self.user_agent)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        struct_ser.serialize_field("refreshed_at", &self.refreshed_at)?;
+        struct_ser.serialize_field("expires_at", &self.expires_at)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipContact {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "uri",
+            "source",
+            "transport",
+            "user_agent",
+            "userAgent",
+            "node_id",
+            "nodeId",
+            "refreshed_at",
+            "refreshedAt",
+            "expires_at",
+            "expiresAt",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Uri,
+            Source,
+            Transport,
+            UserAgent,
+            NodeId,
+            RefreshedAt,
+            ExpiresAt,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "uri" => Ok(GeneratedField::Uri),
+                            "source" => Ok(GeneratedField::Source),
+                            "transport" => Ok(GeneratedField::Transport),
+                            "userAgent" | "user_agent" => Ok(GeneratedField::UserAgent),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "refreshedAt" | "refreshed_at" => Ok(GeneratedField::RefreshedAt),
+                            "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipContact;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPContact")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipContact, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut uri__ = None;
+                let mut source__ = None;
+                let mut transport__ = None;
+                let mut user_agent__ = None;
+                let mut node_id__ = None;
+                let mut refreshed_at__ = None;
+                let mut expires_at__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Uri => {
+                            if uri__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("uri"));
+                            }
+                            uri__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Source => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("source"));
+                            }
+                            source__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Transport => {
+                            if transport__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transport"));
+                            }
+                            transport__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UserAgent => {
+                            if user_agent__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("userAgent"));
+                            }
+                            user_agent__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::RefreshedAt => {
+                            if refreshed_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("refreshedAt"));
+                            }
+                            refreshed_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::ExpiresAt => {
+                            if expires_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("expiresAt"));
+                            }
+                            expires_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipContact {
+                    uri: uri__.unwrap_or_default(),
+                    source: source__.unwrap_or_default(),
+                    transport: transport__.unwrap_or_default(),
+                    user_agent: user_agent__.unwrap_or_default(),
+                    node_id: node_id__.unwrap_or_default(),
+                    refreshed_at: refreshed_at__,
+                    expires_at: expires_at__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPContact", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipPresence {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPPresence", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("user", &self.user)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        if true {
+            struct_ser.serialize_field("state", &self.state)?;
+        }
+        if true {
+            struct_ser.serialize_field("registered", &self.registered)?;
+        }
+        if true {
+            struct_ser.serialize_field("busy", &self.busy)?;
+        }
+        if true {
+            struct_ser.serialize_field("contacts", &self.contacts)?;
+        }
+        struct_ser.serialize_field("messages", &self.messages)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipPresence {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+            "user",
+            "name",
+            "number",
+            "state",
+            "registered",
+            "busy",
+            "contacts",
+            "messages",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            User,
+            Name,
+            Number,
+            State,
+            Registered,
+            Busy,
+            Contacts,
+            Messages,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "user" => Ok(GeneratedField::User),
+                            "name" => Ok(GeneratedField::Name),
+                            "number" => Ok(GeneratedField::Number),
+                            "state" => Ok(GeneratedField::State),
+                            "registered" => Ok(GeneratedField::Registered),
+                            "busy" => Ok(GeneratedField::Busy),
+                            "contacts" => Ok(GeneratedField::Contacts),
+                            "messages" => Ok(GeneratedField::Messages),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipPresence;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPPresence")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipPresence, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                let mut user__ = None;
+                let mut name__ = None;
+                let mut number__ = None;
+                let mut state__ = None;
+                let mut registered__ = None;
+                let mut busy__ = None;
+                let mut contacts__ = None;
+                let mut messages__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::User => {
+                            if user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("user"));
+                            }
+                            user__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::State => {
+                            if state__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("state"));
+                            }
+                            state__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Registered => {
+                            if registered__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("registered"));
+                            }
+                            registered__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Busy => {
+                            if busy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("busy"));
+                            }
+                            busy__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Contacts => {
+                            if contacts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("contacts"));
+                            }
+                            contacts__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Messages => {
+                            if messages__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("messages"));
+                            }
+                            messages__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipPresence {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                    user: user__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    number: number__.unwrap_or_default(),
+                    state: state__.unwrap_or_default(),
+                    registered: registered__.unwrap_or_default(),
+                    busy: busy__.unwrap_or_default(),
+                    contacts: contacts__.unwrap_or_default(),
+                    messages: messages__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPPresence", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipServer {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPServer", len)?;
+        if true {
+            struct_ser.serialize_field("transport", &self.transport)?;
+        }
+        if true {
+            struct_ser.serialize_field("host", &self.host)?;
+        }
+        if true {
+            struct_ser.serialize_field("port", &self.port)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipServer {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "transport",
+            "host",
+            "port",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Transport,
+            Host,
+            Port,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "transport" => Ok(GeneratedField::Transport),
+                            "host" => Ok(GeneratedField::Host),
+                            "port" => Ok(GeneratedField::Port),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipServer;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPServer")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipServer, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut transport__ = None;
+                let mut host__ = None;
+                let mut port__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Transport => {
+                            if transport__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transport"));
+                            }
+                            transport__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Host => {
+                            if host__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("host"));
+                            }
+                            host__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Port => {
+                            if port__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("port"));
+                            }
+                            port__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipServer {
+                    transport: transport__.unwrap_or_default(),
+                    host: host__.unwrap_or_default(),
+                    port: port__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPServer", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for SetCountryRouteRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -12751,6 +15219,117 @@ impl<'de> serde::Deserialize<'de> for SetCountryRouteRequest {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.SetCountryRouteRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SetMessageWaitingRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SetMessageWaitingRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        struct_ser.serialize_field("messages", &self.messages)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SetMessageWaitingRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+            "messages",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            Messages,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "messages" => Ok(GeneratedField::Messages),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SetMessageWaitingRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SetMessageWaitingRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SetMessageWaitingRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                let mut messages__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Messages => {
+                            if messages__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("messages"));
+                            }
+                            messages__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SetMessageWaitingRequest {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                    messages: messages__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SetMessageWaitingRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SipAddress {
@@ -14551,6 +17130,137 @@ impl<'de> serde::Deserialize<'de> for TrunkTerms {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.TrunkTerms", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for UpdateSipAccountRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if self.action.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.UpdateSIPAccountRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
+        }
+        if let Some(v) = self.action.as_ref() {
+            match v {
+                update_sip_account_request::Action::Replace(v) => {
+                    struct_ser.serialize_field("replace", v)?;
+                }
+                update_sip_account_request::Action::Update(v) => {
+                    struct_ser.serialize_field("update", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UpdateSipAccountRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_account_id",
+            "sipAccountId",
+            "replace",
+            "update",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipAccountId,
+            Replace,
+            Update,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "replace" => Ok(GeneratedField::Replace),
+                            "update" => Ok(GeneratedField::Update),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UpdateSipAccountRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.UpdateSIPAccountRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UpdateSipAccountRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_account_id__ = None;
+                let mut action__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipAccountId => {
+                            if sip_account_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAccountId"));
+                            }
+                            sip_account_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Replace => {
+                            if action__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("replace"));
+                            }
+                            action__ = map_.next_value::<::std::option::Option<_>>()?.map(update_sip_account_request::Action::Replace)
+;
+                        }
+                        GeneratedField::Update => {
+                            if action__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("update"));
+                            }
+                            action__ = map_.next_value::<::std::option::Option<_>>()?.map(update_sip_account_request::Action::Update)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(UpdateSipAccountRequest {
+                    sip_account_id: sip_account_id__.unwrap_or_default(),
+                    action: action__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.UpdateSIPAccountRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for Usage {

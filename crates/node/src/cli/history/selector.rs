@@ -4,11 +4,12 @@ use serde_json::{Value, json};
 use crate::cli::Fault;
 
 /// The words for kinds of objects, with their names in the API.
-const KINDS: [(&str, &str); 6] = [
+const KINDS: [(&str, &str); 7] = [
     ("trunk", "trunk"),
     ("inbound-trunk", "inbound_trunk"),
     ("outbound-trunk", "outbound_trunk"),
     ("rule", "dispatch_rule"),
+    ("account", "account"),
     ("route", "country_route"),
     ("webhook", "webhook"),
 ];
@@ -16,7 +17,7 @@ const KINDS: [(&str, &str); 6] = [
 /// Selects all objects, those of one kind, or one object.
 #[derive(Debug, Args)]
 pub(super) struct Selector {
-    /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, route or webhook. May be omitted before an id
+    /// Only this kind: trunk, inbound-trunk, outbound-trunk, rule, account, route or webhook. May be omitted before an id
     kind: Option<String>,
     /// Only the object with this id, or the route of this country
     id: Option<String>,

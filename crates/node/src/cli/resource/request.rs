@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{Resource, UpdateTarget};
 use crate::cli::document::{Document, snake};
-use crate::cli::input::{Fields, from_file, from_options, into_fields, read};
+use crate::cli::input::{Fields, from_file, from_options, into_fields, read, to_list_update};
 use crate::cli::{Fault, schema};
 
 impl Resource {
@@ -136,13 +136,7 @@ impl Resource {
                     ),
                 ));
             }
-            if let Value::Array(items) = value {
-                *value = if items.is_empty() {
-                    json!({ "clear": true })
-                } else {
-                    json!({ "set": items })
-                };
-            }
+            to_list_update(value);
         }
         Ok(fields)
     }

@@ -1,0 +1,31 @@
+use std::net::IpAddr;
+
+use tandem_node::config::sections::Sip;
+use tandem_sip_io::Listener;
+use tandem_wire::admin::SipServer;
+
+use super::Node;
+
+/// Gives the API the addresses that people type into their phones.
+pub(super) fn publish(config: &Sip, node: &Node) {
+    let server = |listener: &Listener| SipServer {
+        transport: listener.transport.as_str().to_owned(),
+        host: host(config, listener.address.ip()),
+        port: listener.address.port().into(),
+    };
+    node.api
+        .sip_servers()
+        .set(node.sip.listeners().iter().map(server).collect());
+}
+
+fn host(config: &Sip, bound: IpAddr) -> String {
+    let advertised = config
+        .advertised_ip
+        .filter(|ip| ip.is_ipv4() == bound.is_ipv4());
+    match (&config.advertised_host, advertised.unwrap_or(bound)) {
+        (Some(name), _) => name.clone(),
+        (None, ip) if ip.is_unspecified() => String::new(),
+        (None, IpAddr::V4(ip)) => ip.to_string(),
+        (None, IpAddr::V6(ip)) => format!("[{ip}]"),
+    }
+}

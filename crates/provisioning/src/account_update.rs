@@ -1,0 +1,85 @@
+use tandem_model::{
+    AccountSpec, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Region,
+    Sealed, TrunkId,
+};
+
+use crate::merge::{change_list, check_list, merge_attributes, set};
+use crate::{ListChange, Refusal};
+
+/// A partial change of an account. `None` keeps a field, and `Some(None)` removes its value.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct AccountUpdate {
+    /// The SIP user.
+    pub user: Option<Box<str>>,
+    /// The digest password. Removing it is refused.
+    pub password: Option<Option<Sealed>>,
+    /// The display name.
+    pub name: Option<Box<str>>,
+    /// The extension or phone number.
+    pub number: Option<Option<PhoneNumber>>,
+    /// Blocks the account.
+    pub is_disabled: Option<bool>,
+    /// The participant's identity in rooms.
+    pub identity: Option<Box<str>>,
+    /// Free text for programs.
+    pub metadata: Option<Box<str>>,
+    /// Merged by key; an empty value removes the key.
+    pub attributes: Attributes,
+    /// Sources.
+    pub allowed_addresses: Option<ListChange<AllowedAddress>>,
+    /// Entries of [`AllowedDestinations`], in the spelling of its `to_texts`.
+    pub allowed_destinations: Option<ListChange<String>>,
+    /// The only region that accepts the account.
+    pub region: Option<Option<Region>>,
+    /// The trunk for calls to outside numbers.
+    pub outbound_trunk: Option<Option<TrunkId>>,
+    /// Replaces all media settings.
+    pub media: Option<Option<Box<MediaConfig>>>,
+}
+
+impl AccountUpdate {
+    /// The settings after this change, which are not validated yet.
+    ///
+    /// # Errors
+    /// [`Refusal::Invalid`] for a contradictory change of a list.
+    pub fn applied_to(&self, mut spec: AccountSpec) -> Result<AccountSpec, Refusal> {
+        check_list("allowed_addresses", self.allowed_addresses.as_ref())?;
+        set(&mut spec.user, self.user.as_ref());
+        set(&mut spec.password, self.password.as_ref());
+        set(&mut spec.name, self.name.as_ref());
+        set(&mut spec.number, self.number.as_ref());
+        let mut options = *spec.options.unwrap_or_default();
+        set(&mut options.is_disabled, self.is_disabled.as_ref());
+        set(&mut options.identity, self.identity.as_ref());
+        set(&mut options.metadata, self.metadata.as_ref());
+        merge_attributes(&mut options.attributes, &self.attributes);
+        change_list(
+            &mut options.allowed_addresses,
+            self.allowed_addresses.as_ref(),
+        );
+        if let Some(change) = &self.allowed_destinations {
+            options.allowed_destinations =
+                changed_destinations(&options.allowed_destinations, change)?;
+        }
+        set(&mut options.region, self.region.as_ref());
+        set(&mut options.outbound_trunk, self.outbound_trunk.as_ref());
+        set(&mut options.media, self.media.as_ref());
+        spec.options = options.boxed();
+        Ok(spec)
+    }
+}
+
+fn changed_destinations(
+    stored: &AllowedDestinations,
+    change: &ListChange<String>,
+) -> Result<AllowedDestinations, Refusal> {
+    const FIELD: &str = "allowed_destinations";
+    check_list(FIELD, Some(change))?;
+    let mut texts = stored.to_texts();
+    change_list(&mut texts, Some(change));
+    if texts.is_empty() && !stored.is_empty() && !change.clear {
+        let text = "an empty list of destinations allows all countries: set \"extensions\" to allow none, or clear the list";
+        return Err(Refusal::invalid(FIELD, text));
+    }
+    AllowedDestinations::try_new(&texts).map_err(|error| Refusal::invalid(FIELD, error.to_string()))
+}

@@ -1,0 +1,228 @@
+use std::sync::Arc;
+
+use tandem_model::{Account, AccountId, AccountSpec, Timestamp};
+
+use super::{first_free, stamps};
+use crate::validate::check_account;
+use crate::{AccountUpdate, Catalog, Event, Refusal, texts};
+
+pub(super) fn create(
+    catalog: &Catalog,
+    spec: &AccountSpec,
+    random: u128,
+    now: Timestamp,
+) -> Result<Vec<Event>, Refusal> {
+    let is_free = |id: &AccountId| catalog.accounts().by_id(id.as_str()).is_none();
+    let account = Account {
+        id: first_free(random, AccountId::from_random, is_free),
+        stamps: stamps(None, now),
+        spec: spec.clone(),
+    };
+    check_account(catalog.accounts(), &account)?;
+    check_trunk(catalog, spec)?;
+    Ok(vec![Event::AccountCreated(Arc::new(account))])
+}
+
+pub(super) fn replace(
+    catalog: &Catalog,
+    id: &AccountId,
+    spec: &AccountSpec,
+    now: Timestamp,
+) -> Result<Vec<Event>, Refusal> {
+    let stored = find(catalog, id)?;
+    let mut spec = spec.clone();
+    spec.password = spec.password.or_else(|| stored.spec.password.clone());
+    change(catalog, stored, spec, now)
+}
+
+pub(super) fn update(
+    catalog: &Catalog,
+    id: &AccountId,
+    update: &AccountUpdate,
+    now: Timestamp,
+) -> Result<Vec<Event>, Refusal> {
+    let stored = find(catalog, id)?;
+    change(
+        catalog,
+        stored,
+        update.applied_to(stored.spec.clone())?,
+        now,
+    )
+}
+
+pub(super) fn delete(catalog: &Catalog, id: &AccountId) -> Result<Vec<Event>, Refusal> {
+    Ok(vec![Event::AccountDeleted(find(catalog, id)?.id.clone())])
+}
+
+fn change(
+    catalog: &Catalog,
+    stored: &Account,
+    spec: AccountSpec,
+    now: Timestamp,
+) -> Result<Vec<Event>, Refusal> {
+    if spec == stored.spec {
+        return Ok(Vec::new());
+    }
+    // An account outlives its trunk, and must then still be able to get a new password.
+    if spec.options().outbound_trunk != stored.spec.options().outbound_trunk {
+        check_trunk(catalog, &spec)?;
+    }
+    let account = Account {
+        id: stored.id.clone(),
+        stamps: stamps(Some(stored.stamps), now),
+        spec,
+    };
+    check_account(catalog.accounts(), &account)?;
+    Ok(vec![Event::AccountUpdated(Arc::new(account))])
+}
+
+fn check_trunk(catalog: &Catalog, spec: &AccountSpec) -> Result<(), Refusal> {
+    match &spec.options().outbound_trunk {
+        Some(id) if catalog.outbound_trunk(id).is_none() => {
+            let text = format!("no outbound trunk has the id {id}: create the trunk first");
+            Err(Refusal::invalid("outbound_trunk_id", text))
+        }
+        Some(_) | None => Ok(()),
+    }
+}
+
+fn find<'a>(catalog: &'a Catalog, id: &AccountId) -> Result<&'a Arc<Account>, Refusal> {
+    let text = texts::ACCOUNT_NOT_FOUND;
+    catalog
+        .accounts()
+        .by_id(id.as_str())
+        .ok_or(Refusal::NotFound { text })
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::{PhoneNumber, Revision, Sealed, Stamps, TrunkId};
+
+    use super::*;
+    use crate::{Draft, Object, plan};
+
+    const NOW: Timestamp = Timestamp { unix_nanos: 1 };
+
+    fn spec(user: &str, number: &str) -> AccountSpec {
+        AccountSpec {
+            user: user.into(),
+            password: Some(Sealed(vec![1].into())),
+            number: (!number.is_empty()).then(|| PhoneNumber::new(number)),
+            ..AccountSpec::default()
+        }
+    }
+
+    fn id(text: &str) -> AccountId {
+        AccountId::try_new(text).unwrap()
+    }
+
+    fn account(text: &str, user: &str, number: &str) -> Object {
+        let (id, stamps, spec) = (id(text), Stamps::default(), spec(user, number));
+        Object::Account(Arc::new(Account { id, stamps, spec }))
+    }
+
+    fn catalog() -> Catalog {
+        let stored = [account("a", "ann", "+1555"), account("b", "102", "")];
+        Catalog::restored(Revision(1), stored.map(Object::created))
+    }
+
+    #[test]
+    fn dialled_text_reaches_one_account() {
+        for (user, number, owner) in [
+            ("ann", "", "a"),
+            ("eve", "1-555", "a"),
+            ("1555", "", "a"),
+            ("eve", "+102", "b"),
+        ] {
+            let refusal = create(&catalog(), &spec(user, number), 0, NOW).unwrap_err();
+            assert!(matches!(refusal, Refusal::Conflict { other, .. } if other == owner));
+        }
+        assert!(replace(&catalog(), &id("b"), &spec("102", "102"), NOW).is_ok());
+    }
+
+    #[test]
+    fn invalid_fields() {
+        let none = AccountUpdate::default;
+        for (expected, change) in [
+            (
+                "user",
+                AccountUpdate {
+                    user: Some("".into()),
+                    ..none()
+                },
+            ),
+            (
+                "user",
+                AccountUpdate {
+                    user: Some("ann@example.com".into()),
+                    ..none()
+                },
+            ),
+            (
+                "password",
+                AccountUpdate {
+                    password: Some(None),
+                    ..none()
+                },
+            ),
+            (
+                "name",
+                AccountUpdate {
+                    name: Some("two\r\nlines".into()),
+                    ..none()
+                },
+            ),
+            (
+                "number",
+                AccountUpdate {
+                    number: Some(Some(PhoneNumber::new("desk"))),
+                    ..none()
+                },
+            ),
+            (
+                "outbound_trunk_id",
+                AccountUpdate {
+                    outbound_trunk: Some(Some(TrunkId::from_random(0))),
+                    ..none()
+                },
+            ),
+        ] {
+            let refusal = update(&catalog(), &id("a"), &change, NOW).unwrap_err();
+            assert!(matches!(refusal, Refusal::Invalid { field, .. } if field == expected));
+        }
+    }
+
+    #[test]
+    fn replace_keeps_password() {
+        let read_back = AccountSpec {
+            password: None,
+            ..spec("ann", "+1555")
+        };
+        assert_eq!(
+            replace(&catalog(), &id("a"), &read_back, NOW),
+            Ok(Vec::new())
+        );
+    }
+
+    #[test]
+    fn accounts_swap_users_and_numbers() {
+        let put = vec![account("b", "ann", "+1555"), account("a", "102", "")];
+        let events = plan(
+            &catalog(),
+            &Draft {
+                put,
+                ..Draft::default()
+            },
+            NOW,
+        )
+        .unwrap()
+        .events;
+        let swapped = catalog().assuming(&events);
+        let owners = ["ann", "1555", "102"]
+            .map(|text| swapped.accounts().dialled(text).unwrap().id.as_str());
+        assert_eq!(owners, ["b", "b", "a"]);
+
+        let emptied = swapped.assuming(&delete(&swapped, &id("b")).unwrap());
+        assert!(create(&emptied, &spec("ann", "1555"), 0, NOW).is_ok());
+    }
+}
