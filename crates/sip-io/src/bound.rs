@@ -1,11 +1,13 @@
 use std::io;
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::os::fd::{AsRawFd as _, OwnedFd};
+use std::sync::Arc;
 
 use nix::sys::socket::{
     AddressFamily, Backlog, SockFlag, SockType, SockaddrStorage, bind as bind_socket, listen,
     setsockopt, socket, sockopt,
 };
+use rustls::ServerConfig;
 use tandem_sip_proto::Transport;
 
 use crate::{Config, Listener, Tls, datagram, icmp};
@@ -18,6 +20,8 @@ pub(crate) enum Bound {
     Udp(UdpSocket),
     Tcp(TcpListener),
     Tls(TcpListener, Tls),
+    /// With TLS settings for `wss`.
+    WebSocket(TcpListener, Option<Arc<ServerConfig>>),
 }
 
 /// Binds a listener. Returns the bound address, with the chosen port if the configured one was 0.
@@ -52,11 +56,21 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
             listen(&socket, Backlog::new(BACKLOG)?)?;
             let socket: TcpListener = socket.into();
             let address = socket.local_addr()?;
-            if !listener.transport.is_secure() {
+            if listener.transport == Transport::Ws {
+                return Ok((Bound::WebSocket(socket, None), address));
+            }
+            if listener.transport == Transport::Tcp {
                 return Ok((Bound::Tcp(socket), address));
             }
             let tls = config.tls.clone();
             let tls = tls.ok_or_else(|| io::Error::other("TLS needs a certificate and its key"))?;
+            if listener.transport == Transport::Wss {
+                // Browsers have no client certificate, so `client_ca` does not apply.
+                let server = tls
+                    .server_config(&[b"http/1.1"])
+                    .map_err(io::Error::other)?;
+                return Ok((Bound::WebSocket(socket, Some(server)), address));
+            }
             Ok((Bound::Tls(socket, tls), address))
         }
     }

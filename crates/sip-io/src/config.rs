@@ -1,4 +1,5 @@
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_sip_proto::{EndpointConfig, Transport};
@@ -20,6 +21,8 @@ pub struct Config {
     pub advertised: Advertised,
     /// Our certificates and the trusted authorities. TLS listeners need it; `None` by default.
     pub tls: Option<Tls>,
+    /// The web origins whose pages may open WebSockets, such as `https://example.com`; all if empty, the default.
+    pub websocket_origins: Arc<[String]>,
     /// The configuration of the transaction layer.
     pub endpoint: EndpointConfig,
     /// Records all messages; `None` by default.
@@ -53,6 +56,7 @@ impl Config {
             listeners,
             advertised: Advertised::default(),
             tls: None,
+            websocket_origins: Arc::default(),
             endpoint: EndpointConfig::default(),
             capture: None,
             receive_buffer: 16 << 20,

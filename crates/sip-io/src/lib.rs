@@ -1,7 +1,7 @@
 //! The SIP threads: each has its own transactions and its own [`TransactionUser`].
 //!
 //! A thread calls its transaction user directly, so that a message needs no channel, no task and no lock. Other
-//! threads send it commands through a bounded queue ([`CommandSender`]). Supports UDP, TCP and TLS over IPv4 and IPv6,
+//! threads send it commands through a bounded queue ([`CommandSender`]). Supports UDP, TCP, TLS and WebSocket over IPv4 and IPv6,
 //! with several local addresses. `tandem-sip-proto` and the transaction user handle the messages. Read
 //! [`TransactionUser`] and [`start`] first, and [`Resolver`] for outbound calls.
 
@@ -24,6 +24,7 @@ mod tcp;
 mod tls;
 mod trace;
 mod waker;
+mod websocket;
 
 pub use advertised::Advertised;
 pub use commands::{CommandSender, QueueFull};

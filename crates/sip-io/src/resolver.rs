@@ -141,6 +141,12 @@ impl Resolver {
         }
     }
 
+    /// The local side of the flows that look-ups return.
+    #[must_use]
+    pub fn locals(&self) -> &Locals {
+        &self.search.locals
+    }
+
     /// Looks up a destination. `reply` runs on the resolver's thread, and should only send a command to the
     /// SIP thread. It runs at once if the destination is an IP address, or if too many look-ups are in progress.
     pub fn look_up(

@@ -95,7 +95,9 @@ impl<T: TransactionUser> Shard<T> {
             for (token, (socket, _)) in (0..).zip(&shared.sockets) {
                 match socket {
                     Bound::Udp(socket) => watch(&epoll, socket, token)?,
-                    Bound::Tcp(socket) | Bound::Tls(socket, _) => watch(&epoll, socket, token)?,
+                    Bound::Tcp(socket) | Bound::Tls(socket, _) | Bound::WebSocket(socket, _) => {
+                        watch(&epoll, socket, token)?
+                    }
                 }
             }
         }
@@ -239,6 +241,7 @@ impl<T: TransactionUser> Shard<T> {
             let failure = overdue.map_or(Failure::Unreachable, |one| one.failure(None));
             self.close(id, failure, now);
         }
+        self.connections.ping_websockets(now);
         let (servers, clients) = self.endpoint.held();
         let mut counters = self.endpoint.counters();
         counters.overloaded += self.dropped;

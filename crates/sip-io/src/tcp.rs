@@ -1,3 +1,5 @@
+mod upgraded;
+
 use std::collections::HashMap;
 use std::io::{self, Read, Write};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
@@ -13,6 +15,7 @@ use tandem_sip_proto::{
 
 use crate::bound::{bind_to, open};
 use crate::tls::{TlsLayer, failure_of};
+use crate::websocket::WebSocketLayer;
 use crate::{Advertised, Config, Tls};
 
 /// The most unsent octets of a connection. If a slow reader causes more, the connection is closed.
@@ -46,6 +49,8 @@ pub(crate) struct Connection {
     /// The name that the peer's certificate must have; none if the peer connected to us.
     pub(crate) name: PeerName,
     framer: StreamFramer,
+    /// Takes the place of `framer` on `ws` and `wss`.
+    websocket: Option<Box<WebSocketLayer>>,
     tls: Option<TlsLayer>,
     /// Octets for the wire, encrypted if the connection uses TLS.
     unsent: Vec<u8>,
@@ -160,6 +165,7 @@ impl Connections {
             peer,
             name,
             framer: StreamFramer::new(self.limits),
+            websocket: None,
             tls: None,
             unsent: Vec::new(),
             last_read_at: now,
@@ -236,10 +242,11 @@ impl Connection {
     }
 
     fn transport(&self) -> Transport {
-        if self.tls.is_some() {
-            Transport::Tls
-        } else {
-            Transport::Tcp
+        match (&self.websocket, &self.tls) {
+            (None, None) => Transport::Tcp,
+            (None, Some(_)) => Transport::Tls,
+            (Some(_), None) => Transport::Ws,
+            (Some(_), Some(_)) => Transport::Wss,
         }
     }
 
@@ -299,6 +306,12 @@ impl Connection {
             };
             taken += count;
             self.last_read_at = now;
+            if let Some(websocket) = &mut self.websocket {
+                let mut reply = Vec::new();
+                let read = websocket.read(&chunk[..count], received, &mut reply);
+                self.send_octets(&reply).and(read)?;
+                continue;
+            }
             self.framer.push(&chunk[..count]);
             loop {
                 match self.framer.next_frame() {
@@ -314,8 +327,12 @@ impl Connection {
         }
         self.finish_connecting();
         let is_handshaking = self.tls.as_ref().is_some_and(TlsLayer::is_handshaking);
+        let is_waiting = match &self.websocket {
+            Some(websocket) => websocket.is_waiting(),
+            None => self.framer.is_waiting(),
+        };
         self.waiting_since =
-            (is_handshaking || self.framer.is_waiting()).then(|| self.waiting_since.unwrap_or(now));
+            (is_handshaking || is_waiting).then(|| self.waiting_since.unwrap_or(now));
         self.flush()
     }
 
@@ -345,8 +362,18 @@ impl Connection {
         }
     }
 
-    /// Sends octets, or keeps them until the peer reads. After an `Err` the connection is over.
-    pub(crate) fn send(&mut self, octets: &[u8]) -> io::Result<()> {
+    /// Sends a message, or keeps it until the peer reads. After an `Err` the connection is over.
+    pub(crate) fn send(&mut self, message: &[u8]) -> io::Result<()> {
+        match &mut self.websocket {
+            Some(websocket) => {
+                let frame = websocket.frame(message)?;
+                self.send_octets(&frame)
+            }
+            None => self.send_octets(message),
+        }
+    }
+
+    fn send_octets(&mut self, octets: &[u8]) -> io::Result<()> {
         if self.unsent.len() + octets.len() > WRITE_BOUND {
             return Err(io::ErrorKind::OutOfMemory.into());
         }

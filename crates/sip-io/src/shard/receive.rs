@@ -38,7 +38,7 @@ impl<T: TransactionUser> Shard<T> {
                 }
                 self.read_datagrams(index, reader);
             }
-            Bound::Tcp(_) | Bound::Tls(..) => self.accept(index),
+            Bound::Tcp(_) | Bound::Tls(..) | Bound::WebSocket(..) => self.accept(index),
         }
     }
 
@@ -123,15 +123,17 @@ impl<T: TransactionUser> Shard<T> {
         for _ in 0..SOCKET_BUDGET {
             let (listener, tls) = match &self.shared.sockets[index].0 {
                 Bound::Udp(_) => return,
-                Bound::Tcp(listener) => (listener, None),
+                Bound::Tcp(listener) | Bound::WebSocket(listener, _) => (listener, None),
                 Bound::Tls(listener, tls) => (listener, Some(tls)),
             };
             match self.connections.accept(listener, tls, Instant::now()) {
                 Ok(Some(id)) => {
-                    let watched = self
-                        .connections
-                        .get(id)
-                        .map(|connection| watch(&self.epoll, &connection.stream, id));
+                    let watched = self.connections.get_mut(id).map(|connection| {
+                        if let Bound::WebSocket(_, tls) = &self.shared.sockets[index].0 {
+                            connection.serve_websocket(tls.as_ref(), &self.shared.config)?;
+                        }
+                        watch(&self.epoll, &connection.stream, id)
+                    });
                     if !matches!(watched, Some(Ok(()))) {
                         drop(self.connections.remove(id));
                     }
@@ -164,7 +166,8 @@ impl<T: TransactionUser> Shard<T> {
         }
         let mut is_over = read.is_err();
         for one in received {
-            is_over |= matches!(one, Received::Malformed(_));
+            // Only on a WebSocket is the start of the next message still known.
+            is_over |= matches!(one, Received::Malformed(_)) && !flow.transport.is_websocket();
             self.route(one, flow, now);
         }
         self.deliver();

@@ -153,6 +153,8 @@ impl<T: TransactionUser> Shard<T> {
                 Bound::Udp(_) => Transport::Udp,
                 Bound::Tcp(_) => Transport::Tcp,
                 Bound::Tls(..) => Transport::Tls,
+                // WebSocket clients accept no connections (RFC 7118 §5).
+                Bound::WebSocket(..) => return false,
             };
             transport == flow.transport && address.is_ipv4() == flow.peer.is_ipv4()
         };
@@ -167,7 +169,7 @@ impl<T: TransactionUser> Shard<T> {
             false => *listener,
         };
         let tls = match bound {
-            Bound::Udp(_) | Bound::Tcp(_) => None,
+            Bound::Udp(_) | Bound::Tcp(_) | Bound::WebSocket(..) => None,
             Bound::Tls(_, tls) => {
                 let name = self.shared.names.name(flow.name).ok_or_else(none)?;
                 Some(tls.opened(&name)?)

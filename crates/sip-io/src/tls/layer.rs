@@ -1,7 +1,8 @@
 use std::io::{self, Read as _, Write as _};
 use std::net::TcpStream;
+use std::sync::Arc;
 
-use rustls::Connection;
+use rustls::{Connection, ServerConfig, ServerConnection};
 use tandem_sip_proto::Failure;
 
 /// The most octets that wait for the end of a handshake. More close the connection.
@@ -15,6 +16,12 @@ impl TlsLayer {
         // Encrypted octets do not wait here but in the connection, which has its own limit.
         tls.set_buffer_limit(Some(WAITING_BOUND));
         Self(Box::new(tls))
+    }
+
+    /// Creates the session for an accepted connection.
+    pub(crate) fn accepted(server: &Arc<ServerConfig>) -> io::Result<Self> {
+        let tls = ServerConnection::new(Arc::clone(server)).map_err(io::Error::other)?;
+        Ok(Self::new(tls.into()))
     }
 
     pub(crate) fn is_handshaking(&self) -> bool {

@@ -16,7 +16,7 @@ use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::CertifiedKey;
-use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig, ServerConnection};
+use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig};
 
 pub(crate) use layer::{TlsLayer, failure_of};
 use sni::SniResolver;
@@ -143,9 +143,7 @@ impl Tls {
 
     /// Creates the session for an accepted connection.
     pub(crate) fn accepted(&self) -> io::Result<TlsLayer> {
-        let server = Arc::clone(&self.current.load().server);
-        let tls = ServerConnection::new(server).map_err(io::Error::other)?;
-        Ok(TlsLayer::new(tls.into()))
+        TlsLayer::accepted(&self.current.load().server)
     }
 
     /// Creates the session for a connection to a peer with this name, a domain or an IP address.
