@@ -7,7 +7,8 @@ const MASK: u8 = b'x';
 
 /// Returns a copy of a message in which secrets are masked octet by octet, so that all lengths stay correct.
 ///
-/// Masks digest responses and other credentials, media keys (`a=crypto`, `a=key-mgmt`, `k=`) and DTMF digits in INFO.
+/// Masks digest responses and other credentials, media keys (`a=crypto`, `a=key-mgmt`, `k=`), ICE passwords and DTMF
+/// digits in INFO.
 /// Accepts any octets, even if they are not a valid message.
 #[must_use]
 pub fn masked(message: &[u8]) -> Vec<u8> {
@@ -134,7 +135,10 @@ fn mask_body(line: &mut [u8]) {
             mask(&mut line[key..key + length]);
             from = key + length;
         }
-    } else if starts_with(line, b"a=key-mgmt") || starts_with(line, b"k=") {
+    } else if starts_with(line, b"a=key-mgmt")
+        || starts_with(line, b"a=ice-pwd")
+        || starts_with(line, b"k=")
+    {
         let secret = count_while(line, |octet| !matches!(octet, b':' | b' '));
         mask(&mut line[secret..]);
     } else if starts_with(line, b"signal") {
@@ -203,8 +207,8 @@ mod tests {
                 "SIP/2.0 200 OK\r\nAuthentication-Info: rspauth=\"xx\", nc=1\r\n\r\n",
             ),
             (
-                "INVITE sip:x SIP/2.0\r\n\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:Ab+/=|2^20|1:4;inline:cd\r\nk=clear:pw\r\na=key-mgmt:mikey AQ==\r\na=rtpmap:0 x\r\n",
-                "INVITE sip:x SIP/2.0\r\n\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:xxxx=|2^20|1:4;inline:xx\r\nk=clear:xx\r\na=key-mgmt:xxxxx xx==\r\na=rtpmap:0 x\r\n",
+                "INVITE sip:x SIP/2.0\r\n\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:Ab+/=|2^20|1:4;inline:cd\r\nk=clear:pw\r\na=ice-pwd:pw\r\na=key-mgmt:mikey AQ==\r\na=rtpmap:0 x\r\n",
+                "INVITE sip:x SIP/2.0\r\n\r\na=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:xxxx=|2^20|1:4;inline:xx\r\nk=clear:xx\r\na=ice-pwd:xx\r\na=key-mgmt:xxxxx xx==\r\na=rtpmap:0 x\r\n",
             ),
             (
                 "INFO sip:x SIP/2.0\r\nContent-Type: application/dtmf-relay\r\n\r\nSignal=5\r\nDuration=160\r\n",
