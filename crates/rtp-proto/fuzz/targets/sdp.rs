@@ -5,7 +5,7 @@
 use libfuzzer_sys::fuzz_target;
 use std::net::SocketAddr;
 
-use tandem_rtp_proto::sdp::{Encryption, Policy, Session};
+use tandem_rtp_proto::sdp::{Encryption, Fingerprint, Policy, Session};
 use tandem_rtp_proto::srtp::Seed;
 use tandem_rtp_proto::Codec;
 
@@ -26,6 +26,15 @@ fuzz_target!(|octets: &[u8]| {
             let again = callee.offer(local).expect("nothing is pending");
             let theirs = session(3).take_offer(again.as_bytes()).expect("our own offer");
             assert!(!theirs.remote.ip().is_unspecified());
+        }
+        let mut webrtc = session(4).with_webrtc(Fingerprint::of(b""));
+        if webrtc.take_offer(octets).is_ok() {
+            let answer = webrtc.answer(local).expect("an answer is due");
+            assert_eq!(answer.contains("\na=fingerprint:"), webrtc.webrtc().is_some());
+        }
+        webrtc.offer(local).expect("nothing is pending");
+        if webrtc.take_answer(octets).is_ok() {
+            assert!(webrtc.webrtc().is_none_or(|parameters| parameters.peer.is_some()));
         }
         let mut caller = session(2);
         caller.offer(local).expect("nothing is pending");

@@ -66,12 +66,23 @@ fn accept_section(
     if crypto.is_none() && (is_secure || policy.encryption == Encryption::Require) {
         return Err(Rejected::NoKeys);
     }
+    let keys = crypto.map(|line| keys(&line, seed.master(line.suite)));
+    let choice = accept_formats(offer, (section, media), policy, keys)?;
+    Ok(Choice { crypto, ..choice })
+}
+
+/// Chooses our preferred codec in a section whose encryption is accepted.
+pub(super) fn accept_formats(
+    offer: &Description<'_>,
+    (section, media): (usize, &Media<'_>),
+    policy: &Policy,
+    keys: Option<SrtpKeys>,
+) -> Result<Choice, Rejected> {
     let formats = Formats::read(media);
     let is_offered = |codec: &&Codec| formats.payload_type(Kind::Audio(**codec)).is_some();
     let codec = policy.codecs.iter().find(is_offered);
     let codec = *codec.ok_or(Rejected::NoCodec)?;
     let types = types(&formats, &formats, codec).ok_or(Rejected::NoCodec)?;
-    let keys = crypto.map(|line| keys(&line, seed.master(line.suite)));
     let has_comfort_noise =
         formats.payload_type(Kind::ComfortNoise).is_some() && codec.clock() == 8_000;
     let stream = AudioStream {
@@ -83,7 +94,7 @@ fn accept_section(
         stream,
         section,
         formats,
-        crypto,
+        crypto: None,
     })
 }
 
@@ -117,6 +128,16 @@ pub(super) fn read_answer(
         }
         None | Some(_) => {}
     }
+    read_formats(answer, media, ours, keys)
+}
+
+/// Reads the codec of an answer whose encryption is accepted.
+pub(super) fn read_formats(
+    answer: &Description<'_>,
+    media: &Media<'_>,
+    ours: &Formats,
+    keys: Option<SrtpKeys>,
+) -> Result<AudioStream, Rejected> {
     let theirs = Formats::read(media);
     let codec = theirs.0.iter().find_map(|format| match format.kind {
         Kind::Audio(codec) => ours.payload_type(format.kind).map(|_| codec),
@@ -208,8 +229,7 @@ fn stream(
     if !is_one_host(remote.ip()) {
         return Err(Rejected::NoAudio);
     }
-    let attribute = description.attribute(media, &["sendrecv", "sendonly", "recvonly", "inactive"]);
-    let signalled = Direction::from_peer(attribute.map(|attribute| &*attribute.name));
+    let signalled = signalled_direction(description, media);
     // The address 0.0.0.0 puts a call on hold (RFC 2543).
     let direction = if named.is_some() && remote.ip().is_unspecified() {
         signalled.and(Direction::RecvOnly)
@@ -237,7 +257,13 @@ fn stream(
     })
 }
 
-fn is_audio(media: &Media<'_>) -> bool {
+/// Our direction according to the peer's attributes.
+pub(super) fn signalled_direction(description: &Description<'_>, media: &Media<'_>) -> Direction {
+    let attribute = description.attribute(media, &["sendrecv", "sendonly", "recvonly", "inactive"]);
+    Direction::from_peer(attribute.map(|attribute| &*attribute.name))
+}
+
+pub(super) fn is_audio(media: &Media<'_>) -> bool {
     media.kind.eq_ignore_ascii_case("audio")
 }
 

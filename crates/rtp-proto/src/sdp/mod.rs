@@ -5,6 +5,7 @@ mod choose;
 mod crypto;
 mod description;
 mod direction;
+mod fingerprint;
 mod formats;
 mod grammar;
 mod opus;
@@ -14,13 +15,16 @@ mod session;
 #[cfg(test)]
 mod session_tests;
 mod stream;
+mod webrtc;
 mod write;
 
 pub use bounds::Bound;
 pub use description::SdpError;
 pub use direction::Direction;
+pub use fingerprint::Fingerprint;
 pub use opus::OpusPreferences;
 pub use policy::{Encryption, Policy};
 pub use recording::{RecordingSdp, RecordingStreams};
 pub use session::{NotAgreed, Rejected, Session};
 pub use stream::{AudioStream, PayloadTypes};
+pub use webrtc::{DtlsParameters, DtlsRole, IceCredentials, WebRtcParameters, WebRtcPeer};

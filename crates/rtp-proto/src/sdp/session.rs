@@ -6,8 +6,9 @@ use super::choose::{choose, other_codec, read_answer};
 use super::crypto::Crypto;
 use super::description::{Description, Media};
 use super::formats::{Format, FormatList, Formats, Kind};
+use super::webrtc::{self, WebRtc};
 use super::write::{Audio, Section, body, head, network};
-use super::{AudioStream, Direction, Encryption, Policy, SdpError};
+use super::{AudioStream, Direction, Encryption, Fingerprint, Policy, SdpError, WebRtcParameters};
 use crate::COMFORT_NOISE;
 use crate::srtp::{Mki, Seed};
 
@@ -47,6 +48,7 @@ pub struct Session {
     peer_host: Option<Box<str>>,
     /// The formats of the peer's latest answer.
     answered: Formats,
+    webrtc: Option<Box<WebRtc>>,
 }
 
 /// The state of the last offer and answer.
@@ -97,6 +99,11 @@ pub enum Rejected {
     /// The media must be encrypted, but no `a=crypto` line has an allowed suite.
     #[error("Incompatible transport protocol: no usable a=crypto line, and encryption is required")]
     NoKeys,
+    /// WebRTC media lacks a required attribute, or a WebRTC call is to continue without it.
+    #[error(
+        "Incompatible transport protocol: WebRTC audio needs full ICE, a=rtcp-mux, a=setup and a SHA-2 a=fingerprint"
+    )]
+    WebRtc,
     /// No codec is supported by both sides.
     #[error("Incompatible media format: none of the offered codecs is supported")]
     NoCodec,
@@ -111,7 +118,7 @@ impl Rejected {
     pub fn warning(self) -> u16 {
         match self {
             Self::NoAudio | Self::Declined => 304,
-            Self::Profile | Self::Encrypted | Self::NoKeys => 302,
+            Self::Profile | Self::Encrypted | Self::NoKeys | Self::WebRtc => 302,
             Self::NoCodec => 305,
         }
     }
@@ -148,7 +155,22 @@ impl Session {
             is_regular: true,
             peer_host: None,
             answered: Formats(FormatList::new()),
+            webrtc: None,
         }
+    }
+
+    /// Makes a new session offer and accept WebRTC media, with the fingerprint of our DTLS certificate. Such media is
+    /// always encrypted, whatever the policy. If the peer's first offer is a plain one, the session becomes plain.
+    #[must_use]
+    pub fn with_webrtc(mut self, fingerprint: Fingerprint) -> Self {
+        self.webrtc = Some(Box::new(WebRtc::new(fingerprint, self.seed.clone())));
+        self
+    }
+
+    /// The settings of ICE and DTLS, if the media is WebRTC. Its [`AudioStream`] then has neither address nor keys.
+    #[must_use]
+    pub fn webrtc(&self) -> Option<&WebRtcParameters> {
+        self.webrtc.as_ref().map(|webrtc| &webrtc.parameters)
     }
 
     /// Whether the last description of the peer follows RFC 8866. Others are accepted as well.
@@ -161,7 +183,7 @@ impl Session {
     /// `false`.
     #[must_use]
     pub fn peer_host(&self) -> Option<&str> {
-        self.peer_host.as_deref()
+        self.peer_host.as_deref().filter(|_| self.webrtc.is_none())
     }
 
     /// The stream of the last completed offer and answer.
@@ -189,10 +211,14 @@ impl Session {
         if self.is_offering() {
             return Err(NotAgreed::Glare);
         }
+        if let Some(webrtc) = &mut self.webrtc {
+            webrtc.is_offerer = true;
+        }
         if self.sections.is_empty() {
             self.sections.push(Section {
                 media: "audio".into(),
                 proto: match self.policy.encryption {
+                    _ if self.webrtc.is_some() => webrtc::PROFILE.into(),
                     Encryption::Disable | Encryption::Allow => "RTP/AVP".into(),
                     Encryption::Require => "RTP/SAVP".into(),
                 },
@@ -226,7 +252,10 @@ impl Session {
         let media = answer.sections.get(self.audio_index);
         let media = media.ok_or(Rejected::NoAudio)?;
         let ours = Formats(offered.formats.clone());
-        let stream = read_answer(&answer, media, &ours, &self.policy, &offered.cryptos)?;
+        let stream = match &mut self.webrtc {
+            Some(webrtc) => webrtc.take_answer(&answer, media, &ours)?,
+            None => read_answer(&answer, media, &ours, &self.policy, &offered.cryptos)?,
+        };
         let stream = AudioStream {
             direction: stream.direction.and(offered.direction),
             ..stream
@@ -261,7 +290,14 @@ impl Session {
         }
         let text = text(octets)?;
         let offer = Description::parse(&text)?;
-        let choice = choose(&offer, &self.policy, &self.seed)?;
+        let choice = match &mut self.webrtc {
+            Some(webrtc) if webrtc.applies_to(&offer) => webrtc.take_offer(&offer, &self.policy)?,
+            Some(_) | None => {
+                let plain = choose(&offer, &self.policy, &self.seed)?;
+                self.webrtc = None;
+                plain
+            }
+        };
         let direction = choice.stream.direction.and(self.own_direction());
         let stream = AudioStream {
             direction,
@@ -313,7 +349,7 @@ impl Session {
     }
 
     fn cryptos(&self) -> Vec<Crypto> {
-        if self.policy.encryption == Encryption::Disable {
+        if self.policy.encryption == Encryption::Disable || self.webrtc.is_some() {
             return Vec::new();
         }
         let line = |(tag, suite)| Crypto {
@@ -332,10 +368,11 @@ impl Session {
     fn describe(&mut self, local: SocketAddr, audio: &Audio) -> String {
         let network = network(local.ip());
         let text = body(
-            (&network, local.port()),
+            (&network, local),
             (&self.sections, self.audio_index),
             audio,
             &self.policy,
+            self.webrtc.as_deref(),
         );
         if !self.sent.is_empty() && self.sent != text {
             self.version += 1;

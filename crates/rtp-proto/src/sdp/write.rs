@@ -1,11 +1,12 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use itoa::Buffer;
 
 use super::crypto::Crypto;
 use super::formats::{Format, FormatList, Kind};
+use super::webrtc::WebRtc;
 use super::{Direction, Policy};
 use crate::Codec;
 
@@ -39,13 +40,17 @@ pub(super) struct Audio {
 
 /// The lines after `o=`: every section in its order, with port 0 for all but the audio section in use (RFC 3264 §6).
 pub(super) fn body(
-    (network, port): (&str, u16),
+    (network, local): (&str, SocketAddr),
     (sections, audio_index): (&[Section], usize),
     audio: &Audio,
     policy: &Policy,
+    webrtc: Option<&WebRtc>,
 ) -> String {
     let mut text = String::with_capacity(TYPICAL_OCTETS);
     write_preamble(&mut text, network);
+    if let Some(webrtc) = webrtc {
+        webrtc.write_session(&mut text, audio_index);
+    }
     for (index, section) in sections.iter().enumerate() {
         let Section {
             media,
@@ -53,10 +58,13 @@ pub(super) fn body(
             format,
         } = section;
         if index == audio_index {
-            text.extend(["m=audio ", Buffer::new().format(port), " ", proto]);
+            text.extend(["m=audio ", Buffer::new().format(local.port()), " ", proto]);
             write_audio(&mut text, audio, policy);
         } else {
             text.extend(["m=", media, " 0 ", proto, " ", format, "\r\n"]);
+        }
+        if let Some(webrtc) = webrtc {
+            webrtc.write_section(&mut text, index, (index == audio_index).then_some(local));
         }
     }
     text

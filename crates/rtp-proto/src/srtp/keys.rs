@@ -50,7 +50,8 @@ impl Seed {
         u64::from_be_bytes(*first) >> 2
     }
 
-    fn fill(&self, purpose: &str, octets: &mut [u8]) {
+    /// Derives octets that reveal nothing about those for other purposes.
+    pub(crate) fn fill(&self, purpose: &str, octets: &mut [u8]) {
         struct Length(usize);
         impl hkdf::KeyType for Length {
             fn len(&self) -> usize {

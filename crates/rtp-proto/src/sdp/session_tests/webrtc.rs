@@ -1,0 +1,100 @@
+use super::*;
+
+const PLAIN: &str = "m=audio 4000 RTP/AVP 0\r\n";
+
+fn gateway() -> Session {
+    encrypting(Encryption::Allow).with_webrtc(Fingerprint::of(b"ours"))
+}
+
+/// A browser's description before it has candidates.
+fn browser(setup: &str) -> String {
+    format!(
+        "{HEAD}a=group:BUNDLE a v\r\nm=audio 9 UDP/TLS/RTP/SAVPF 0 126\r\nc=IN IP4 0.0.0.0\r\na=mid:a\r\n\
+         a=ice-ufrag:abcd\r\na=ice-pwd:{KEY}\r\na=fingerprint:{}\r\na=setup:{setup}\r\na=rtcp-mux\r\na=sendrecv\r\n\
+         a=rtpmap:126 telephone-event/8000\r\nm=video 9 UDP/TLS/RTP/SAVPF 96\r\na=mid:v\r\n",
+        Fingerprint::of(b"theirs")
+    )
+}
+
+fn answer(session: &mut Session, offer: &str) -> Result<String, NotAgreed> {
+    session.take_offer(offer.as_bytes())?;
+    Ok(session.answer(here()).expect("an answer is due"))
+}
+
+#[test]
+fn answer_bundles_audio_and_declines_video() {
+    let text = answer(&mut gateway(), &browser("actpass")).expect("accepted");
+    for part in [
+        "a=ice-lite\r\na=group:BUNDLE a\r\nm=audio 6000 UDP/TLS/RTP/SAVPF 0 126\r\n",
+        "a=sendrecv\r\na=mid:a\r\n",
+        "a=setup:passive",
+        " 198.51.100.1 6000 typ host",
+        "m=video 0 UDP/TLS/RTP/SAVPF 96\r\na=mid:v\r\n",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn role_outlasts_later_offers() {
+    for (theirs, ours) in [("active", "a=setup:passive"), ("passive", "a=setup:active")] {
+        let mut session = gateway();
+        let offer = session.offer(here()).expect("the first");
+        assert!(offer.contains("a=setup:actpass") && !offer.contains("a=crypto"));
+        session
+            .take_answer(browser(theirs).as_bytes())
+            .expect("accepted");
+        assert!(
+            answer(&mut session, &browser("actpass"))
+                .expect("accepted")
+                .contains(ours)
+        );
+    }
+}
+
+#[test]
+fn only_a_restart_changes_credentials() {
+    let mut session = gateway();
+    let [first, held, restarted] =
+        [("", ""), ("sendrecv", "sendonly"), ("abcd", "efgh")].map(|(from, to)| {
+            answer(&mut session, &browser("actpass").replacen(from, to, 1)).expect("accepted");
+            session.webrtc().expect("WebRTC").ice.clone()
+        });
+    assert_eq!(first, held);
+    assert!(first.ufrag != restarted.ufrag && first.password != restarted.password);
+}
+
+#[test]
+fn incomplete_offers_are_rejected() {
+    for (from, to) in [
+        ("rtcp-mux", "x"),
+        ("ice-pwd", "x"),
+        ("sha-256", "sha-1"),
+        ("sha-256", "sha-512"),
+        ("actpass", "holdconn"),
+        ("sendrecv", "ice-lite"),
+    ] {
+        let offer = browser("actpass").replace(from, to);
+        assert_eq!(
+            answer(&mut gateway(), &offer),
+            Err(Rejected::WebRtc.into()),
+            "{from}"
+        );
+    }
+}
+
+#[test]
+fn only_the_first_offer_may_be_plain() {
+    let (mut session, plain) = (gateway(), format!("{HEAD}{PLAIN}"));
+    assert!(
+        !answer(&mut gateway(), &plain)
+            .expect("accepted")
+            .contains("a=ice")
+    );
+    answer(&mut session, &browser("actpass")).expect("accepted");
+    assert_eq!(answer(&mut session, &plain), Err(Rejected::WebRtc.into()));
+    assert_eq!(
+        answered(&mut gateway(), PLAIN),
+        Err(Rejected::WebRtc.into())
+    );
+}
