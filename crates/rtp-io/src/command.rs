@@ -1,7 +1,7 @@
 use std::sync::{Arc, Weak};
 
 use tandem_audio::Signal;
-use tandem_rtp_proto::sdp::AudioStream;
+use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
 use crate::leg::Leg;
@@ -25,6 +25,7 @@ pub(crate) enum Command {
     Early(LegId),
     Start(LegId),
     Update(LegId, Box<AudioStream>),
+    UpdateWebRtc(LegId, Box<(Option<AudioStream>, WebRtcParameters)>),
     Trust(LegId, Signalling),
     Join(LegId, MixId),
     Leave(LegId),
@@ -65,6 +66,7 @@ impl Command {
             | Self::Early(leg)
             | Self::Start(leg)
             | Self::Update(leg, _)
+            | Self::UpdateWebRtc(leg, _)
             | Self::Trust(leg, _)
             | Self::Join(leg, _)
             | Self::Leave(leg)

@@ -243,6 +243,9 @@ impl Engine {
             Command::Early(leg) => self.with(leg, Leg::start_early),
             Command::Start(leg) => self.with(leg, |leg| leg.start(now)),
             Command::Update(leg, stream) => self.with(leg, |leg| leg.update(*stream, now)),
+            Command::UpdateWebRtc(leg, new) => {
+                self.with(leg, |leg| leg.update_webrtc(new.0, &new.1, now))
+            }
             Command::Trust(leg, signalling) => self.with(leg, |leg| leg.trust(signalling, now)),
             Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
             Command::Leave(leg) => self.place(leg, Place::Alone),
@@ -484,6 +487,10 @@ impl Engine {
             relay_events
                 .unwrap_or(&self.events)
                 .media_event(leg.cookie, MediaEvent::RelayLost);
+        }
+        if leg.tick_webrtc(now) {
+            self.events
+                .media_event(leg.cookie, MediaEvent::WebRtcFailed);
         }
         if leg.report(ntp, now) {
             self.events

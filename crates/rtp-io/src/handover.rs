@@ -166,7 +166,7 @@ impl Kind {
         match command {
             Command::Early(_) => Self::Early,
             Command::Start(_) => Self::Start,
-            Command::Update(..) => Self::Agreement,
+            Command::Update(..) | Command::UpdateWebRtc(..) => Self::Agreement,
             Command::Trust(..) => Self::Trust,
             Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Place,
             Command::Play(..) => Self::Prompt,
@@ -235,6 +235,7 @@ mod tests {
             | Command::Relayed(..)
             | Command::Datagram(..)
             | Command::Update(..)
+            | Command::UpdateWebRtc(..)
             | Command::Echo(_)
             | Command::Adopt(..)
             | Command::Read(_)

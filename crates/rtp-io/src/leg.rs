@@ -3,6 +3,7 @@ mod forwarding;
 mod receiving;
 mod relaying;
 mod reports;
+mod webrtc;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -20,10 +21,10 @@ use crate::ports::Reservation;
 use crate::reception::{InbandDtmf, Reception};
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
+use crate::security::Security;
 use crate::sender::{Destination, RtpSender};
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
-use crate::srtp_context::SrtpContext;
 use crate::stats::{LegStats, StatsDelta};
 use crate::track::TrackEncoder;
 use crate::transcoder::Transcoder;
@@ -78,7 +79,7 @@ pub(crate) struct Leg {
     pub(crate) forks: Forks,
     stream: AudioStream,
     /// SRTP state, if the call is encrypted.
-    secure: Option<Box<SrtpContext>>,
+    secure: Option<Box<Security>>,
     /// Decides which source address is the peer's, and where packets may be sent (symmetric RTP).
     latch: SourceLatch,
     /// Created with the peer's first packet, because a call without media then takes a tenth of the memory.
@@ -154,7 +155,7 @@ impl Leg {
             track: None,
             forks: Forks::default(),
             stream,
-            secure: stream.srtp.map(|keys| Box::new(SrtpContext::new(keys))),
+            secure: stream.srtp.map(Security::sdes),
             latch: latch(&stream, config.signalling),
             reception: None,
             sender: RtpSender::new(&stream),
@@ -283,7 +284,10 @@ impl Leg {
 
     /// Whether the peer can receive audio that must not lose its beginning, such as a prompt.
     pub(crate) fn may_play(&self) -> bool {
-        self.is_open && !self.latch.awaits_peer()
+        match self.webrtc() {
+            Some(transport) => self.is_open && transport.destination().is_some(),
+            None => self.is_open && !self.latch.awaits_peer(),
+        }
     }
 
     /// Updates what signalling proves about the peer's address.
@@ -332,9 +336,9 @@ impl Leg {
             }
         }
         self.sender.change(&stream);
-        match (&mut self.secure, stream.srtp) {
-            (Some(secure), Some(keys)) => secure.change(keys),
-            (secure, keys) => *secure = keys.map(|keys| Box::new(SrtpContext::new(keys))),
+        match (self.secure.as_deref_mut(), stream.srtp) {
+            (Some(Security::Sdes(srtp)), Some(keys)) => srtp.change(keys),
+            (_, keys) => self.secure = keys.map(Security::sdes),
         }
         self.clock.renew(now);
         self.other_payload_type = None;
@@ -374,8 +378,12 @@ impl Leg {
         let to = Destination::Peer {
             socket: sockets.rtp(),
             batch: sockets.batch.as_ref(),
-            peer: self.latch.destination().unwrap_or(NOWHERE),
-            protector: self.secure.as_mut().map(|secure| &mut secure.protector),
+            peer: self.destination().unwrap_or(NOWHERE),
+            protector: self
+                .secure
+                .as_deref_mut()
+                .and_then(Security::srtp)
+                .map(|srtp| &mut srtp.protector),
             fork: self.forks.sent.as_deref_mut(),
         };
         packet(&mut self.sender, to);

@@ -25,6 +25,7 @@ mod relay;
 mod relay_link;
 mod router;
 mod rtp_socket;
+mod security;
 mod sender;
 mod shared_port;
 mod sockets;
@@ -34,6 +35,7 @@ mod tick_clock;
 mod track;
 mod transcoder;
 mod voice_sink;
+mod webrtc;
 
 pub use dropped::{DropReason, Dropped};
 pub use fork::ForkTarget;
@@ -49,3 +51,4 @@ pub use relay::{
 };
 pub use track::{TrackInput, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
+pub use webrtc::dtls_fingerprint;

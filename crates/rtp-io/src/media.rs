@@ -7,7 +7,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use tandem_audio::{Prompt, Signal, Sound};
-use tandem_rtp_proto::sdp::AudioStream;
+use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
 use crate::command::Command;
@@ -123,6 +123,8 @@ pub enum MediaEvent {
     Returned,
     /// The other node of a relayed leg no longer sends anything. Reported once.
     RelayLost,
+    /// ICE and DTLS took more than 30 s, or the peer's certificate does not match its fingerprint. Reported once.
+    WebRtcFailed,
     /// The statistics so far, about every 5 s.
     Report(LegReport),
     /// The leg is closed.
@@ -366,6 +368,29 @@ impl Media {
     /// Applies a newly negotiated session, such as hold, resume, or a new address, codec or key.
     pub fn update(&self, leg: LegId, stream: AudioStream) {
         self.send(leg, Command::Update(leg, Box::new(stream)));
+    }
+
+    /// Like [`Self::update`], for WebRTC media. `stream` is `None` while our offer has no answer. The leg must not be on
+    /// the shared port.
+    pub fn update_webrtc(
+        &self,
+        leg: LegId,
+        stream: Option<AudioStream>,
+        parameters: WebRtcParameters,
+    ) {
+        self.send(
+            leg,
+            Command::UpdateWebRtc(leg, Box::new((stream, parameters))),
+        );
+    }
+
+    /// Whether this is [`MediaConfig::shared_port`].
+    #[must_use]
+    pub fn is_shared_port(&self, port: u16) -> bool {
+        self.shared
+            .shared_ports
+            .as_ref()
+            .is_some_and(|shared| shared.port == port)
     }
 
     /// Updates the evidence for the peer's address, when the peer has confirmed the session or signals from another

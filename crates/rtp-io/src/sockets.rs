@@ -70,6 +70,11 @@ impl LegSockets {
         }
     }
 
+    /// Sends STUN, DTLS or RTCP from the RTP port (RFC 7983). Each of them recovers from a lost datagram.
+    pub(crate) fn send_multiplexed(&self, octets: &[u8], peer: SocketAddr) {
+        let _ = self.rtp().udp.send_to(octets, peer);
+    }
+
     /// `None` unless the ports are shared.
     pub(crate) fn claim(&self) -> Option<&Claim> {
         self.reservation.claim()

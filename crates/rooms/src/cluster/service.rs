@@ -95,7 +95,7 @@ impl MediaEvents for EventForwarder {
             MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => {}
             MediaEvent::PromptDone(_) | MediaEvent::Dialled => {}
             MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
-            MediaEvent::Latched(_) | MediaEvent::Closed(_) => {}
+            MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}
             MediaEvent::Foreign(_) | MediaEvent::Report(_) | MediaEvent::AfterEnd { .. } => {}
         }
     }

@@ -258,7 +258,7 @@ fn leg_closed_during_a_move_closes_once() {
     world.router.close(leg);
     world.router.join(leg, MixId(2));
     while world.step(1) {}
-    assert_eq!(world.closed(), [], "the leg has not arrived yet");
+    assert!(world.closed().is_empty(), "the leg has not arrived yet");
     world.settle();
     assert_eq!(world.closed(), [0]);
     assert_eq!(world.ports.in_use(), 0);

@@ -1,4 +1,5 @@
 use std::net::SocketAddr;
+use std::ops::ControlFlow;
 use std::time::Instant;
 
 use tandem_rtp_proto::{
@@ -30,6 +31,10 @@ impl Leg {
         now: Instant,
         is_punctual: bool,
     ) -> Received {
+        let source = match self.demultiplex(octets, source, now) {
+            ControlFlow::Continue(source) => source,
+            ControlFlow::Break(received) => return received,
+        };
         if self.stream == NOT_AGREED {
             return Received::Dropped(DropReason::NotAgreed);
         }
@@ -46,7 +51,8 @@ impl Leg {
         }
         let mut length = octets.len();
         if let Some(secure) = &mut self.secure {
-            let Ok(opened) = secure.unprotector.unprotect(octets) else {
+            let Some(Ok(opened)) = secure.srtp().map(|srtp| srtp.unprotector.unprotect(octets))
+            else {
                 self.stats.refused += 1;
                 return Received::Dropped(DropReason::Unauthenticated);
             };

@@ -5,6 +5,7 @@ use tandem_rtp_proto::{SenderReport, bye, parse_reports, report, rtcp};
 
 use super::Leg;
 use crate::media::MediaConfig;
+use crate::security::Security;
 use crate::sockets::LegSockets;
 
 /// RTCP.
@@ -16,7 +17,10 @@ impl Leg {
         }
         let mut length = octets.len();
         if let Some(secure) = &mut self.secure {
-            let Ok(opened) = secure.unprotector.unprotect_rtcp(octets) else {
+            let Some(Ok(opened)) = secure
+                .srtp()
+                .map(|srtp| srtp.unprotector.unprotect_rtcp(octets))
+            else {
                 self.stats.refused += 1;
                 return;
             };
@@ -36,7 +40,9 @@ impl Leg {
     /// whether the port is new.
     pub(crate) fn open_rtcp(&mut self, config: &MediaConfig, now: Instant) -> bool {
         let is_needed = self.latch.locked().is_some() || self.clock.awaits_reports(config, now);
-        is_needed && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
+        is_needed
+            && self.webrtc().is_none()
+            && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
     }
 
     /// Sends a report if one is due, and returns whether it was.
@@ -71,7 +77,7 @@ impl Leg {
     }
 
     fn send_rtcp(&mut self, octets: &[u8]) {
-        let Some(real) = self.latch.destination() else {
+        let Some(real) = self.destination() else {
             return;
         };
         self.latch.count_sent(1);
@@ -86,9 +92,13 @@ impl Leg {
         match &mut self.secure {
             None => sockets.send_rtcp(octets, peer),
             Some(secure) => {
-                let sealed = secure.protector.protect_rtcp(octets);
-                if let Some(sealed) = sealed {
-                    sockets.send_rtcp(&sealed, peer);
+                let sealed = secure
+                    .srtp()
+                    .and_then(|srtp| srtp.protector.protect_rtcp(octets));
+                match (sealed, &**secure) {
+                    (Some(sealed), Security::Sdes(_)) => sockets.send_rtcp(&sealed, peer),
+                    (Some(sealed), Security::WebRtc(_)) => sockets.send_multiplexed(&sealed, real),
+                    (None, _) => {}
                 }
             }
         }

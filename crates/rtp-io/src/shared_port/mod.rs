@@ -25,7 +25,7 @@ const BUFFER_OCTETS: usize = 4 << 20;
 
 /// Binds the shared port on each local address when the first call arrives there.
 pub(crate) struct SharedPorts {
-    port: u16,
+    pub(crate) port: u16,
     quarantine: Duration,
     /// The queue of the shard that reads the sockets.
     reader: Sender<Command>,

@@ -1,0 +1,184 @@
+//! ICE and DTLS for the leg of a phone in a browser. They provide the address and the SRTP keys that other legs take from
+//! the session description.
+
+mod dtls;
+mod ice;
+#[cfg(test)]
+mod tests;
+
+use std::net::SocketAddr;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::{Arc, LazyLock};
+use std::time::{Duration, Instant};
+
+use rtc_crypto::{RTCCryptoProvider, default_provider};
+use tandem_rtp_proto::sdp::{DtlsParameters, WebRtcParameters};
+
+use self::dtls::Dtls;
+pub use self::dtls::dtls_fingerprint;
+use self::ice::IceLite;
+use crate::DropReason;
+use crate::srtp_context::SrtpContext;
+
+/// The time limit for ICE and DTLS, from the answer on. Browsers give up after 15 to 30 s.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+/// The most DTLS datagrams that wait for the peer's answer, which they usually overtake.
+const MAX_EARLY: usize = 4;
+
+static PROVIDER: LazyLock<Arc<dyn RTCCryptoProvider>> =
+    LazyLock::new(|| default_provider().expect("the library is built with ring"));
+
+/// The ICE agent and the DTLS association of a leg. Does no I/O: methods take a function that sends a datagram.
+pub(crate) struct WebRtcTransport {
+    ice: IceLite,
+    /// `None` until the peer has sent a description.
+    association: Option<Association>,
+    early: Vec<(SocketAddr, Vec<u8>)>,
+}
+
+struct Association {
+    parameters: DtlsParameters,
+    /// `None` until ICE has found an address, and after a failure.
+    dtls: Option<Dtls>,
+    srtp: Option<SrtpContext>,
+    deadline: Option<Instant>,
+    has_failed: bool,
+    has_reported_failure: bool,
+}
+
+/// The protocol of a datagram from the peer (RFC 7983 §7, RFC 5761 §4).
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Protocol {
+    Stun,
+    Dtls,
+    Rtp,
+    Rtcp,
+}
+
+impl WebRtcTransport {
+    pub(crate) fn new(parameters: &WebRtcParameters) -> Self {
+        let mut transport = Self {
+            ice: IceLite::new(parameters.ice.clone()),
+            association: None,
+            early: Vec::new(),
+        };
+        transport.update(parameters);
+        transport
+    }
+
+    /// Applies an offer and answer. Hold and ICE restarts keep the association and its keys.
+    pub(crate) fn update(&mut self, parameters: &WebRtcParameters) {
+        self.ice.update(parameters);
+        let dtls = parameters.peer.as_ref().map(|peer| &peer.dtls);
+        if dtls
+            != self
+                .association
+                .as_ref()
+                .map(|association| &association.parameters)
+        {
+            self.ice.forget_other_peers();
+            self.association = dtls.cloned().map(Association::new);
+        }
+    }
+
+    pub(crate) fn srtp(&mut self) -> Option<&mut SrtpContext> {
+        self.association.as_mut()?.srtp.as_mut()
+    }
+
+    /// The address for media; `None` until there are keys.
+    pub(crate) fn destination(&self) -> Option<SocketAddr> {
+        self.association
+            .as_ref()?
+            .srtp
+            .as_ref()
+            .and(self.ice.selected())
+    }
+
+    /// Handles STUN and DTLS, and leaves RTP and RTCP to the caller. A source must pass an ICE check first.
+    pub(crate) fn receive(
+        &mut self,
+        datagram: &[u8],
+        source: SocketAddr,
+        now: Instant,
+        mut send: impl FnMut(&[u8], SocketAddr),
+    ) -> Result<Protocol, DropReason> {
+        match datagram {
+            [0..=3, ..] => {
+                let response = contained(|| self.ice.answer(datagram, source)).flatten();
+                send(&response.ok_or(DropReason::UnprovenSource)?, source);
+                Ok(Protocol::Stun)
+            }
+            _ if !self.ice.has_checked(source) => Err(DropReason::ForeignSource),
+            [20..=63, ..] => {
+                match &mut self.association {
+                    Some(association) => {
+                        association.advance(Some(datagram), now, |reply| send(reply, source))
+                    }
+                    None if self.early.len() < MAX_EARLY => {
+                        self.early.push((source, datagram.to_vec()))
+                    }
+                    None => {}
+                }
+                Ok(Protocol::Dtls)
+            }
+            [128..=191, 192..=223, ..] => Ok(Protocol::Rtcp),
+            [128..=191, ..] => Ok(Protocol::Rtp),
+            _ => Err(DropReason::Malformed),
+        }
+    }
+
+    /// Runs the timers of the handshake. Returns `true` once if it has failed.
+    pub(crate) fn tick(&mut self, now: Instant, mut send: impl FnMut(&[u8], SocketAddr)) -> bool {
+        let Some(association) = self.association.as_mut().filter(|one| one.srtp.is_none()) else {
+            return false;
+        };
+        for (source, datagram) in self.early.drain(..) {
+            if self.ice.has_checked(source) {
+                association.advance(Some(&datagram), now, |reply| send(reply, source));
+            }
+        }
+        if let Some(peer) = self.ice.selected() {
+            association.advance(None, now, |datagram| send(datagram, peer));
+        }
+        association.has_failed |= now >= *association.deadline.get_or_insert(now + CONNECT_TIMEOUT);
+        association.has_failed && !std::mem::replace(&mut association.has_reported_failure, true)
+    }
+}
+
+impl Association {
+    fn new(parameters: DtlsParameters) -> Self {
+        Self {
+            parameters,
+            dtls: None,
+            srtp: None,
+            deadline: None,
+            has_failed: false,
+            has_reported_failure: false,
+        }
+    }
+
+    /// Begins or continues the handshake.
+    fn advance(&mut self, datagram: Option<&[u8]>, now: Instant, send: impl FnMut(&[u8])) {
+        if self.has_failed {
+            return;
+        }
+        let advanced = contained(|| {
+            let mut dtls = self
+                .dtls
+                .take()
+                .or_else(|| Dtls::start(&self.parameters, now).ok())?;
+            if let Some(keys) = datagram.and_then(|datagram| dtls.receive(datagram, now)) {
+                self.srtp = Some(SrtpContext::new(keys));
+            }
+            dtls.transmit(now, send);
+            (!dtls.has_wrong_certificate()).then_some(dtls)
+        });
+        self.dtls = advanced.flatten();
+        self.has_failed = self.dtls.is_none();
+    }
+}
+
+/// Runs library code on a peer's octets. `None` after a panic, which must not end the thread of all calls.
+fn contained<T>(run: impl FnOnce() -> T) -> Option<T> {
+    catch_unwind(AssertUnwindSafe(run)).ok()
+}
