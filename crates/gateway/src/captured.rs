@@ -26,7 +26,7 @@ impl Services {
             local: call.media.local,
             remote: stream.remote,
             direction: stream.direction.as_str(),
-            is_encrypted: stream.srtp.is_some(),
+            is_encrypted: stream.srtp.is_some() || call.media.session.webrtc().is_some(),
         };
         let (sip_call_id, now) = (call.sip_call_id(), Instant::now());
         self.capture.note(sip_call_id, fact, now);
@@ -51,6 +51,7 @@ impl Services {
             | MediaEvent::Silent(_)
             | MediaEvent::Returned
             | MediaEvent::RelayLost
+            | MediaEvent::WebRtcFailed
             | MediaEvent::Closed(_)
             | MediaEvent::Report(_)
             | MediaEvent::AfterEnd { .. } => return,

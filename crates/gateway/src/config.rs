@@ -1,5 +1,5 @@
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::Duration;
 
 use tandem_audio::Sound;
@@ -58,6 +58,14 @@ impl GatewayConfig {
     pub(crate) fn media_ips(&self, flow: Flow) -> (IpAddr, IpAddr) {
         let local = flow.local.ip();
         let advertised = self.advertised_media.to(flow.peer.ip());
+        // ICE ignores responses from another address than the candidate's (RFC 8445 §7.2.5.2.1), and a wildcard socket
+        // sends from the host's first one. Behind NAT, the advertised address cannot be bound.
+        if let Some(ip) = advertised
+            && flow.transport.is_websocket()
+            && UdpSocket::bind((ip, 0)).is_ok()
+        {
+            return (ip, ip);
+        }
         // The call may later be taken over by a peer in another network.
         let bind = match local {
             _ if self.advertised_media.is_empty() => local,

@@ -183,6 +183,7 @@ impl Gateway {
             stream: call
                 .media
                 .stream
+                .filter(|_| call.media.session.webrtc().is_none())
                 .map(|stream| self.services.reachable(call, stream)),
             signalling: call.signalling(),
             media_timeout: options.media_timeout,
@@ -190,6 +191,7 @@ impl Gateway {
             cookie: media_cookie(slot, &self.command_sender),
         };
         call.media.leg = Some(self.services.media.open(reservation, config));
+        self.services.update_webrtc(&call.media, call.media.stream);
     }
 
     pub(crate) fn hang_up(
@@ -382,10 +384,14 @@ impl crate::Services {
             let calls = self.plane.calls();
             calls.update(&call.id, |record| record.notice(ReasonCode::UnusualSdp));
         }
+        // An ICE restart leaves the stream as it is.
+        self.update_webrtc(&call.media, Some(stream));
         if call.media.stream.replace(stream) == Some(stream) {
             return;
         }
-        if let Some(leg) = call.media.leg {
+        if let Some(leg) = call.media.leg
+            && call.media.session.webrtc().is_none()
+        {
             self.media.update(leg, self.reachable(call, stream));
         }
         self.capture_agreed(call, &stream);
@@ -393,7 +399,7 @@ impl crate::Services {
         let calls = self.plane.calls();
         calls.update(&call.id, |record| {
             record.codec = Some(codec);
-            record.media_encryption = record::media_encryption(&stream, call.flow);
+            record.media_encryption = record::media_encryption(&call.media, call.flow);
         });
     }
 

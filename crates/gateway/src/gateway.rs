@@ -479,6 +479,7 @@ fn media_input(event: MediaEvent) -> Option<Input> {
         MediaEvent::PromptDone(Prompt::WrongPin) => Some(Input::PromptPlayed(PinPrompt::WrongPin)),
         MediaEvent::PromptDone(Prompt::Joining) => Some(Input::PromptPlayed(PinPrompt::Joining)),
         MediaEvent::RelayLost => Some(Input::NotEntered(ReasonCode::RoomLost)),
+        MediaEvent::WebRtcFailed => Some(Input::HangupRequested(ReasonCode::WebRtcFailed)),
         MediaEvent::Dialled => Some(Input::DtmfSent),
         // Only the test phone plays it.
         MediaEvent::PromptDone(Prompt::TestCall) => None,
@@ -510,6 +511,7 @@ fn key_of_media(event: MediaEvent) -> Option<(DtmfSource, char)> {
         | MediaEvent::Silent(_)
         | MediaEvent::Returned
         | MediaEvent::RelayLost
+        | MediaEvent::WebRtcFailed
         | MediaEvent::Closed(_) => None,
     }
 }

@@ -254,7 +254,7 @@ impl Gateway {
     ) -> Result<Prepared, Refused> {
         let session_timer = self.session_timer(intake)?;
         let media = merged_media(trunk.map(|trunk| &**trunk), rule);
-        let mut session = session(&media);
+        let mut session = session(&media, intake.flow.transport);
         let stream = match intake.invite.session_description() {
             None => None,
             Some(offer) => Some(accept_offer(&mut session, &offer)?),

@@ -9,7 +9,7 @@ use tandem_sip_io::{LookupError, LookupResult};
 use tandem_sip_proto::locate::Destination;
 
 use crate::gateway::{Gateway, GatewayCommand};
-use crate::live::{LiveCall, Side, Slot};
+use crate::live::{CallMedia, LiveCall, Side, Slot};
 use crate::sender::lists;
 
 /// The host name that a peer's SDP has in place of an IP address.
@@ -116,6 +116,13 @@ impl crate::Services {
         }
     }
 
+    /// Passes the stream and the settings of ICE and DTLS to the leg, if the call has WebRTC media.
+    pub(crate) fn update_webrtc(&self, media: &CallMedia, stream: Option<AudioStream>) {
+        if let (Some(leg), Some(parameters)) = (media.leg, media.session.webrtc()) {
+            self.media.update_webrtc(leg, stream, parameters.clone());
+        }
+    }
+
     /// Whether media may be sent to this address. The host of the peer's SIP is always allowed.
     pub(crate) fn may_send(&self, call: &LiveCall, ip: IpAddr) -> bool {
         ip.is_unspecified() || ip == call.flow.peer.ip() || !self.refused.contains(ip)
@@ -147,7 +154,7 @@ impl LiveCall {
     }
 }
 
-impl crate::live::CallMedia {
+impl CallMedia {
     /// Whether packets can be sent there: the leg's socket has one address family.
     fn reaches(&self, ip: IpAddr) -> bool {
         ip.is_ipv4() == self.local.is_ipv4()

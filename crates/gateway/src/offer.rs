@@ -1,7 +1,9 @@
 use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
+use tandem_rtp_io::dtls_fingerprint;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::{AudioStream, Encryption, NotAgreed, Policy, Rejected, Session};
 use tandem_rtp_proto::srtp::Seed;
+use tandem_sip_proto::Transport;
 
 /// Status, reason and `Warning` value of a refused offer.
 pub(crate) struct RefusedOffer {
@@ -10,9 +12,14 @@ pub(crate) struct RefusedOffer {
     pub(crate) warning: Option<String>,
 }
 
-/// Creates the SDP session of a call with these media options.
-pub(crate) fn session(media: &MediaConfig) -> Session {
-    Session::new(policy(media), Seed(rand::random()))
+/// Creates the SDP session of a call with these media options. Peers on a WebSocket are taken for browsers, which need
+/// WebRTC and all have Opus (RFC 7874 §3).
+pub(crate) fn session(media: &MediaConfig, transport: Transport) -> Session {
+    let seed = Seed(rand::random());
+    match transport.is_websocket() {
+        true => Session::new(policy(media, &Codec::ALL), seed).with_webrtc(dtls_fingerprint()),
+        false => Session::new(policy(media, &Codec::USUAL), seed),
+    }
 }
 
 /// Negotiates the SDP offer in the body of an INVITE.
@@ -48,9 +55,9 @@ pub(crate) fn accept_offer(
 /// The reason code of a failed negotiation.
 pub(crate) fn reason_of(error: &NotAgreed) -> ReasonCode {
     match error {
-        NotAgreed::Rejected(Rejected::Encrypted | Rejected::NoKeys | Rejected::Profile) => {
-            ReasonCode::NoCommonCrypto
-        }
+        NotAgreed::Rejected(
+            Rejected::Encrypted | Rejected::NoKeys | Rejected::Profile | Rejected::WebRtc,
+        ) => ReasonCode::NoCommonCrypto,
         NotAgreed::Missing
         | NotAgreed::Rejected(Rejected::NoAudio | Rejected::NoCodec | Rejected::Declined) => {
             ReasonCode::NoCommonCodec
@@ -61,10 +68,9 @@ pub(crate) fn reason_of(error: &NotAgreed) -> ReasonCode {
 }
 
 /// Allows the usual codecs and the listed ones, or only the listed ones, and sets the encryption.
-fn policy(media: &MediaConfig) -> Policy {
-    let is_taken = |codec: &Codec| {
-        media.allows_codec(codec.name(), codec.clock(), Codec::USUAL.contains(codec))
-    };
+fn policy(media: &MediaConfig, usual: &[Codec]) -> Policy {
+    let is_taken =
+        |codec: &Codec| media.allows_codec(codec.name(), codec.clock(), usual.contains(codec));
     Policy {
         codecs: Codec::ALL.into_iter().filter(is_taken).collect(),
         encryption: match media.encryption.unwrap_or_default() {
@@ -89,11 +95,14 @@ mod tests {
                 name: (*name).into(),
                 rate: *rate,
             };
-            policy(&MediaConfig {
-                only_listed_codecs,
-                codecs: listed.iter().map(choice).collect(),
-                ..MediaConfig::default()
-            })
+            policy(
+                &MediaConfig {
+                    only_listed_codecs,
+                    codecs: listed.iter().map(choice).collect(),
+                    ..MediaConfig::default()
+                },
+                &Codec::USUAL,
+            )
             .codecs
         };
         let usual = Codec::USUAL.to_vec();

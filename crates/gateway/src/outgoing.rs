@@ -232,7 +232,7 @@ impl Gateway {
         let reservation =
             reservation.map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
         let local = reservation.address();
-        let mut media = session(&outbound_media(trunk));
+        let mut media = session(&outbound_media(trunk), flow.transport);
         let offer = media.offer(local);
         let offer = offer.map_err(|error| (ReasonCode::Internal, error.to_string()))?;
         let session = self.config.session_interval;

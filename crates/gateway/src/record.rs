@@ -5,7 +5,6 @@ use tandem_control_plane::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, PhoneNumber, ReasonCode};
 use tandem_rtp_io::LegReport;
-use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{Flow, Message, Transport};
 
 use crate::live::{CallMedia, Facts};
@@ -88,7 +87,7 @@ fn begun(id: &CallId, direction: Direction, parties: Parties) -> CallRecord {
 pub(crate) fn note_offer(record: &mut CallRecord, media: &CallMedia, flow: Flow) {
     if let Some(stream) = &media.stream {
         record.codec = Some(stream.codec.name());
-        record.media_encryption = media_encryption(stream, flow);
+        record.media_encryption = media_encryption(media, flow);
     }
     if !media.session.is_regular() {
         record.notice(ReasonCode::UnusualSdp);
@@ -96,8 +95,11 @@ pub(crate) fn note_offer(record: &mut CallRecord, media: &CallMedia, flow: Flow)
 }
 
 /// How the keys of encrypted media were exchanged.
-pub(crate) fn media_encryption(stream: &AudioStream, flow: Flow) -> Option<KeyExchange> {
-    stream.srtp.map(|_| match flow.transport {
+pub(crate) fn media_encryption(media: &CallMedia, flow: Flow) -> Option<KeyExchange> {
+    if media.session.webrtc().is_some() {
+        return Some(KeyExchange::Dtls);
+    }
+    media.stream?.srtp.map(|_| match flow.transport {
         Transport::Tls | Transport::Wss => KeyExchange::Sdes,
         Transport::Udp | Transport::Tcp | Transport::Ws => KeyExchange::SdesInClear,
     })

@@ -205,8 +205,9 @@ impl Gateway {
             .get(referrer)
             .filter(|_| self.replaces_own_call(refer_request))?
             .flow;
-        let transport = flow.transport.as_str().to_ascii_lowercase();
-        Some(format!("sip:{};transport={transport}", flow.local).into())
+        let own = self.resolver.as_ref()?.locals().own_target(flow)?;
+        let transport = own.transport.as_str().to_ascii_lowercase();
+        Some(format!("sip:{};transport={transport}", own.address).into())
     }
 
     /// Asks the call records, because the call may belong to another SIP thread. That thread checks the peer's tag when

@@ -24,7 +24,11 @@ impl Gateway {
         let (Some(call), Some(resolver)) = (self.calls.get_mut(slot), &self.resolver) else {
             return;
         };
-        if call.has_sought_peer || !call.state_machine.is_answered() {
+        // The host name of a WebSocket client is made up (RFC 7118 appendix B.1).
+        if call.has_sought_peer
+            || call.flow.transport.is_websocket()
+            || !call.state_machine.is_answered()
+        {
             return;
         }
         call.has_sought_peer = true;

@@ -174,7 +174,7 @@ impl Gateway {
         let timer = self.session_timer(intake)?;
         let gone = || Refused::new(481, ReasonCode::ReplacesUnknown);
         let call = self.calls.get_mut(slot).ok_or_else(gone)?;
-        let mut description = session(&call.media_options());
+        let mut description = session(&call.media_options(), intake.flow.transport);
         let local = self
             .config
             .advertised_media_address(call.media.local, intake.flow);
@@ -185,6 +185,10 @@ impl Gateway {
                 (Some(stream), description.answer(local))
             }
         };
+        // The shared port finds a call by its signalled address, which WebRTC media does not have.
+        if description.webrtc().is_some() && self.services.media.is_shared_port(local.port()) {
+            return Err(Refused::new(488, ReasonCode::NoCommonCrypto));
+        }
         let dialog = Dialog::uas(intake.invite, headers::tag(&call.id), intake.flow);
         Ok(Replacement {
             dialog: dialog

@@ -49,7 +49,7 @@ impl TestPhone {
 
     /// Opens the media of a call, and returns the answer to its offer.
     fn answer(&mut self, invite: &Message, flow: &Flow) -> Option<String> {
-        let mut session = offer::session(&MediaConfig::default());
+        let mut session = offer::session(&MediaConfig::default(), Transport::Udp);
         let stream = session.take_offer(invite.body()).ok()?;
         let reservation = self
             .media

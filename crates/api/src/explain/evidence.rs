@@ -1,7 +1,7 @@
 use std::net::SocketAddr;
 
 use tandem_sip_proto::digest::Credentials;
-use tandem_sip_proto::{HeaderName, Limits, Message, Method, Uri};
+use tandem_sip_proto::{HeaderName, Limits, Message, Method, Transport, Uri};
 use tandem_sip_trace::{Capture, Direction, MediaFact, TraceEvent};
 use tandem_wire::admin as wire;
 
@@ -57,8 +57,18 @@ impl Evidence {
     }
 
     pub(super) fn offer(&self) -> Option<Offer> {
-        let sdp = self.invite.as_ref()?.session_description()?;
-        Some(Offer::read(&String::from_utf8_lossy(&sdp)))
+        let invite = self.invite.as_ref()?;
+        let sdp = invite.session_description()?;
+        let sdp = String::from_utf8_lossy(&sdp);
+        let transport = invite
+            .top_via()
+            .ok()
+            .and_then(|via| Transport::of(via.transport()));
+        Some(Offer {
+            is_webrtc: transport.is_some_and(Transport::is_websocket)
+                && sdp.contains("\na=fingerprint:"),
+            ..Offer::read(&sdp)
+        })
     }
 
     /// The username in the INVITE's digest credentials.

@@ -1,4 +1,5 @@
 use tandem_control_plane::CallRecord;
+use tandem_control_plane::calls::KeyExchange;
 use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::Codec;
 
@@ -20,6 +21,8 @@ pub(super) struct Offer {
     pub(super) codecs: Vec<String>,
     pub(super) has_plain_profile: bool,
     pub(super) has_keys: bool,
+    /// Such media is accepted with every setting of encryption, and Opus need not be listed for it.
+    pub(super) is_webrtc: bool,
 }
 
 impl Offer {
@@ -58,6 +61,7 @@ impl Offer {
             codecs: vec![record.codec?.to_owned()],
             has_plain_profile: record.media_encryption.is_none(),
             has_keys: record.media_encryption.is_some(),
+            is_webrtc: record.media_encryption == Some(KeyExchange::Dtls),
         })
     }
 
@@ -73,10 +77,14 @@ impl Offer {
             MediaEncryption::Allow => self.has_plain_profile || self.has_keys,
             MediaEncryption::Require => self.has_keys,
         };
-        if !has_encryption {
+        if !has_encryption && !self.is_webrtc {
             return Some(ReasonCode::NoCommonCrypto);
         }
-        (!self.supported().any(|codec| allows(media, codec))).then_some(ReasonCode::NoCommonCodec)
+        let is_allowed = |codec: Codec| match self.is_webrtc {
+            true => media.allows_codec(codec.name(), codec.clock(), true),
+            false => allows(media, codec),
+        };
+        (!self.supported().any(is_allowed)).then_some(ReasonCode::NoCommonCodec)
     }
 }
 

@@ -105,6 +105,8 @@ pub enum KeyExchange {
     Sdes,
     /// In the session description, where others may have read them.
     SdesInClear,
+    /// By a DTLS handshake (RFC 5764).
+    Dtls,
 }
 
 impl KeyExchange {
@@ -114,6 +116,7 @@ impl KeyExchange {
         match self {
             Self::Sdes => "sdes",
             Self::SdesInClear => "sdes-in-clear",
+            Self::Dtls => "dtls",
         }
     }
 }
