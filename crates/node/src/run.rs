@@ -412,6 +412,7 @@ fn sip_config(
         max_connections_per_source: limits.connections_per_source,
         message_timeout: limits.message_timeout,
         idle_timeout: limits.idle_timeout,
+        websocket_origins: config.sip.websocket_origins.clone().into(),
         tls,
         ..tandem_sip_io::Config::new(sip_listeners(config))
     }

@@ -56,6 +56,9 @@ pub struct DevArgs {
     /// Port for SIP over UDP and TCP; 0 picks free ones
     #[arg(long, value_name = "PORT", default_value_t = 5060)]
     pub sip_port: u16,
+    /// Port for SIP over WebSocket; 7886 with the default SIP port, otherwise a free one
+    #[arg(long, value_name = "PORT")]
+    pub sip_ws_port: Option<u16>,
     /// Signalling threads, 1 to 8.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     pub sip_threads: u8,

@@ -52,6 +52,13 @@ fn check_roles(config: &Config, mistakes: &Mistakes<'_>) {
 }
 
 fn check_certificates(config: &Config, mistakes: &Mistakes<'_>) {
+    for (number, listener) in config.sip.listeners.iter().enumerate() {
+        if listener.transport == Transport::Wss && config.sip.tls.is_none() {
+            let key = format!("sip.listeners[{number}].transport");
+            let text = format!("{key} is \"wss\", and there are no certificates: add [sip.tls]");
+            mistakes.at_key(&key, text);
+        }
+    }
     for (key, has_tls) in [
         ("http.tls", config.http.tls),
         ("grpc.tls", config.grpc.tls),
@@ -100,7 +107,7 @@ fn check_listeners(config: &Config, mistakes: &Mistakes<'_>) {
     }
     let mut taken: Vec<(String, SocketAddr)> = vec![("http.listen".to_owned(), config.http.listen)];
     let tcp = config.sip.listeners.iter().enumerate();
-    let tcp = tcp.filter(|(_, listener)| listener.transport == Transport::Tcp);
+    let tcp = tcp.filter(|(_, listener)| listener.transport != Transport::Udp);
     let tcp = tcp
         .map(|(number, listener)| (format!("sip.listeners[{number}].address"), listener.address));
     let grpc = ("grpc.listen".to_owned(), config.grpc.listen);

@@ -97,7 +97,7 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     if args.webrtc_port != DEFAULT_PORT {
         config.webrtc.tcp_port = 0;
     }
-    config.sip.listeners = listeners(&args.bind, args.sip_port);
+    config.sip.listeners = listeners(args);
     config.sip.answer = args.answer;
     config.sip.threads =
         std::num::NonZero::new(args.sip_threads.into()).unwrap_or(config.sip.threads);
@@ -118,18 +118,34 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     }
 }
 
-/// Listens for SIP over UDP and TCP at each address. A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to
+/// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.
+const DEV_WS_PORT: u16 = 7886;
+
+/// Listens for SIP over UDP, TCP and WebSocket at each address. A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to
 /// accept IPv4 as HTTP does.
-fn listeners(addresses: &[IpAddr], port: u16) -> Vec<Listener> {
-    let both = |ip: &IpAddr| {
-        let address = SocketAddr::new(*ip, port);
-        [Transport::Udp, Transport::Tcp].map(|transport| Listener { transport, address })
+fn listeners(args: &DevArgs) -> Vec<Listener> {
+    // Another SIP port suggests a second node on this machine.
+    let is_first = args.sip_port == Listener::default_for(Transport::Udp).address.port();
+    let ws_port = args
+        .sip_ws_port
+        .unwrap_or(if is_first { DEV_WS_PORT } else { 0 });
+    let ports = [
+        (Transport::Udp, args.sip_port),
+        (Transport::Tcp, args.sip_port),
+        (Transport::Ws, ws_port),
+    ];
+    let all = |ip: &IpAddr| {
+        ports.map(|(transport, port)| Listener {
+            transport,
+            address: SocketAddr::new(*ip, port),
+        })
     };
+    let addresses = &args.bind[..];
     let ipv4 = match addresses {
         [IpAddr::V6(ip)] if ip.is_unspecified() => Some(IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
         _ => None,
     };
-    addresses.iter().chain(&ipv4).flat_map(both).collect()
+    addresses.iter().chain(&ipv4).flat_map(all).collect()
 }
 
 impl Config {

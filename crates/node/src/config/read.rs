@@ -191,6 +191,7 @@ fn sip(mut section: Section<'_>) -> Sip {
     section.set("advertised_ip", &mut sip.advertised_ip, advertised_ip);
     section.set("advertised_host", &mut sip.advertised_host, advertised_host);
     section.set("name_servers", &mut sip.name_servers, addresses);
+    section.set("websocket_origins", &mut sip.websocket_origins, origins);
     sip.limits = sip_limits(section.section("limits"));
     sip.tls = section.optional("tls").map(sip_tls);
     sip.outbound = outbound(section.section("outbound"));
@@ -211,6 +212,23 @@ fn calls_without_trunk(value: &DeValue<'_>) -> Result<CallsWithoutTrunk, String>
         (None, Some(FROM_LOOPBACK)) => Ok(CallsWithoutTrunk::FromLoopback),
         (None, _) => Err(format!("write true, false or {FROM_LOOPBACK:?}")),
     }
+}
+
+/// Web origins as browsers send them (RFC 6454 §6.2).
+fn origins(value: &DeValue<'_>) -> Result<Vec<String>, String> {
+    let origin = |item: &Spanned<DeValue<'_>>| {
+        let origin = text(item.get_ref())?;
+        match origin.split_once("://") {
+            Some((_, host)) if !host.is_empty() && !host.contains(['/', '*']) => Ok(origin),
+            Some(_) | None => Err(format!(
+                "{origin:?} is not an origin: write scheme and host, as in \"https://example.com\""
+            )),
+        }
+    };
+    let items = value
+        .as_array()
+        .ok_or("write a list, such as [\"https://example.com\"]")?;
+    items.iter().map(origin).collect()
 }
 
 fn sip_tls(mut section: Section<'_>) -> SipTls {
@@ -248,7 +266,11 @@ fn listener(mut section: Section<'_>) -> Listener {
         match text(value)?.as_str() {
             "udp" => Ok(Transport::Udp),
             "tcp" => Ok(Transport::Tcp),
-            other => Err(format!("{other:?} is not \"udp\" or \"tcp\"")),
+            "ws" => Ok(Transport::Ws),
+            "wss" => Ok(Transport::Wss),
+            other => Err(format!(
+                "{other:?} is not \"udp\", \"tcp\", \"ws\" or \"wss\""
+            )),
         }
     });
     section.set("address", &mut listener.address, |value| {

@@ -218,6 +218,9 @@ pub struct Sip {
     /// Name servers that resolve the targets of calls, as address and port; those of the system by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub name_servers: Vec<SocketAddr>,
+    /// Origins of the pages that may connect to `ws` and `wss` listeners; all if empty.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub websocket_origins: Vec<String>,
     /// Limits on messages, transactions and connections.
     pub limits: SipLimits,
     /// SIP over TLS, inbound and outbound; disabled without this section.
@@ -228,7 +231,7 @@ pub struct Sip {
     /// Networks whose peers receive another address; the narrowest one decides.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<PeerNetwork>,
-    /// Listeners for UDP and TCP; at least one.
+    /// Listeners for UDP, TCP and WebSocket; at least one.
     pub listeners: Vec<Listener>,
 }
 
@@ -247,6 +250,7 @@ impl Default for Sip {
             advertised_ip: None,
             advertised_host: None,
             name_servers: Vec::new(),
+            websocket_origins: Vec::new(),
             limits: SipLimits::default(),
             tls: None,
             outbound: Outbound::default(),
@@ -265,7 +269,7 @@ pub const MAX_CALL_DURATION: Duration = Duration::from_secs(24 * 60 * 60);
 /// A local address for SIP.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Listener {
-    /// UDP or TCP.
+    /// UDP, TCP or WebSocket.
     pub transport: Transport,
     /// Address and port; port 0 picks a free one.
     pub address: SocketAddr,
@@ -325,7 +329,7 @@ impl Default for SipTls {
     }
 }
 
-/// Transport of SIP messages; written `udp` or `tcp`.
+/// Transport of SIP messages; written `udp`, `tcp`, `ws` or `wss`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Transport {
@@ -333,6 +337,10 @@ pub enum Transport {
     Udp,
     /// TCP.
     Tcp,
+    /// WebSocket.
+    Ws,
+    /// WebSocket over TLS, with the certificates of `sip.tls`.
+    Wss,
 }
 
 /// Limits on messages, transactions and connections.

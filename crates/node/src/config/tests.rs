@@ -403,6 +403,10 @@ fn dev_defaults() {
     );
     let mut defaults = Config::default();
     defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+    defaults.sip.listeners.push(super::sections::Listener {
+        transport: Transport::Ws,
+        address: ([127, 0, 0, 1], 7886).into(),
+    });
     let bare = Config {
         api: defaults.api.clone(),
         webhooks: defaults.webhooks.clone(),
@@ -437,7 +441,14 @@ fn dev_ipv6_wildcard_accepts_ipv4() {
     let config = dev(&dev_args(&["--bind", "::"])).expect("no mistakes");
     let listeners = config.sip.listeners.iter();
     let addresses = listeners.map(|listener| listener.address.to_string());
-    let expected = ["[::]:5060", "[::]:5060", "0.0.0.0:5060", "0.0.0.0:5060"];
+    let expected = [
+        "[::]:5060",
+        "[::]:5060",
+        "[::]:7886",
+        "0.0.0.0:5060",
+        "0.0.0.0:5060",
+        "0.0.0.0:7886",
+    ];
     assert_eq!(addresses.collect::<Vec<_>>(), expected);
 }
 
@@ -472,8 +483,10 @@ fn dev_options() {
     let expected = [
         "127.0.0.2:5070",
         "127.0.0.2:5070",
+        "127.0.0.2:0",
         "[::1]:5070",
         "[::1]:5070",
+        "[::1]:0",
     ];
     assert_eq!(listeners.collect::<Vec<_>>(), expected);
     assert_eq!(

@@ -36,6 +36,7 @@ pub(super) fn print(config: &Config, node: &Node) {
         config.rtp.ports.first, config.rtp.ports.last
     ));
     text.push_str(&format!("The console is at {url}/console\n\n"));
+    text.extend(websocket_hint(node));
     if node.test_phone.is_some() {
         text.push_str(&format!(
             "Open {url} in a browser to talk with callers.\n\n"
@@ -63,4 +64,17 @@ pub(super) fn print(config: &Config, node: &Node) {
     // A closed standard output does not stop the node.
     let mut out = std::io::stdout().lock();
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
+}
+
+fn websocket_hint(node: &Node) -> Option<String> {
+    let listener = node
+        .sip
+        .listeners()
+        .iter()
+        .find(|listener| listener.transport.is_websocket())?;
+    let scheme = listener.transport.as_str().to_ascii_lowercase();
+    Some(format!(
+        "JsSIP and SIP.js connect to {scheme}://{}\n\n",
+        listener.address
+    ))
 }

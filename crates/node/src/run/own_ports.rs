@@ -34,6 +34,8 @@ pub(super) fn sip_listeners(config: &Config) -> Vec<Listener> {
         transport: match listener.transport {
             sections::Transport::Udp => Transport::Udp,
             sections::Transport::Tcp => Transport::Tcp,
+            sections::Transport::Ws => Transport::Ws,
+            sections::Transport::Wss => Transport::Wss,
         },
         address: listener.address,
     };
