@@ -29,6 +29,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "call",
             "room",
             "agents",
+            "registrar",
         ],
     ),
     (

@@ -1,0 +1,159 @@
+use std::net::SocketAddr;
+
+use tandem_model::{Account, Timestamp};
+use tandem_sip_proto::{Flow, HostName, Method, NameAddr, OutgoingRequest, Transport, Uri};
+
+use crate::hash;
+
+/// One registered contact of an account.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Binding {
+    pub texts: ContactTexts,
+    /// The gateway that holds the flow.
+    pub node: u64,
+    /// The flow of the last REGISTER. Its connection is 0 at other nodes, and once it is lost.
+    pub flow: Flow,
+    /// Whether requests go to the flow's peer, because the address in Contact or Path cannot or must not be used.
+    pub uses_source: bool,
+    /// The preference in thousandths.
+    pub q: u16,
+    /// Distinguishes the flows of one instance (RFC 5626 §4.2); 0 without outbound.
+    pub reg_id: u32,
+    /// The time of the last REGISTER. Grows with every change, so it also orders the copies of a binding.
+    pub updated_at: Timestamp,
+    pub expires_at: Timestamp,
+    /// A removed binding stays until it expires, or another node's copy would bring it back.
+    pub is_removed: bool,
+    /// With `cseq`, detects a REGISTER that is out of order.
+    pub call_id_hash: u64,
+    pub cseq: u32,
+    /// Identifies the credentials that the phone has used.
+    pub credentials_hash: u64,
+}
+
+/// The URI, path, instance and user agent of a binding, in one allocation.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ContactTexts(Box<str>);
+
+impl ContactTexts {
+    /// The limit for all texts together. URIs with push tokens (RFC 8599) have some 500 octets.
+    const MAX_OCTETS: usize = 2048;
+
+    /// Returns `None` if the texts are too long, or contain control characters other than tabs.
+    #[must_use]
+    pub fn new(uri: &str, path: &str, instance: &str, user_agent: &str) -> Option<Self> {
+        let texts = [uri, path, instance, user_agent];
+        let is_plain = |text: &&str| {
+            text.bytes()
+                .all(|octet| octet == b'\t' || !octet.is_ascii_control())
+        };
+        let joined = texts.join("\n");
+        (joined.len() <= Self::MAX_OCTETS && texts.iter().all(is_plain))
+            .then(|| Self(joined.into()))
+    }
+
+    fn get(&self, index: usize) -> &str {
+        self.0.split('\n').nth(index).unwrap_or_default()
+    }
+}
+
+impl Binding {
+    /// The Request-URI of requests to the phone.
+    #[must_use]
+    pub fn uri(&self) -> &str {
+        self.texts.get(0)
+    }
+
+    /// The value of Route in requests to the phone (RFC 3327); empty without proxies.
+    #[must_use]
+    pub fn path(&self) -> &str {
+        self.texts.get(1)
+    }
+
+    /// The URN of the device (RFC 5626 §4.1); may be empty.
+    #[must_use]
+    pub fn instance(&self) -> &str {
+        self.texts.get(2)
+    }
+
+    /// The beginning of `User-Agent`; may be empty.
+    #[must_use]
+    pub fn user_agent(&self) -> &str {
+        self.texts.get(3)
+    }
+
+    /// Identifies the binding within its account, on all nodes: by instance and `reg-id` (RFC 5626 §6), else by URI.
+    #[must_use]
+    pub fn key(&self) -> u64 {
+        match self.reg_id {
+            0 => hash::of_uri(self.uri()),
+            reg_id => {
+                let instance = self
+                    .instance()
+                    .bytes()
+                    .map(|octet| octet.to_ascii_lowercase());
+                hash::of(instance.chain(reg_id.to_be_bytes()))
+            }
+        }
+    }
+
+    /// The next hop of requests to the phone.
+    #[must_use]
+    pub fn target(&self) -> SocketAddr {
+        self.named_hop()
+            .filter(|_| !self.uses_source)
+            .unwrap_or(self.flow.peer)
+    }
+
+    /// The address in the first Path, else in Contact; `None` for a host name.
+    pub(crate) fn named_hop(&self) -> Option<SocketAddr> {
+        let uri = match self.path() {
+            "" => Uri::parse(self.uri().as_bytes()).ok()?,
+            path => NameAddr::list(path.as_bytes()).next()?.ok()?.uri(),
+        };
+        let port = uri.port().unwrap_or(self.flow.transport.default_port());
+        Some(SocketAddr::new(uri.ip()?.to_canonical(), port))
+    }
+
+    /// An OPTIONS that keeps the phone's NAT open. `random` makes its Call-ID.
+    #[must_use]
+    pub fn keep_alive(&self, random: u64) -> OutgoingRequest {
+        let host = HostName::default().or_ip(self.flow.advertised.ip());
+        let headers = [
+            ("From", format!("<sip:keep-alive@{host}>;tag={random:x}")),
+            ("To", format!("<{}>", self.uri())),
+            ("Call-ID", format!("{random:x}")),
+            ("CSeq", "1 OPTIONS".to_owned()),
+        ];
+        let headers = headers.map(|(name, value)| (name.to_owned(), value.into_bytes()));
+        OutgoingRequest::new(Method::Options, self.uri(), headers.into())
+    }
+
+    pub(crate) fn is_live(&self, now: Timestamp) -> bool {
+        !self.is_removed && now < self.expires_at
+    }
+
+    /// Whether the phone sends datagrams without a proxy.
+    pub(crate) fn is_direct_udp(&self) -> bool {
+        self.flow.transport == Transport::Udp && self.path().is_empty()
+    }
+
+    /// Whether the binding ends with its connection (RFC 5626 §7, RFC 7118 §5).
+    pub(crate) fn needs_connection(&self) -> bool {
+        let transport = self.flow.transport;
+        transport.is_websocket()
+            || (transport.is_reliable() && self.reg_id != 0 && self.path().is_empty())
+    }
+
+    /// The copy with the greater version wins.
+    pub(crate) fn version(&self) -> impl Ord + use<> {
+        (self.updated_at, self.is_removed, self.node)
+    }
+}
+
+/// Whether an account still accepts these credentials on this flow. The region is not compared, because the flow may be
+/// at another gateway.
+pub(crate) fn still_admits(account: &Account, credentials_hash: u64, flow: Flow) -> bool {
+    credentials_hash == hash::of_credentials(account)
+        && account.admits(flow.peer.ip(), account.spec.options().region.as_ref())
+}

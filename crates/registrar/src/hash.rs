@@ -1,0 +1,31 @@
+//! Hashes that all nodes and releases compute alike. They only compare values within one account, so a peer gains nothing
+//! from a collision.
+
+use tandem_model::Account;
+
+/// FNV-1a.
+pub(crate) fn of(octets: impl IntoIterator<Item = u8>) -> u64 {
+    octets
+        .into_iter()
+        .fold(0xcbf2_9ce4_8422_2325, |hash, octet| {
+            (hash ^ u64::from(octet)).wrapping_mul(0x100_0000_01b3)
+        })
+}
+
+/// Changes with the user or the password. Only the ciphertext of the password is read.
+pub(crate) fn of_credentials(account: &Account) -> u64 {
+    let password = account
+        .spec
+        .password
+        .iter()
+        .flat_map(|sealed| sealed.0.iter().copied());
+    of(account.spec.user.bytes().chain(password))
+}
+
+/// Ignores the order of parameters, and the case of everything after the user (RFC 3261 §19.1.4).
+pub(crate) fn of_uri(uri: &str) -> u64 {
+    let (user, rest) = uri.split_once('@').unwrap_or(("", uri));
+    rest.split(';')
+        .map(|part| of(part.bytes().map(|octet| octet.to_ascii_lowercase())))
+        .fold(of(user.bytes()), u64::wrapping_add)
+}

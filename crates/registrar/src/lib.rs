@@ -1,0 +1,26 @@
+//! The registrar (RFC 3261 §10) and the notifier (RFC 6665) for the phones of accounts, without I/O.
+//!
+//! A [`Register`] is a checked request. The [`LocationService`] holds its [`Binding`]s, with the calls and waiting
+//! messages of each account, and merges them with those of other nodes. The [`Notifier`] reports this [`Presence`] to
+//! subscribers. `tandem-gateway` authenticates requests before they get here.
+
+mod binding;
+mod hash;
+mod location;
+mod notifier;
+mod package;
+mod presence;
+mod record;
+mod register;
+mod subscription;
+#[cfg(test)]
+mod tests;
+
+pub use binding::{Binding, ContactTexts};
+pub use location::{Cursor, Directory, LocationService, SHARDS};
+pub use notifier::Notifier;
+pub use package::Package;
+pub use presence::{AccountDialog, DialogRole, DialogState, MessageSummary, Presence};
+pub use record::{Activity, Record};
+pub use register::{Policy, Refusal, Register};
+pub use subscription::Subscription;

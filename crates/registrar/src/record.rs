@@ -1,0 +1,216 @@
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use tandem_model::{Revision, Timestamp};
+
+use crate::{AccountDialog, Binding, DialogState, MessageSummary, Presence, Refusal, Register};
+
+/// The most removed bindings that an account keeps.
+const MAX_REMOVED: usize = 8;
+/// The most dialogs that an account keeps. Ended ones go first.
+const MAX_DIALOGS: usize = 32;
+/// A dialog lasts this long after its process has last confirmed it: three rounds of sweeps.
+pub(crate) const DIALOG_LEASE: Duration = Duration::from_secs(12);
+
+/// The soft state of one account, as nodes exchange it. The newest copy of each binding, of each dialog and of the
+/// message counts wins, so records can be merged in any order.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Record {
+    /// Includes removed bindings.
+    pub bindings: Vec<Binding>,
+    /// Boxed, because most accounts have none.
+    pub activity: Option<Box<Activity>>,
+    /// The latest revision that a writer had applied. An older catalog cannot judge this record.
+    pub revision: Revision,
+}
+
+/// The calls and messages of an account.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Activity {
+    /// Includes ended dialogs.
+    pub dialogs: Vec<AccountDialog>,
+    pub messages: MessageSummary,
+    /// Zero if the counts were never set.
+    pub messages_updated_at: Timestamp,
+}
+
+impl Record {
+    pub(crate) fn presence(&self, now: Timestamp) -> Presence {
+        let live = self.bindings.iter().filter(|binding| binding.is_live(now));
+        let mut presence = Presence {
+            bindings: live.cloned().collect(),
+            ..Presence::default()
+        };
+        presence
+            .bindings
+            .sort_by_key(|binding| Reverse((binding.q, binding.updated_at)));
+        if let Some(activity) = &self.activity {
+            let is_live = |dialog: &&AccountDialog| {
+                dialog.state != DialogState::Terminated && now < dialog.expires_at
+            };
+            presence
+                .dialogs
+                .extend(activity.dialogs.iter().filter(is_live));
+            presence.messages = activity.messages;
+        }
+        presence
+    }
+
+    /// Applies all of a request or nothing (RFC 3261 §10.3, steps 6 and 7). `bindings` are those that it asks for.
+    pub(crate) fn register(
+        &mut self,
+        request: &Register<'_>,
+        bindings: Vec<Binding>,
+        now: Timestamp,
+    ) -> Result<(), Refusal> {
+        let is_named = |old: &Binding| {
+            // Some phones leave out `reg-id` when they unregister.
+            let names = |new: &Binding| {
+                new.key() == old.key() || (new.reg_id == 0 && new.uri() == old.uri())
+            };
+            request.removes_all || bindings.iter().any(names)
+        };
+        let is_later = |old: &Binding| {
+            old.is_live(now) && old.call_id_hash == request.call_id_hash && old.cseq > request.cseq
+        };
+        if self
+            .bindings
+            .iter()
+            .any(|old| is_later(old) && is_named(old))
+        {
+            return Err(Refusal::OUT_OF_ORDER);
+        }
+        let latest = self.bindings.iter().map(|old| old.updated_at).max();
+        let updated_at = next_version(latest.unwrap_or_default(), now);
+        for old in self.bindings.iter_mut().filter(|old| is_named(old)) {
+            old.is_removed = true;
+        }
+        for new in bindings.into_iter().filter(|new| new.is_live(now)) {
+            self.merge_binding(Binding { updated_at, ..new });
+        }
+        // A phone that restarts leaves a binding behind, which must not lock it out.
+        self.bindings
+            .sort_by_key(|binding| Reverse(binding.updated_at));
+        let live = self
+            .bindings
+            .iter_mut()
+            .filter(|binding| binding.is_live(now));
+        live.skip(request.max_contacts)
+            .for_each(|binding| binding.is_removed = true);
+        self.limit_removed();
+        Ok(())
+    }
+
+    /// Returns whether the other record had news.
+    pub(crate) fn merge(&mut self, other: Self) -> bool {
+        // The limits may drop an entry at once. If that counted as news, two nodes would exchange it for ever.
+        let before = self.clone();
+        for binding in other.bindings {
+            self.merge_binding(binding);
+        }
+        self.limit_removed();
+        if let Some(other) = other.activity {
+            let own = self.activity.get_or_insert_default();
+            if other.messages_updated_at > own.messages_updated_at {
+                (own.messages, own.messages_updated_at) =
+                    (other.messages, other.messages_updated_at);
+            }
+            other
+                .dialogs
+                .into_iter()
+                .for_each(|dialog| own.merge_dialog(dialog));
+        }
+        *self != before
+    }
+
+    fn merge_binding(&mut self, new: Binding) {
+        let key = new.key();
+        match self.bindings.iter_mut().find(|old| old.key() == key) {
+            Some(old) if old.version() >= new.version() => {}
+            Some(old) => *old = new,
+            None => {
+                // `push` alone would make room for four.
+                self.bindings.reserve_exact(1);
+                self.bindings.push(new);
+            }
+        }
+    }
+
+    fn limit_removed(&mut self) {
+        self.bindings
+            .sort_by_key(|binding| Reverse((binding.updated_at, binding.key())));
+        let mut removed = 0;
+        self.bindings.retain(|binding| {
+            removed += usize::from(binding.is_removed);
+            !binding.is_removed || removed <= MAX_REMOVED
+        });
+    }
+
+    /// Returns whether a binding was removed.
+    pub(crate) fn remove_bindings(&mut self, is_over: impl Fn(&Binding) -> bool) -> bool {
+        let mut has_changed = false;
+        for binding in self
+            .bindings
+            .iter_mut()
+            .filter(|one| !one.is_removed && is_over(one))
+        {
+            (binding.is_removed, has_changed) = (true, true);
+        }
+        has_changed
+    }
+
+    /// Extends the dialogs of this process, and drops expired entries. Returns whether anything has changed.
+    pub(crate) fn sweep(&mut self, process: u64, now: Timestamp) -> bool {
+        let count = self.bindings.len();
+        self.bindings.retain(|binding| now < binding.expires_at);
+        let mut has_changed = self.bindings.len() != count;
+        if let Some(activity) = &mut self.activity {
+            activity.dialogs.retain_mut(|dialog| {
+                let is_own = dialog.process == process && dialog.state != DialogState::Terminated;
+                if is_own {
+                    // The smallest step, so that a gateway that has taken the call over keeps it.
+                    dialog.updated_at = after(dialog.updated_at, Duration::from_nanos(1));
+                    dialog.expires_at = after(now, DIALOG_LEASE);
+                }
+                has_changed |= is_own || now >= dialog.expires_at;
+                now < dialog.expires_at
+            });
+        }
+        self.activity
+            .take_if(|activity| **activity == Activity::default());
+        has_changed
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.bindings.is_empty() && self.activity.is_none()
+    }
+}
+
+impl Activity {
+    pub(crate) fn merge_dialog(&mut self, new: AccountDialog) {
+        match self.dialogs.iter_mut().find(|old| old.id == new.id) {
+            Some(old) if old.updated_at >= new.updated_at => {}
+            Some(old) => *old = new,
+            None => self.dialogs.push(new),
+        }
+        self.dialogs.sort_by_key(|dialog| {
+            (
+                dialog.state == DialogState::Terminated,
+                Reverse(dialog.updated_at),
+            )
+        });
+        self.dialogs.truncate(MAX_DIALOGS);
+    }
+}
+
+pub(crate) fn after(time: Timestamp, duration: Duration) -> Timestamp {
+    let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
+    Timestamp {
+        unix_nanos: time.unix_nanos.saturating_add(nanos),
+    }
+}
+
+/// The time of a change: later than the previous one, even if that came from a node whose clock is ahead.
+pub(crate) fn next_version(previous: Timestamp, now: Timestamp) -> Timestamp {
+    now.max(after(previous, Duration::from_micros(1)))
+}
