@@ -19,6 +19,7 @@ use tokio::time::timeout;
 
 use crate::nodes::Nodes;
 use crate::outbound::{Originate, PendingCalls};
+use crate::phones::Locations;
 use crate::trunks::TrunkStates;
 use crate::view::{Metrics, View};
 use crate::{CallLog, ClusterConfig, Vault, clock, once};
@@ -56,6 +57,7 @@ pub(crate) struct Inner {
     view: Arc<View>,
     vault: Vault,
     calls: CallLog,
+    pub(crate) locations: Locations,
     nodes: Nodes,
     pending_calls: PendingCalls,
     trunks: TrunkStates,
@@ -183,6 +185,7 @@ impl ControlPlane {
             view,
             vault,
             calls,
+            locations: Locations::new(config.node_id),
             nodes: Nodes::default(),
             pending_calls: PendingCalls::default(),
             trunks: TrunkStates::default(),

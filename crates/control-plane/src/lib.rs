@@ -16,6 +16,7 @@ pub mod history;
 pub mod nodes;
 pub mod once;
 pub mod outbound;
+pub mod phones;
 pub mod trunks;
 mod vault;
 mod view;

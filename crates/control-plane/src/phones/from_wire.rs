@@ -1,0 +1,104 @@
+//! Entries that this release cannot read are skipped.
+
+use tandem_model::{AccountId, Revision, Timestamp};
+use tandem_registrar::{
+    AccountDialog, Activity, Binding, ContactTexts, Cursor, DialogRole, DialogState,
+    MessageSummary, Record,
+};
+use tandem_sip_proto::{Flow, Transport};
+use tandem_wire::internal as wire;
+
+pub(super) fn cursor(cursor: wire::PhoneCursor) -> Cursor {
+    Cursor {
+        process: cursor.process,
+        since: cursor.since,
+        until: cursor.until,
+        shard: cursor.shard as usize,
+    }
+}
+
+pub(super) fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Record)> {
+    let messages = record.messages.unwrap_or_default();
+    let activity = Activity {
+        dialogs: record
+            .dialogs
+            .iter()
+            .filter_map(|one| dialog(one, now))
+            .collect(),
+        messages: MessageSummary {
+            new: messages.new,
+            old: messages.old,
+            new_urgent: messages.new_urgent,
+            old_urgent: messages.old_urgent,
+        },
+        messages_updated_at: Timestamp {
+            unix_nanos: messages.updated_at,
+        },
+    };
+    let copy = Record {
+        bindings: record
+            .bindings
+            .iter()
+            .filter_map(|one| binding(one, now))
+            .collect(),
+        activity: (activity != Activity::default()).then(|| Box::new(activity)),
+        revision: Revision(record.revision),
+    };
+    Some((AccountId::try_new(&record.account_id).ok()?, copy))
+}
+
+fn binding(binding: &wire::PhoneBinding, now: Timestamp) -> Option<Binding> {
+    let transport = Transport::of(binding.transport.as_bytes())?;
+    Some(Binding {
+        texts: ContactTexts::new(
+            &binding.uri,
+            &binding.path,
+            &binding.instance,
+            &binding.user_agent,
+        )?,
+        node: binding.node,
+        flow: Flow {
+            advertised: binding.advertised.parse().ok()?,
+            ..Flow::new(
+                transport,
+                binding.local.parse().ok()?,
+                binding.peer.parse().ok()?,
+            )
+        },
+        uses_source: binding.uses_source,
+        q: binding.q.try_into().ok()?,
+        reg_id: binding.reg_id,
+        updated_at: Timestamp {
+            unix_nanos: binding.updated_at,
+        },
+        expires_at: expiry(binding.expires_in_ms, now)?,
+        is_removed: binding.is_removed,
+        call_id_hash: binding.call_id_hash,
+        cseq: binding.cseq,
+        credentials_hash: binding.credentials_hash,
+    })
+}
+
+fn dialog(dialog: &wire::PhoneDialog, now: Timestamp) -> Option<AccountDialog> {
+    Some(AccountDialog {
+        id: dialog.id,
+        process: dialog.process,
+        role: if dialog.is_initiator {
+            DialogRole::Initiator
+        } else {
+            DialogRole::Recipient
+        },
+        state: DialogState::ALL
+            .into_iter()
+            .find(|state| state.as_str() == dialog.state)?,
+        updated_at: Timestamp {
+            unix_nanos: dialog.updated_at,
+        },
+        expires_at: expiry(dialog.expires_in_ms, now)?,
+    })
+}
+
+fn expiry(in_ms: u64, now: Timestamp) -> Option<Timestamp> {
+    let unix_nanos = now.unix_nanos.checked_add(in_ms.checked_mul(1_000_000)?)?;
+    Some(Timestamp { unix_nanos })
+}
