@@ -9,7 +9,7 @@ use tandem_sip_io::Advertised;
 pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 use tandem_sip_proto::{Flow, HostName};
 
-use crate::SiprecConfig;
+use crate::{RegistrarConfig, SiprecConfig};
 
 /// Settings of a gateway.
 #[derive(Clone, Debug)]
@@ -37,6 +37,8 @@ pub struct GatewayConfig {
     /// Session interval to request from peers that support session timers, at least 90 s; 30 minutes. `None` requests
     /// none.
     pub session_interval: Option<Duration>,
+    /// Settings for the phones of accounts.
+    pub registrar: RegistrarConfig,
     /// Which redirections of outbound calls are followed.
     pub redirects: RedirectPolicy,
     /// Response statuses after which an outbound call tries its next target; 503 (RFC 3263 §4.3).
@@ -126,6 +128,7 @@ impl Default for GatewayConfig {
             hide_unmatched: false,
             retry_after_s: 10,
             session_interval: Some(Duration::from_secs(1800)),
+            registrar: RegistrarConfig::default(),
             redirects: RedirectPolicy::default(),
             failover: vec![503],
             advertised_media: Advertised::default(),

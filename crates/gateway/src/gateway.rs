@@ -32,6 +32,7 @@ use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::{CallOrder, TransferOrder};
 use crate::outgoing::slot_of;
 use crate::pending_byes::PendingByes;
+use crate::phones::Phones;
 use crate::refer::Referred;
 use crate::relocate::MoveOrder;
 use crate::shared::Shared;
@@ -57,6 +58,7 @@ pub struct Gateway {
     /// Calls that have ended, newest first.
     pub(crate) ended: VecDeque<(Slot, CallId)>,
     pub(crate) unconfirmed: Unconfirmed,
+    pub(crate) phones: Phones,
     pub(crate) byes: PendingByes,
     pub(crate) fallback_calls: FallbackCalls,
     pub(crate) siprec: RecordingSessions,
@@ -137,6 +139,7 @@ impl Gateway {
         let cluster = Cluster::alone(services.rooms.clone());
         let trunk_monitor = TrunkMonitor::new(services.plane.trunk_states().clone());
         Self {
+            phones: Phones::new(&config.registrar, &services.plane, command_sender.thread()),
             config,
             services,
             cluster,
@@ -215,6 +218,7 @@ impl Gateway {
                 }
             }
             Method::Options => {
+                self.handle_keep_alive(flow);
                 let status = if self.is_draining { 503 } else { 200 };
                 endpoint.respond(tx, &Self::capabilities(status), now);
             }
@@ -223,12 +227,9 @@ impl Gateway {
             Method::Prack => self.handle_prack(tx, message, flow, endpoint, now),
             Method::Info => self.handle_info(tx, message, flow, endpoint, now),
             Method::Refer => self.handle_refer(tx, message, flow, endpoint, now),
-            Method::Ack
-            | Method::Cancel
-            | Method::Register
-            | Method::Subscribe
-            | Method::Unserved(_)
-            | Method::Unknown(_) => {
+            Method::Register => self.handle_register(tx, message, flow, endpoint, now),
+            Method::Subscribe => self.handle_subscribe(tx, message, flow, endpoint, now),
+            Method::Ack | Method::Cancel | Method::Unserved(_) | Method::Unknown(_) => {
                 endpoint.respond(
                     tx,
                     &Reply::new(405).header("Allow", tandem_sip_proto::ALLOW),
@@ -263,6 +264,9 @@ impl TransactionUser for Gateway {
     type Command = GatewayCommand;
 
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+        if self.take_subscription_event(&event, endpoint, now) {
+            return;
+        }
         let Some(event) = self.take_siprec_event(event, endpoint, now) else {
             return;
         };
@@ -401,6 +405,16 @@ impl TransactionUser for Gateway {
         }
     }
 
+    fn handle_keep_alive(&mut self, flow: tandem_sip_proto::Flow) {
+        let plane = &self.services.plane;
+        plane.with_locations(|locations| locations.handle_keep_alive(flow));
+    }
+
+    fn handle_connection_lost(&mut self, connection: u64) {
+        let plane = &self.services.plane;
+        plane.with_locations(|locations| locations.handle_connection_lost(connection));
+    }
+
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         if let Some(mut monitor) = self.own_trunk_monitor() {
             monitor.handle_timeout(endpoint, now);
@@ -409,6 +423,7 @@ impl TransactionUser for Gateway {
             endpoint.abandon(invite);
             self.feed_invite(invite, Input::AckTimedOut, endpoint, now);
         }
+        self.phones_due(endpoint, now);
         self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
             if let Some(call) = self.calls.get_mut(slot) {
@@ -430,6 +445,7 @@ impl TransactionUser for Gateway {
         let of_calls = self.deadlines.earliest();
         [
             of_calls,
+            self.phones.poll_timeout(),
             self.siprec.poll_timeout(),
             self.unconfirmed.poll_timeout(),
             self.own_trunk_monitor()

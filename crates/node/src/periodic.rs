@@ -30,11 +30,17 @@ pub(crate) struct NodeParts {
     pub(crate) turn: Option<Turn>,
 }
 
-/// Updates metrics, removes expired rooms and call records, and reloads changed certificates, until aborted.
+/// Does the periodic work, and keeps the state of phones current, until aborted.
 pub(crate) async fn run_periodic_tasks(
     parts: NodeParts,
     sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync,
 ) {
+    let plane = parts.plane.clone();
+    tokio::join!(each_second(parts, sip), plane.maintain_phones());
+}
+
+/// Updates metrics, removes expired rooms and call records, and reloads changed certificates.
+async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync) {
     let NodeParts {
         metrics,
         rooms,

@@ -316,9 +316,11 @@ async fn start_peers(
     };
     let require_cluster = require_cluster(&cluster.name);
     let nodes = InterceptedService::new(plane.nodes_server(), require_cluster.clone());
+    let phones = InterceptedService::new(plane.phones_server(), require_cluster.clone());
     let calls = InterceptedService::new(plane.calls_server(), require_cluster.clone());
     let mut services = Routes::new(plane.raft_server())
         .add_service(api.forward.clone())
+        .add_service(phones)
         .add_service(nodes)
         .add_service(calls);
     if let Some(rooms) = rooms.service() {
@@ -359,6 +361,7 @@ fn gateway_config(config: &Config) -> Result<GatewayConfig> {
             most: sip.outbound.redirects,
             hosts: sip.outbound.host_names(),
         },
+        registrar: (&sip.registrar).into(),
         failover: sip.outbound.failover.clone(),
         advertised_media: advertised(config, config.rtp.advertised_ip.or(sip.advertised_ip)),
         advertised_host: HostName::new(sip.advertised_host.as_deref().unwrap_or_default()),

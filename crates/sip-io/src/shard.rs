@@ -1,6 +1,7 @@
 //! The event loop of a SIP thread. A *shard* is the state that this thread owns: a transaction layer and its user. The
 //! first shard also reads the sockets and owns the connections.
 
+mod keep_alive;
 mod receive;
 mod send;
 
@@ -12,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
-use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Transmit};
+use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Flow, Transmit};
 
 use crate::bound::Bound;
 use crate::coalescing::Coalescing;
@@ -48,6 +49,10 @@ pub trait TransactionUser: Send + 'static {
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant);
     /// Handles a command from another thread.
     fn handle_command(&mut self, command: Self::Command, endpoint: &mut Endpoint, now: Instant);
+    /// Called on the first thread for each keep-alive over UDP, which has been answered.
+    fn handle_keep_alive(&mut self, _flow: Flow) {}
+    /// Called on each thread after the last message of a connection.
+    fn handle_connection_lost(&mut self, _connection: u64) {}
     /// Called when the time of [`Self::poll_timeout`] has come.
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant);
     /// The next time to call [`Self::handle_timeout`].
@@ -221,6 +226,7 @@ impl<T: TransactionUser> Shard<T> {
         match event {
             TransportEvent::Connected(flow, id) => endpoint.handle_connected(&flow, id),
             TransportEvent::ConnectionLost(id, failure) => {
+                self.user.handle_connection_lost(id);
                 endpoint.handle_connection_lost(id, failure, now)
             }
             TransportEvent::Unreachable(flow, failure) => {

@@ -33,7 +33,9 @@ impl Algorithm {
         }
     }
 
-    fn of(text: &[u8]) -> Option<Self> {
+    /// Parses a name, ignoring case.
+    #[must_use]
+    pub fn of(text: &[u8]) -> Option<Self> {
         [Self::Md5, Self::Sha256]
             .into_iter()
             .find(|one| text.eq_ignore_ascii_case(one.as_str().as_bytes()))

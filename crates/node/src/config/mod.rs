@@ -11,6 +11,7 @@ mod outbound;
 mod read;
 mod reader;
 mod recordings;
+mod registrar;
 pub mod sections;
 mod siprec;
 pub mod values;

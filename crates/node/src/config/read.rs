@@ -17,6 +17,7 @@ use super::reader::{
     Section, address, boolean, duration, non_empty_text, number, parse_list, parse_text, text,
 };
 use super::recordings::recordings;
+use super::registrar::registrar;
 use super::sections::{
     Api, Capture, Cluster, Config, Grpc, Http, Limits, Listener, MAX_CALL_DURATION,
     MAX_MEDIA_TIMEOUT, Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage,
@@ -194,6 +195,7 @@ fn sip(mut section: Section<'_>) -> Sip {
     section.set("websocket_origins", &mut sip.websocket_origins, origins);
     sip.limits = sip_limits(section.section("limits"));
     sip.tls = section.optional("tls").map(sip_tls);
+    sip.registrar = registrar(section.section("registrar"));
     sip.outbound = outbound(section.section("outbound"));
     if let Some(networks) = section.sections("networks") {
         sip.networks = networks.into_iter().map(peer_network).collect();

@@ -13,6 +13,7 @@ use super::livekit::{Backend, LiveKit};
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
 use super::recordings::Recordings;
+use super::registrar::Registrar;
 use super::siprec::Siprec;
 use super::values::{
     Answer, Country, LogFormat, PortRange, Role, Secret, serialize_calls_without_trunk,
@@ -228,6 +229,8 @@ pub struct Sip {
     pub tls: Option<SipTls>,
     /// Settings of outbound calls.
     pub outbound: Outbound,
+    /// Settings for the phones of accounts.
+    pub registrar: Registrar,
     /// Networks whose peers receive another address; the narrowest one decides.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<PeerNetwork>,
@@ -254,6 +257,7 @@ impl Default for Sip {
             limits: SipLimits::default(),
             tls: None,
             outbound: Outbound::default(),
+            registrar: Registrar::default(),
             networks: Vec::new(),
             listeners: vec![
                 Listener::default_for(Transport::Udp),

@@ -71,6 +71,9 @@ impl<T: TransactionUser> Shard<T> {
                 advertised: shared.config.advertised.at(local, peer.ip()),
                 ..Flow::new(Transport::Udp, local, peer)
             };
+            if self.take_keep_alive(&datagram.octets, flow) {
+                return;
+            }
             let received = Message::parse(datagram.octets, &limits)
                 .map_or_else(Received::Malformed, Received::Message);
             self.route(received, flow, datagram.arrived_at);

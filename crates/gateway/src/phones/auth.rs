@@ -1,0 +1,96 @@
+//! Digest authentication of accounts. No response and no amount of work depends on whether a user exists.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use tandem_model::Account;
+use tandem_sip_proto::digest::{Credentials, challenge};
+use tandem_sip_proto::{Endpoint, Flow, HeaderName, Message, Reply, ServerTx};
+
+use super::respond_once;
+use crate::auth::{CredentialCheck, Principal};
+use crate::{DigestAlgorithm, Gateway};
+
+/// The digest realm of all accounts.
+const REALM: &str = "tandem";
+
+impl Gateway {
+    /// The account whose password the request proves, if it may be used from this source. Every other request is answered
+    /// here, with a new challenge.
+    pub(crate) fn authenticate_account(
+        &mut self,
+        request: &Message,
+        (tx, flow): (ServerTx, Flow),
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Option<Arc<Account>> {
+        let source = flow.peer.ip();
+        let mut is_stale = false;
+        if let Some(credentials) = Self::account_credentials(request) {
+            let account = self.proven_account(&credentials, request, source);
+            match self.judge_digest(Principal::Account, &credentials, account.is_some(), source) {
+                CredentialCheck::Valid => return account,
+                // A phone that comes from another gateway must not conclude that its password is wrong.
+                CredentialCheck::Missing | CredentialCheck::Stale => is_stale = true,
+                CredentialCheck::Wrong => {}
+            }
+        }
+        let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let nonce = self.shared.nonces(Principal::Account).issue(source, unix_s);
+        let digests = self.config.registrar.digests.iter();
+        let challenges: Vec<_> = digests
+            .map(|digest| {
+                (
+                    "WWW-Authenticate",
+                    challenge(REALM, &nonce, *digest, is_stale),
+                )
+            })
+            .collect();
+        respond_once(tx, Reply::new(401), &challenges, endpoint, now);
+        None
+    }
+
+    /// The credentials for the realm of accounts. Only one set counts, so that a request is one guess: the last, because
+    /// some phones append to those of their earlier attempts.
+    pub(crate) fn account_credentials(request: &Message) -> Option<Credentials> {
+        let fields = [HeaderName::ProxyAuthorization, HeaderName::Authorization];
+        let values = fields.into_iter().flat_map(|name| request.headers(name));
+        values
+            .flat_map(Credentials::parse)
+            .filter(|credentials| credentials.realm() == REALM.as_bytes())
+            .last()
+    }
+
+    fn proven_account(
+        &self,
+        credentials: &Credentials,
+        request: &Message,
+        source: IpAddr,
+    ) -> Option<Arc<Account>> {
+        let algorithm = credentials.algorithm();
+        if algorithm != DigestAlgorithm::Sha256
+            && !self.config.registrar.digests.contains(&algorithm)
+        {
+            return None;
+        }
+        let plane = &self.services.plane;
+        let (catalog, user) = (
+            plane.catalog(),
+            std::str::from_utf8(credentials.username()).ok()?,
+        );
+        let account = catalog.accounts().by_user(user);
+        let sealed = account.and_then(|account| account.spec.password.as_ref());
+        let Ok(password) = plane
+            .vault()
+            .open(sealed.unwrap_or(&self.phones.decoy_password))
+        else {
+            tracing::error!(account = ?account.map(|account| &account.id), "the password of an account cannot be decrypted");
+            return None;
+        };
+        let is_right = credentials.prove(user, REALM, &password, request.method().as_bytes());
+        account
+            .filter(|account| is_right && account.admits(source, plane.here().region.as_ref()))
+            .cloned()
+    }
+}

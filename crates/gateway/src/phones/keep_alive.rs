@@ -1,0 +1,46 @@
+use std::time::{Duration, Instant};
+
+use tandem_registrar::SHARDS;
+use tandem_sip_proto::Endpoint;
+
+use crate::Gateway;
+
+/// The pause between checks while no phone has ever registered.
+const IDLE_PAUSE: Duration = Duration::from_secs(1);
+
+/// Visits one shard of the bindings at a time, so that the OPTIONS spread evenly over their interval.
+pub(super) struct KeepAliveRound {
+    shard: usize,
+    pub(super) due_at: Instant,
+}
+
+impl KeepAliveRound {
+    pub(super) fn new() -> Self {
+        Self {
+            shard: 0,
+            due_at: Instant::now(),
+        }
+    }
+}
+
+impl Gateway {
+    pub(super) fn keep_alives_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        let Some(round) = self
+            .phones
+            .keep_alives
+            .as_mut()
+            .filter(|round| round.due_at <= now)
+        else {
+            return;
+        };
+        let is_unused = self.services.plane.with_locations(|locations| {
+            for binding in locations.behind_nat(round.shard, tandem_control_plane::now()) {
+                endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow);
+            }
+            locations.cursor().since == 0
+        });
+        let step = self.config.registrar.keep_alive / SHARDS as u32;
+        round.shard = (round.shard + 1) % SHARDS;
+        round.due_at = now + if is_unused { IDLE_PAUSE } else { step };
+    }
+}

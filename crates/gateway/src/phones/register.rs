@@ -1,0 +1,99 @@
+use std::sync::Arc;
+use std::time::Instant;
+
+use tandem_model::Account;
+use tandem_registrar::{Refusal, Register};
+use tandem_sip_proto::{Endpoint, Flow, Message, Reply, ServerTx};
+use tandem_telemetry::instruments;
+
+use super::respond_once;
+use crate::Gateway;
+
+type Headers = Vec<(&'static str, String)>;
+
+impl Gateway {
+    /// Answers a REGISTER (RFC 3261 §10.3). Its contacts are not read before it has authenticated.
+    pub(crate) fn handle_register(
+        &mut self,
+        tx: ServerTx,
+        request: &Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let fingerprint = self.phones.accepted.fingerprint(request, flow.peer);
+        if self.phones.accepted.contains(fingerprint, now)
+            && let Some(headers) = self.repeat_registration(request, flow)
+        {
+            return respond_once(tx, Reply::new(200), &headers, endpoint, now);
+        }
+        let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now) else {
+            return instruments::phone_registration("challenged");
+        };
+        match self.register(&account, request, flow, endpoint) {
+            Ok(headers) => {
+                instruments::phone_registration("accepted");
+                self.phones.accepted.insert(fingerprint, now);
+                respond_once(tx, Reply::new(200), &headers, endpoint, now);
+            }
+            Err(refusal) => {
+                instruments::phone_registration("refused");
+                tracing::debug!(account = %account.id, ?refusal, "a registration was refused");
+                self.refuse_phone(tx, refusal, endpoint, now);
+            }
+        }
+    }
+
+    /// Changes the bindings, and returns the header fields of the 200.
+    fn register(
+        &self,
+        account: &Account,
+        request: &Message,
+        flow: Flow,
+        endpoint: &Endpoint,
+    ) -> Result<Headers, Refusal> {
+        // The first comparison spares most requests a second look-up.
+        let is_own = request
+            .to()
+            .is_ok_and(|to| to.uri().user() == account.spec.user.as_bytes())
+            || self
+                .account_in_to(request)
+                .is_some_and(|named| named.id == account.id);
+        if !is_own {
+            return Err(Refusal::OTHER_ACCOUNT);
+        }
+        let request = Register::parse(request, flow, &self.config.registrar.policy)?;
+        if self.is_draining && request.adds_bindings() {
+            return Err(Refusal::UNAVAILABLE);
+        }
+        let (plane, refused) = (&self.services.plane, endpoint.refused_networks());
+        let (account, now) = (
+            (account, plane.catalog().revision()),
+            tandem_control_plane::now(),
+        );
+        let bindings = plane
+            .with_locations(|locations| locations.register(account, &request, &refused, now))?;
+        Ok(request.response_headers(bindings, now))
+    }
+
+    /// The header fields of the 200 for a retransmission, which changes nothing.
+    fn repeat_registration(&self, request: &Message, flow: Flow) -> Option<Headers> {
+        let bindings = self
+            .services
+            .plane
+            .bindings(&self.account_in_to(request)?.id);
+        let request = Register::parse(request, flow, &self.config.registrar.policy).ok()?;
+        Some(request.response_headers(bindings, tandem_control_plane::now()))
+    }
+
+    /// The account whose user or number is in To. The domain is ignored: phones use any name or address of the cluster.
+    pub(super) fn account_in_to(&self, request: &Message) -> Option<Arc<Account>> {
+        let user = request.to().ok()?.uri().user_decoded();
+        self.services
+            .plane
+            .catalog()
+            .accounts()
+            .dialled(&user)
+            .cloned()
+    }
+}

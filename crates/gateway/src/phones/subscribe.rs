@@ -1,0 +1,159 @@
+use std::time::{Duration, Instant};
+
+use tandem_model::Account;
+use tandem_registrar::{Cursor, Notifier, Refusal, Subscription};
+use tandem_sip_proto::{Dialog, Endpoint, Event, Flow, Message, ServerTx};
+use tandem_telemetry::instruments;
+
+use crate::Gateway;
+
+/// The upper half of the owner of a NOTIFY.
+const OWNER_KIND: u64 = 20;
+/// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+/// The subscriptions of one SIP thread.
+#[derive(Default)]
+pub(super) struct Subscriptions {
+    notifier: Notifier,
+    /// The changes that the notifier knows of.
+    cursor: Cursor,
+    /// `None` without subscriptions.
+    pub(super) due_at: Option<Instant>,
+    /// This thread's part of the metric.
+    reported: i32,
+}
+
+impl Gateway {
+    pub(crate) fn handle_subscribe(
+        &mut self,
+        tx: ServerTx,
+        request: &Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let outcome = if request.to().is_ok_and(|to| to.tag().is_some()) {
+            self.phones
+                .subscriptions
+                .notifier
+                .refresh(request, (tx, flow), endpoint, now)
+        } else if let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now)
+        {
+            self.subscribe(&account, request, (tx, flow), endpoint, now)
+        } else {
+            return;
+        };
+        match outcome {
+            Ok(()) => self.notify_subscribers(endpoint, now),
+            Err(refusal) => self.refuse_phone(tx, refusal, endpoint, now),
+        }
+    }
+
+    fn subscribe(
+        &mut self,
+        subscriber: &Account,
+        request: &Message,
+        (tx, flow): (ServerTx, Flow),
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Result<(), Refusal> {
+        if self.is_draining {
+            return Err(Refusal::UNAVAILABLE);
+        }
+        let tag = self
+            .command_sender
+            .draw_tag(|| format!("{:016x}", rand::random::<u64>()));
+        let dialog = Dialog::uas(request, &tag, flow)
+            .map_err(|_| Refusal::BAD_REQUEST)?
+            .with_refused_networks(endpoint.refused_networks())
+            .with_host_name(self.config.host_name(None, flow));
+        let resource = self.account_in_to(request);
+        let subscription = Subscription::new(
+            (request, flow),
+            (dialog, tag),
+            subscriber,
+            resource.as_deref(),
+        )?;
+        let own = &mut self.phones.subscriptions;
+        if own.due_at.is_none() {
+            own.cursor = self
+                .services
+                .plane
+                .with_locations(|locations| locations.cursor());
+            own.due_at = Some(now + POLL_INTERVAL);
+        }
+        own.notifier
+            .subscribe(subscription, (request, tx), endpoint, now)
+    }
+
+    /// Handles the outcome of a NOTIFY to a subscriber. Returns `false` for other events.
+    pub(crate) fn take_subscription_event(
+        &mut self,
+        event: &Event,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        let (owner, status) = if let Event::Response { owner, message, .. } = event {
+            (*owner, message.status())
+        } else if let Event::ClientFailed { owner, failure, .. } = event {
+            (*owner, failure.status())
+        } else {
+            return false;
+        };
+        let is_own = owner >> 32 == OWNER_KIND;
+        if is_own {
+            self.phones
+                .subscriptions
+                .notifier
+                .handle_response(owner, status);
+            self.notify_subscribers(endpoint, now);
+        }
+        is_own
+    }
+
+    pub(super) fn subscriptions_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        let own = &mut self.phones.subscriptions;
+        if own.due_at.is_none_or(|at| at > now) {
+            return;
+        }
+        self.services.plane.with_locations(|locations| {
+            locations.read_changes(&mut own.cursor, |account, _| {
+                own.notifier.handle_change(account)
+            });
+        });
+        if self.is_draining {
+            own.notifier.handle_change_of_all();
+        }
+        let count = i32::try_from(own.notifier.count()).unwrap_or(i32::MAX);
+        instruments::phone_subscriptions(count - std::mem::replace(&mut own.reported, count));
+        let has_more_pages = own.cursor.shard != 0;
+        own.due_at = (count > 0).then(|| {
+            if has_more_pages {
+                now
+            } else {
+                now + POLL_INTERVAL
+            }
+        });
+        self.notify_subscribers(endpoint, now);
+    }
+
+    fn notify_subscribers(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        let (plane, is_draining) = (&self.services.plane, self.is_draining);
+        let catalog = plane.catalog();
+        let presence = |subscription: &Subscription| {
+            let subscriber = catalog.accounts().by_id(subscription.subscriber.as_str());
+            if is_draining || !subscriber.is_some_and(|account| subscription.is_valid_for(account))
+            {
+                // The phone subscribes again at once: at another gateway, or with its new password.
+                return Err("deactivated");
+            }
+            let resource = catalog.accounts().by_id(subscription.resource.as_str());
+            Ok(plane.presence(&resource.ok_or("noresource")?.id))
+        };
+        self.phones
+            .subscriptions
+            .notifier
+            .notify(OWNER_KIND, presence, endpoint, now);
+    }
+}
