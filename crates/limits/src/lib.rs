@@ -1,14 +1,16 @@
 //! Counts the use of a node by each peer, without I/O and in bounded memory.
 //!
 //! A [`Source`] names a peer. A [`TokenBucket`] limits its rate, [`Shares`] its part of a pool, and [`Lockout`] its wrong
-//! passwords. A [`RecentMap`] holds such state for keys that an attacker chooses.
+//! passwords. Peers take turns in a [`FairQueue`]. A [`RecentMap`] holds such state for keys that an attacker chooses.
 
+mod fair_queue;
 mod lockout;
 mod recent_map;
 mod shares;
 mod source;
 mod token_bucket;
 
+pub use fair_queue::FairQueue;
 pub use lockout::{LockScope, Lockout, LockoutPolicy, Penalty};
 pub use recent_map::RecentMap;
 pub use shares::Shares;

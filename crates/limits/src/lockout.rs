@@ -104,6 +104,14 @@ impl Lockout {
         }
     }
 
+    /// Whether a source has failed lately, with any user.
+    #[must_use]
+    pub fn has_failures(&self, source: Source, now: Instant) -> bool {
+        self.sources
+            .get(&source)
+            .is_some_and(|one| one.current(now).is_some())
+    }
+
     /// Call this before checking credentials, whether the user exists or not.
     #[must_use]
     pub fn penalty(&self, source: Source, user: &[u8], now: Instant) -> Penalty {

@@ -43,6 +43,11 @@ impl TokenBucket {
         refill <= rate.depth
     }
 
+    /// Takes a token even from an empty bucket, for a cost that has already arisen.
+    pub fn take_on_credit(&mut self, rate: Rate, now: Instant) {
+        self.full_at = Some(now + self.time_until_full(now) + rate.interval);
+    }
+
     /// The time until the next token can be taken; zero if one is left.
     #[must_use]
     pub fn wait(&self, rate: Rate, now: Instant) -> Duration {
