@@ -3,6 +3,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_limits::RecentMap;
 
 use crate::{DropReason, LegId};
 
@@ -10,7 +11,7 @@ use crate::{DropReason, LegId};
 pub(super) const LATCH_TIME: Duration = Duration::from_secs(10);
 /// Legs that are examined for one packet. If more could be meant, the packet is dropped.
 const MAX_CANDIDATES: usize = 64;
-/// Unclaimed sources that are remembered. Unknown sources may take half, so that a flood leaves room for ended calls.
+/// The most remembered sources of ended calls, and the most unknown ones.
 const MAX_UNCLAIMED: usize = 32_768;
 /// The shortest time for which a silent source is remembered, and the interval of forgetting.
 const MIN_MEMORY: Duration = Duration::from_secs(1);
@@ -27,10 +28,21 @@ pub(crate) struct Directory {
     by_ssrc: Index<u32>,
     /// Legs without a verified source, by signalled host and by the host of their SIP.
     waiting: Index<IpAddr>,
+    /// Former addresses of legs.
     unclaimed: HashMap<SocketAddr, Unclaimed, RandomState>,
+    unknown: UnknownSources,
     /// When a leg of `waiting` last ended. Streams that began earlier may be its own.
     ended_waiting: HashMap<IpAddr, Instant, RandomState>,
     forgotten_at: Option<Instant>,
+}
+
+/// Sources that no leg has had. A flood displaces only its own entries, because a real stream uses its entry every 20 ms.
+struct UnknownSources(RecentMap<SocketAddr, Option<Unclaimed>>);
+
+impl Default for UnknownSources {
+    fn default() -> Self {
+        Self(RecentMap::new(MAX_UNCLAIMED))
+    }
 }
 
 type Index<K> = BTreeSet<(K, LegId)>;
@@ -73,7 +85,9 @@ impl Directory {
         now: Instant,
     ) -> bool {
         self.forget_silent(now);
+        let unknown = self.unknown.0.get(&signalled).copied().flatten();
         if legs(&self.by_address, signalled).next().is_some()
+            || unknown.is_some_and(|stream| now - stream.last_at < self.quarantine)
             || self.unclaimed.contains_key(&signalled)
         {
             return false;
@@ -148,9 +162,7 @@ impl Directory {
                 .find_contested(source, ssrc)
                 .ok_or(DropReason::UnprovenSource);
         }
-        let stream = self
-            .remember(source, ssrc, now)
-            .ok_or(DropReason::ForeignSource)?;
+        let stream = self.remember(source, ssrc, now);
         if let Some(leg) = stream.former_leg {
             return self
                 .peers
@@ -225,19 +237,23 @@ impl Directory {
         fitting.next().filter(|_| fitting.next().is_none())
     }
 
-    /// Notes a packet of an unclaimed source. `None` if there are too many.
-    fn remember(&mut self, source: SocketAddr, ssrc: u32, now: Instant) -> Option<Unclaimed> {
+    /// Notes a packet of an unclaimed source.
+    fn remember(&mut self, source: SocketAddr, ssrc: u32, now: Instant) -> Unclaimed {
         self.forget_silent(now);
-        if self.unclaimed.len() >= MAX_UNCLAIMED / 2 && !self.unclaimed.contains_key(&source) {
-            return None;
-        }
         let new = Unclaimed::new(None, Some(ssrc), now);
-        let stream = self.unclaimed.entry(source).or_insert(new);
+        let stream = match self.unclaimed.get_mut(&source) {
+            Some(stream) => stream,
+            None => {
+                let entry = self.unknown.0.entry(source);
+                entry.take_if(|stream| now - stream.last_at >= self.quarantine);
+                entry.get_or_insert(new)
+            }
+        };
         if *stream.ssrc.get_or_insert(ssrc) != ssrc {
             *stream = new;
         }
         stream.last_at = now;
-        Some(*stream)
+        *stream
     }
 
     fn forget_silent(&mut self, now: Instant) {
@@ -262,6 +278,7 @@ impl Directory {
         for address in peer.addresses() {
             self.by_address.insert((address, leg));
             self.unclaimed.remove(&address);
+            self.unknown.0.remove(&address);
             self.update_exclusive(address);
         }
         self.by_ssrc.extend(peer.ssrc.map(|ssrc| (ssrc, leg)));

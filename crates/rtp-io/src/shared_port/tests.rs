@@ -74,6 +74,21 @@ fn translated_port_needs_a_new_stream_from_the_peers_host() {
 }
 
 #[test]
+fn flood_of_source_ports_leaves_latching_intact() {
+    let mut port = Port::new();
+    for number in 0..50_000 {
+        assert_eq!(port.find(at(9, number), 99), Err(ForeignSource));
+        if number % 2000 == 0 {
+            assert_eq!(port.find(at(1, 40), 44), Err(ForeignSource));
+        }
+    }
+    port.call(2, at(1, 20));
+    assert_eq!(port.find(at(1, 40), 44), Err(ForeignSource));
+    assert_eq!(port.find(at(1, 50), 22), Ok(2));
+    assert_eq!(port.find(at(2, 50), 11), Ok(1));
+}
+
+#[test]
 fn ambiguous_stream_waits_until_other_calls_have_theirs() {
     let mut port = Port::new();
     port.call(2, at(1, 20));
