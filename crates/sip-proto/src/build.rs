@@ -82,6 +82,8 @@ pub(crate) struct Builder {
     octets: Vec<u8>,
 }
 
+/// The values of a Via line that get lines of their own. More would make a response several times larger than its request.
+const MAX_SPLIT_VIAS: usize = 8;
 /// Initial capacity, enough for a typical message.
 const TYPICAL_OCTETS: usize = 640;
 
@@ -158,12 +160,15 @@ impl Builder {
                 continue;
             }
             is_top = false;
-            for (index, value) in list(line).enumerate() {
-                if index == 0 {
-                    self.top_via(&top, source);
-                } else {
-                    self.raw_header("Via", value);
-                }
+            self.top_via(&top, source);
+            let mut others = list(line).skip(1);
+            others
+                .by_ref()
+                .take(MAX_SPLIT_VIAS)
+                .for_each(|value| self.raw_header("Via", value));
+            let rest: Vec<_> = others.collect();
+            if !rest.is_empty() {
+                self.raw_header("Via", &rest.join(&b','));
             }
         }
     }

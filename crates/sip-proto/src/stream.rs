@@ -13,6 +13,8 @@ pub struct StreamFramer {
     /// The size of the current message, once its header is complete. Nothing is parsed again until that much has
     /// arrived.
     needed: usize,
+    /// The empty line does not begin before this position. Searching all again for each octet would take quadratic time.
+    searched: usize,
     limits: Limits,
 }
 
@@ -33,6 +35,7 @@ impl StreamFramer {
         Self {
             buffer: BytesMut::new(),
             needed: 0,
+            searched: 0,
             limits,
         }
     }
@@ -70,7 +73,8 @@ impl StreamFramer {
             }
             self.buffer.advance(1);
         }
-        let Some(head) = Head::find(&self.buffer) else {
+        let Some(head) = Head::find(&self.buffer[self.searched..]) else {
+            self.searched = self.buffer.len().saturating_sub(b"\n\r".len());
             if self.buffer.len() > self.limits.header_octets {
                 return Err(too_large(
                     MalformedKind::HeaderTooLarge,
@@ -79,7 +83,8 @@ impl StreamFramer {
             }
             return Ok(None);
         };
-        let header = Bytes::copy_from_slice(&self.buffer[..head.end]);
+        let head_end = std::mem::take(&mut self.searched) + head.end;
+        let header = Bytes::copy_from_slice(&self.buffer[..head_end]);
         let (message, fault) = scan(header, &self.limits)?;
         if let Some((kind, reason)) = fault {
             return Err(message.refused(kind, reason));
@@ -97,7 +102,7 @@ impl StreamFramer {
         if length > self.limits.body_octets {
             return Err(message.refused(MalformedKind::BodyTooLarge, "Body Too Large"));
         }
-        self.needed = head.end + length;
+        self.needed = head_end + length;
         if self.buffer.len() < self.needed {
             return Ok(None);
         }

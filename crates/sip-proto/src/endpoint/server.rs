@@ -14,6 +14,9 @@ const RETRY_AFTER_S: &str = "10";
 /// `Retry-After` for INVITEs that have waited too long, in seconds. The queue is empty again within a second.
 const RETRY_LATE_AFTER_S: &str = "1";
 
+/// The parameter of To in a 503 for overload. Its ACK is recognised by it, without parsing.
+const OVERLOAD_TAG: &str = ";tag=tandem-overloaded";
+
 /// A server transaction and its keys.
 pub(super) struct Server {
     state_machine: StateMachine,
@@ -31,6 +34,7 @@ pub(super) struct Server {
     /// Matches the ACK of our 2xx, which normally has a new branch.
     ack_key: Option<Key>,
     is_cancelled: bool,
+    first_status: Option<u16>,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
     pub(super) deadline: Option<Instant>,
@@ -207,8 +211,27 @@ impl Endpoint {
         self.answer_statelessly(
             request,
             flow,
-            &Reply::new(503).header("Retry-After", retry_after_s),
+            &Reply::new(503)
+                .to_tag(OVERLOAD_TAG.trim_start_matches(";tag="))
+                .header("Retry-After", retry_after_s),
         );
+    }
+
+    /// Whether a datagram is the ACK of a 503 for overload. That has no transaction, so the datagram can be dropped.
+    #[must_use]
+    pub fn acknowledges_overload(datagram: &[u8]) -> bool {
+        datagram.starts_with(b"ACK ")
+            && memchr::memchr_iter(b';', datagram)
+                .any(|at| datagram[at..].starts_with(OVERLOAD_TAG.as_bytes()))
+    }
+
+    /// Whether the first response to a request was a refusal. The transaction may then be abandoned: if the response is
+    /// lost, the peer retransmits its request.
+    #[must_use]
+    pub fn is_refused_at_once(&self, tx: ServerTx) -> bool {
+        self.servers
+            .get(&tx.0)
+            .is_some_and(|server| server.first_status >= Some(300))
     }
 
     /// Whether a request with the branch of this transaction has another CSeq number. Some programs answer a challenge
@@ -382,6 +405,7 @@ impl Endpoint {
             merge_key,
             ack_key: None,
             is_cancelled: false,
+            first_status: None,
             octets: 0,
             deadline: None,
         };
@@ -424,6 +448,7 @@ impl Endpoint {
             }
         };
         if is_sent {
+            server.first_status.get_or_insert(status);
             if status >= 200 {
                 server.request = None;
             }
@@ -447,7 +472,22 @@ impl Endpoint {
         self.update_server(tx.0);
     }
 
-    /// Drops a request without answering it, to hide this node from an unwanted caller.
+    /// Sends a bare refusal, which is the same for each retransmission of the request (RFC 3261 §8.2.7). The transaction
+    /// ends at once, unless a provisional response has stopped the peer's retransmissions.
+    pub fn refuse_uniformly(&mut self, tx: ServerTx, status: u16, now: Instant) {
+        let request = self
+            .servers
+            .get(&tx.0)
+            .and_then(|server| server.request.as_ref());
+        if let Some(tag) = request.map(|request| self.stateless_tag(request)) {
+            self.respond(tx, &Reply::new(status).to_tag(&tag), now);
+        }
+        if self.is_refused_at_once(tx) {
+            self.abandon(tx);
+        }
+    }
+
+    /// Drops a transaction, so that nothing more is sent for it.
     pub fn abandon(&mut self, tx: ServerTx) {
         self.drop_server(tx.0);
     }
