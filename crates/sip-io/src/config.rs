@@ -11,6 +11,9 @@ use crate::{Advertised, Tls};
 pub const MAX_QUEUE_DELAY: Duration =
     Duration::from_millis(if cfg!(debug_assertions) { 2000 } else { 100 });
 
+/// 1,000 a second, about 2 % of a thread.
+pub const REQUESTS_PER_STRANGER: u32 = 1000;
+
 /// The listeners and limits of the SIP threads.
 #[derive(Clone, Debug)]
 pub struct Config {
@@ -31,9 +34,11 @@ pub struct Config {
     pub receive_buffer: usize,
     /// An INVITE that has waited longer for its thread gets 503; [`MAX_QUEUE_DELAY`] by default.
     pub max_queue_delay: Duration,
-    /// The most TCP and TLS connections; 4,096 by default. Additional ones are closed at once.
+    /// The most messages a second from an unknown source; [`REQUESTS_PER_STRANGER`] by default.
+    pub requests_per_stranger: u32,
+    /// The most TCP and TLS connections; 4,096 by default. Beyond that, the stranger with the most loses one.
     pub max_connections: usize,
-    /// The most TCP and TLS connections from one source address; 512 by default.
+    /// The most TCP and TLS connections from an unknown source; 512 by default.
     pub max_connections_per_source: usize,
     /// The time limit for a TLS handshake, and for a message from its first octet to its last; 10 s by default.
     pub message_timeout: Duration,
@@ -61,6 +66,7 @@ impl Config {
             capture: None,
             receive_buffer: 16 << 20,
             max_queue_delay: MAX_QUEUE_DELAY,
+            requests_per_stranger: REQUESTS_PER_STRANGER,
             max_connections: 4096,
             max_connections_per_source: 512,
             message_timeout: Duration::from_secs(10),

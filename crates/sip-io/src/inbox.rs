@@ -101,6 +101,11 @@ impl<M> Inbox<M> {
         dropped
     }
 
+    /// The size of the waiting messages.
+    pub(crate) fn octets(&self) -> usize {
+        self.octets.load(Ordering::Relaxed)
+    }
+
     /// Moves up to `most` inputs to `taken`. Returns whether more are waiting.
     pub(crate) fn take(&self, most: usize, taken: &mut Vec<Input<M>>) -> bool {
         self.waker.reset();

@@ -4,8 +4,11 @@
 mod keep_alive;
 mod receive;
 mod send;
+mod strangers;
 
+use std::fs::File;
 use std::io;
+use std::net::IpAddr;
 use std::os::fd::AsFd;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
@@ -13,12 +16,15 @@ use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
-use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Flow, Transmit};
+use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Flow, Message, Method, Transmit};
 
+use self::strangers::Strangers;
 use crate::bound::Bound;
 use crate::coalescing::Coalescing;
+use crate::connection_shares::ConnectionShares;
 use crate::datagram_reader::{BATCH, DatagramReader};
 use crate::inbox::{Input, TransportEvent};
+use crate::overload::{Lateness, Overload};
 use crate::sip_io::Shared;
 use crate::tcp::Connections;
 use crate::trace::TraceSink;
@@ -29,6 +35,8 @@ use crate::{CommandSender, Snapshot};
 const NICE: i32 = -15;
 /// The most inputs of other threads that are handled before the sockets have their turn.
 const INBOX_BUDGET: usize = 128;
+/// The sleep while strangers wait for another thread to catch up.
+const STRANGERS_RETRY: Duration = Duration::from_millis(1);
 /// The longest sleep. Shutdown and idle connections are noticed at least this often.
 const LONGEST_SLEEP: Duration = Duration::from_millis(1000);
 
@@ -57,16 +65,30 @@ pub trait TransactionUser: Send + 'static {
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant);
     /// The next time to call [`Self::handle_timeout`].
     fn poll_timeout(&self) -> Option<Instant>;
+    /// Whether a peer is served before strangers, and without their limits. Called on the first thread, before a message is
+    /// parsed. By default, all peers are strangers.
+    fn knows(&self, _peer: IpAddr) -> bool {
+        false
+    }
 }
 
 fn watch(epoll: &Epoll, source: impl AsFd, token: u64) -> io::Result<()> {
     Ok(epoll.add(source, EpollEvent::new(EpollFlags::EPOLLIN, token))?)
 }
 
+fn spare_descriptor() -> Option<File> {
+    File::open("/dev/null").ok()
+}
+
 pub(crate) struct Shard<T: TransactionUser> {
     user: T,
     endpoint: Endpoint,
     connections: Connections,
+    connection_shares: ConnectionShares,
+    /// Closed for a moment to refuse a connection when the process has no other descriptor left.
+    spare_descriptor: Option<File>,
+    strangers: Strangers,
+    overload: Overload,
     trace: TraceSink,
     epoll: Epoll,
     shared: Arc<Shared>,
@@ -77,7 +99,7 @@ pub(crate) struct Shard<T: TransactionUser> {
     /// Datagrams that are sent after the current batch. A system call between two messages would evict their code from the
     /// processor's caches.
     datagrams: Vec<Transmit>,
-    /// Messages that the queue of another thread had no room for.
+    /// Messages that were dropped because this thread or another one was overloaded.
     dropped: u64,
     swept_at: Instant,
 }
@@ -114,6 +136,10 @@ impl<T: TransactionUser> Shard<T> {
                 ..shared.config.endpoint.clone()
             }),
             connections: Connections::new(&shared.config, FIRST_CONNECTION),
+            connection_shares: ConnectionShares::new(&shared.config),
+            spare_descriptor: spare_descriptor(),
+            strangers: Strangers::new(&shared.config),
+            overload: Overload::new(shared.config.max_queue_delay),
             trace: TraceSink(shared.config.capture.clone()),
             epoll,
             shared,
@@ -141,8 +167,10 @@ impl<T: TransactionUser> Shard<T> {
             let has_more = self.sender.inbox().take(INBOX_BUDGET, own);
             self.handle_batch();
             let datagrams = std::mem::take(&mut reader.count);
+            let has_more = has_more || datagrams >= BATCH;
+            let has_more = self.serve_strangers(has_more) || has_more;
             if let Some(pause) = coalescing.pause_after(datagrams, now)
-                && !(has_more || has_streams || datagrams >= BATCH)
+                && !(has_more || has_streams || self.strangers.are_waiting())
             {
                 std::thread::sleep(pause);
             }
@@ -177,7 +205,11 @@ impl<T: TransactionUser> Shard<T> {
         let sleep = next.map_or(LONGEST_SLEEP, |at| {
             at.saturating_duration_since(Instant::now())
         });
-        let sleep = sleep.min(LONGEST_SLEEP);
+        let sleep = sleep.min(if self.strangers.are_waiting() {
+            STRANGERS_RETRY
+        } else {
+            LONGEST_SLEEP
+        });
         // Rounded up: a shorter sleep would end before the timer is due, and be repeated without a pause.
         let milliseconds = sleep.as_micros().div_ceil(1000);
         EpollTimeout::try_from(milliseconds).unwrap_or(EpollTimeout::ZERO)
@@ -210,14 +242,46 @@ impl<T: TransactionUser> Shard<T> {
         match input {
             Input::Command(command) => self.user.handle_command(command, &mut self.endpoint, now),
             Input::Message(message, flow, arrived_at) => {
-                self.trace.received(&message, flow, now);
-                match now - arrived_at > self.shared.config.max_queue_delay {
-                    true => self.endpoint.handle_late_message(message, flow, now),
-                    false => self.endpoint.handle_message(message, flow, now),
-                }
+                self.handle_message(message, flow, now - arrived_at, now)
             }
             Input::Transmit(transmit) => self.send(transmit),
             Input::Transport(event) => self.handle_transport_event(event, now),
+        }
+    }
+
+    /// Sheds late INVITEs and OPTIONS. All other messages are served, because they keep up or end calls and registrations.
+    fn handle_message(&mut self, message: Message, flow: Flow, waited: Duration, now: Instant) {
+        let may_shed = self.overload.may_be_late(waited)
+            && message.is_request()
+            && matches!(message.method(), Method::Invite | Method::Options)
+            && message.to().is_ok_and(|to| to.tag().is_none());
+        let lateness = match may_shed {
+            true => self.overload.judge(flow.peer.ip().into(), waited, now),
+            false => Lateness::InTime,
+        };
+        match lateness {
+            Lateness::InTime => {
+                self.trace.received(&message, flow, now);
+                self.endpoint.handle_message(message, flow, now);
+            }
+            // Without a trace, which would cost more than parsing the request.
+            Lateness::LateAndHeavy if !flow.transport.is_reliable() => {
+                if message.method() == Method::Invite {
+                    self.endpoint.handle_late_message(message, flow, now);
+                    while let Some(transmit) = self.endpoint.poll_transmit() {
+                        match transmit.flow.transport.is_reliable() {
+                            true => self.send(transmit),
+                            false => self.datagrams.push(transmit),
+                        }
+                    }
+                } else {
+                    self.dropped += 1;
+                }
+            }
+            Lateness::Late | Lateness::LateAndHeavy => {
+                self.trace.received(&message, flow, now);
+                self.endpoint.handle_late_message(message, flow, now);
+            }
         }
     }
 
@@ -256,6 +320,8 @@ impl<T: TransactionUser> Shard<T> {
             servers,
             clients,
             connections: self.connections.len(),
+            limited_datagrams: self.strangers.dropped_datagrams,
+            limited_connections: self.strangers.closed_connections,
         };
         *self.shared.snapshots[self.sender.thread()]
             .lock()

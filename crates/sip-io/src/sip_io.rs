@@ -63,6 +63,10 @@ pub struct Snapshot {
     pub clients: usize,
     /// Open TCP and TLS connections.
     pub connections: usize,
+    /// Datagrams that were dropped because of the share of their source.
+    pub limited_datagrams: u64,
+    /// Connections that were closed for the same reason.
+    pub limited_connections: u64,
 }
 
 /// Binds all listeners and starts one thread. `make` creates the transaction user.
@@ -190,6 +194,8 @@ impl<M> SipIo<M> {
                 sum.servers += one.servers;
                 sum.clients += one.clients;
                 sum.connections += one.connections;
+                sum.limited_datagrams += one.limited_datagrams;
+                sum.limited_connections += one.limited_connections;
             }
             sum
         }

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use nix::errno::Errno;
 use nix::sys::socket::{SockType, SockaddrStorage, connect};
+use tandem_limits::{Rate, TokenBucket};
 use tandem_sip_proto::{
     Failure, Flow, Framed, Limits, Malformed, Message, PeerName, StreamFramer, Transport,
 };
@@ -22,6 +23,8 @@ use crate::{Advertised, Config, Tls};
 const WRITE_BOUND: usize = 1 << 20;
 /// The most octets read from one connection before the others have their turn.
 const READ_BUDGET: usize = 64 << 10;
+/// More keep-alives close a connection, because each costs a system call. Phones send one in 30 to 120 s.
+const KEEP_ALIVES: Rate = Rate::per_second(20, 200);
 
 /// The time limit for opening a connection, with its TLS handshake. The caller's transaction waits for it.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -34,8 +37,6 @@ pub(crate) struct Connections {
     /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names.
     by_peer: HashMap<(SocketAddr, Transport, PeerName), u64, RandomState>,
     next_id: u64,
-    max: usize,
-    max_per_source: usize,
     limits: Limits,
 }
 
@@ -55,6 +56,9 @@ pub(crate) struct Connection {
     /// Octets for the wire, encrypted if the connection uses TLS.
     unsent: Vec<u8>,
     last_read_at: Instant,
+    /// The octets and the messages of the last call of [`Self::read`].
+    pub(crate) last_read: (usize, u32),
+    keep_alives: TokenBucket,
     /// The start of the current incomplete message or TLS handshake.
     waiting_since: Option<Instant>,
     /// Set while a connection of ours is being established, including its TLS handshake.
@@ -81,32 +85,18 @@ impl Connections {
             by_id: HashMap::default(),
             by_peer: HashMap::default(),
             next_id: first_id,
-            max: config.max_connections,
-            max_per_source: config.max_connections_per_source,
             limits: config.endpoint.limits,
         }
     }
 
-    /// Accepts a waiting connection. `Ok(None)` if it exceeds a limit and was closed.
+    /// Accepts a waiting connection.
     pub(crate) fn accept(
         &mut self,
         listener: &TcpListener,
         tls: Option<&Tls>,
         now: Instant,
-    ) -> io::Result<Option<u64>> {
+    ) -> io::Result<u64> {
         let (stream, peer) = listener.accept()?;
-        let of_source = self
-            .by_id
-            .values()
-            .filter(|other| other.peer.ip() == peer.ip())
-            .count();
-        if self.by_id.len() >= self.max || of_source >= self.max_per_source {
-            tracing::warn!(
-                connections = self.by_id.len(),
-                "a TCP connection was closed because there are too many"
-            );
-            return Ok(None);
-        }
         stream.set_nonblocking(true)?;
         let layer = tls.map(Tls::accepted).transpose()?;
         let listener_port = listener.local_addr()?.port();
@@ -115,7 +105,7 @@ impl Connections {
             connection.tls = Some(layer);
             connection.waiting_since = Some(now);
         }
-        Ok(Some(id))
+        Ok(id)
     }
 
     /// Opens a connection from a listener's address to the peer of a flow. Messages may be sent at once, and wait for
@@ -128,9 +118,6 @@ impl Connections {
         now: Instant,
     ) -> io::Result<u64> {
         let peer = flow.peer;
-        if self.by_id.len() >= self.max {
-            return Err(io::ErrorKind::QuotaExceeded.into());
-        }
         let socket = open(peer, SockType::Stream)?;
         bind_to(&socket, SocketAddr::new(listener.ip(), 0))?;
         match connect(socket.as_raw_fd(), &SockaddrStorage::from(peer)) {
@@ -169,6 +156,8 @@ impl Connections {
             tls: None,
             unsent: Vec::new(),
             last_read_at: now,
+            last_read: (0, 0),
+            keep_alives: TokenBucket::default(),
             waiting_since: None,
             connecting: None,
         };
@@ -241,7 +230,14 @@ impl Connection {
         }
     }
 
-    fn transport(&self) -> Transport {
+    /// Starts the time limit of a message, so that a connection without any input is closed soon.
+    pub(crate) fn expect_input(&mut self, now: Instant) {
+        if self.connecting.is_none() {
+            self.waiting_since = Some(now);
+        }
+    }
+
+    pub(crate) fn transport(&self) -> Transport {
         match (&self.websocket, &self.tls) {
             (None, None) => Transport::Tcp,
             (None, Some(_)) => Transport::Tls,
@@ -316,7 +312,10 @@ impl Connection {
             loop {
                 match self.framer.next_frame() {
                     Ok(Some(Framed::Message(message))) => received.push(Received::Message(message)),
-                    Ok(Some(Framed::Ping)) => self.send(b"\r\n")?,
+                    Ok(Some(Framed::Ping)) if self.keep_alives.take(KEEP_ALIVES, now) => {
+                        self.send(b"\r\n")?
+                    }
+                    Ok(Some(Framed::Ping)) => return Err(io::ErrorKind::QuotaExceeded.into()),
                     Ok(None) => break,
                     Err(malformed) => {
                         received.push(Received::Malformed(malformed));
@@ -325,6 +324,9 @@ impl Connection {
                 }
             }
         }
+        self.last_read = (taken, u32::try_from(received.len()).unwrap_or(u32::MAX));
+        // Each message has its own time limit, even if every read of a busy connection ends inside one.
+        self.waiting_since.take_if(|_| !received.is_empty());
         self.finish_connecting();
         let is_handshaking = self.tls.as_ref().is_some_and(TlsLayer::is_handshaking);
         let is_waiting = match &self.websocket {

@@ -4,10 +4,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use bytes::Bytes;
+use nix::libc;
 use nix::sys::epoll::EpollFlags;
 use tandem_sip_proto::{Failure, Flow, Message, Transport};
 
-use super::{FIRST_CONNECTION, Shard, TransactionUser, WAKER, watch};
+use super::{FIRST_CONNECTION, Shard, TransactionUser, WAKER, spare_descriptor, watch};
 use crate::bound::Bound;
 use crate::datagram_reader::DatagramReader;
 use crate::icmp;
@@ -28,7 +30,7 @@ impl<T: TransactionUser> Shard<T> {
             return;
         }
         if token >= FIRST_CONNECTION {
-            return self.handle_connection(token, flags);
+            return self.screen_connection(token, flags);
         }
         let index = usize::try_from(token).expect("tokens of listeners are indexes");
         match &self.shared.sockets[index].0 {
@@ -63,7 +65,6 @@ impl<T: TransactionUser> Shard<T> {
         let (Bound::Udp(socket), address) = &shared.sockets[index] else {
             return;
         };
-        let limits = self.endpoint.limits();
         reader.read(socket, *address, |datagram| {
             let peer = canonical(datagram.peer);
             let local = SocketAddr::new(datagram.local, address.port());
@@ -71,14 +72,18 @@ impl<T: TransactionUser> Shard<T> {
                 advertised: shared.config.advertised.at(local, peer.ip()),
                 ..Flow::new(Transport::Udp, local, peer)
             };
-            if self.take_keep_alive(&datagram.octets, flow) {
-                return;
-            }
-            let received = Message::parse(datagram.octets, &limits)
-                .map_or_else(Received::Malformed, Received::Message);
-            self.route(received, flow, datagram.arrived_at);
+            self.screen_datagram(datagram.octets, flow, datagram.arrived_at);
         });
         self.deliver();
+    }
+
+    pub(super) fn route_datagram(&mut self, octets: Bytes, flow: Flow, arrived_at: Instant) {
+        if self.take_keep_alive(&octets, flow) {
+            return;
+        }
+        let received = Message::parse(octets, &self.endpoint.limits())
+            .map_or_else(Received::Malformed, Received::Message);
+        self.route(received, flow, arrived_at);
     }
 
     /// Adds a message to the batch of its thread. A malformed one belongs to no call, and is answered here.
@@ -101,7 +106,7 @@ impl<T: TransactionUser> Shard<T> {
     }
 
     /// Passes the batches to the other threads, then handles the own one.
-    fn deliver(&mut self) {
+    pub(super) fn deliver(&mut self) {
         let others = self
             .batches
             .iter_mut()
@@ -130,7 +135,7 @@ impl<T: TransactionUser> Shard<T> {
                 Bound::Tls(listener, tls) => (listener, Some(tls)),
             };
             match self.connections.accept(listener, tls, Instant::now()) {
-                Ok(Some(id)) => {
+                Ok(id) => {
                     let watched = self.connections.get_mut(id).map(|connection| {
                         if let Bound::WebSocket(_, tls) = &self.shared.sockets[index].0 {
                             connection.serve_websocket(tls.as_ref(), &self.shared.config)?;
@@ -140,14 +145,25 @@ impl<T: TransactionUser> Shard<T> {
                     if !matches!(watched, Some(Ok(()))) {
                         drop(self.connections.remove(id));
                     }
+                    self.admit_connection(id, false);
+                    self.drain_endpoint(Instant::now());
                 }
-                Ok(None) => {}
+                // A connection that stayed in the backlog would wake this thread without a pause.
+                Err(error) if error.raw_os_error() == Some(libc::EMFILE) => {
+                    self.spare_descriptor = None;
+                    let is_refused = listener.accept().is_ok();
+                    self.spare_descriptor = spare_descriptor();
+                    if !is_refused {
+                        return;
+                    }
+                    self.strangers.closed_connections += 1;
+                }
                 Err(_) => return,
             }
         }
     }
 
-    fn handle_connection(&mut self, id: u64, flags: EpollFlags) {
+    pub(super) fn handle_connection(&mut self, id: u64, flags: EpollFlags) {
         let now = Instant::now();
         let mut received = Vec::new();
         let Some(connection) = self.connections.get_mut(id) else {
@@ -196,6 +212,7 @@ impl<T: TransactionUser> Shard<T> {
         let Some(waiting) = self.connections.remove(id) else {
             return false;
         };
+        self.connection_shares.remove(id);
         for flow in waiting {
             self.announce(TransportEvent::Unreachable(flow, failure));
         }

@@ -136,7 +136,10 @@ impl<T: TransactionUser> Shard<T> {
             Ok(id)
         });
         match watched {
-            Ok(id) => Some(id),
+            Ok(id) => {
+                self.admit_connection(id, flow.connection == 0);
+                Some(id)
+            }
             Err(error) => {
                 tracing::debug!(%error, "a TCP connection was not opened");
                 None

@@ -1,0 +1,119 @@
+use std::net::IpAddr;
+
+use ahash::HashMap;
+use rustix::process::{Resource, getrlimit};
+use tandem_limits::{Shares, Source};
+
+use crate::Config;
+
+/// Strangers may use a quarter of the process's file descriptors. Calls, the API and the log need the rest.
+const STRANGERS_PART: u64 = 4;
+
+/// Counts the connections of each source, and chooses one to close when there are too many.
+#[derive(Default)]
+pub(crate) struct ConnectionShares {
+    peers: HashMap<u64, IpAddr>,
+    known: Shares<u64>,
+    /// A peer that has become known moves to `known` when its connection would be closed.
+    strangers: Shares<u64>,
+    stranger_count: usize,
+    max: usize,
+    max_of_strangers: usize,
+    max_per_stranger: usize,
+}
+
+impl ConnectionShares {
+    pub(crate) fn new(config: &Config) -> Self {
+        let descriptors = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
+        Self {
+            max: config.max_connections,
+            max_of_strangers: usize::try_from(descriptors / STRANGERS_PART).unwrap_or(usize::MAX),
+            max_per_stranger: config.max_connections_per_source,
+            ..Self::default()
+        }
+    }
+
+    /// Adds a connection. Returns a connection that must be closed for it, which may be the new one.
+    pub(crate) fn insert(
+        &mut self,
+        id: u64,
+        peer: IpAddr,
+        knows: impl Fn(IpAddr) -> bool,
+    ) -> Option<u64> {
+        let source = Source::from(peer);
+        self.peers.insert(id, peer);
+        if knows(peer) {
+            self.known.insert(source, id);
+        } else {
+            self.stranger_count += usize::from(self.strangers.insert(source, id));
+            if self.strangers.count(source) > self.max_per_stranger {
+                return Some(id);
+            }
+        }
+        while self.peers.len() > self.max || self.stranger_count > self.max_of_strangers {
+            match self.strangers.largest() {
+                Some((other, oldest)) if knows(self.peers[&oldest]) => {
+                    self.stranger_count -= usize::from(self.strangers.remove(other, oldest));
+                    self.known.insert(other, oldest);
+                }
+                Some((other, oldest)) if other != source => return Some(oldest),
+                Some((_, oldest)) if oldest != id => return Some(id),
+                // Known peers have all other connections. One of them must not keep everybody else out.
+                Some(_) | None => {
+                    let own = self.known.count(source).max(1);
+                    let larger = self
+                        .known
+                        .largest()
+                        .filter(|(other, _)| self.known.count(*other) > own);
+                    return Some(larger.map_or(id, |(_, oldest)| oldest));
+                }
+            }
+        }
+        None
+    }
+
+    pub(crate) fn remove(&mut self, id: u64) {
+        if let Some(source) = self.peers.remove(&id).map(Source::from) {
+            self.known.remove(source, id);
+            self.stranger_count -= usize::from(self.strangers.remove(source, id));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Connects these hosts to a table of four, and returns the closed connections. Host 9 is known from the second
+    /// connection on.
+    fn closed(hosts: &[u8], max_of_strangers: usize) -> Vec<u64> {
+        let mut shares = ConnectionShares {
+            max: 4,
+            max_of_strangers,
+            max_per_stranger: 2,
+            ..ConnectionShares::default()
+        };
+        let at = |host| IpAddr::from([192, 0, 2, host]);
+        let connect = |(id, host): (u64, &u8)| {
+            shares
+                .insert(id, at(*host), |peer| id > 0 && peer == at(9))
+                .inspect(|id| shares.remove(*id))
+        };
+        (0..).zip(hosts).filter_map(connect).collect()
+    }
+
+    #[test]
+    fn full_table_closes_connections_of_the_largest_stranger() {
+        assert_eq!(closed(&[9, 1, 2, 2, 2, 3, 4], 9), [4, 2, 1]);
+    }
+
+    #[test]
+    fn known_peer_may_fill_the_table_but_keeps_nobody_out() {
+        assert_eq!(closed(&[9, 9, 9, 9, 9, 1, 2], 9), [4, 0, 5]);
+    }
+
+    #[test]
+    fn strangers_leave_descriptors() {
+        assert_eq!(closed(&[1, 2, 3, 9], 2), [0]);
+    }
+}

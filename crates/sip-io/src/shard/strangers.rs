@@ -1,0 +1,229 @@
+//! Input of strangers waits, unparsed, until the known peers have been served. See [`TransactionUser::knows`].
+
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+
+use ahash::HashSet;
+use bytes::Bytes;
+use nix::sys::epoll::{EpollEvent, EpollFlags};
+use tandem_limits::{FairQueue, Rate, RecentMap, Source, TokenBucket};
+use tandem_sip_proto::{Endpoint, Failure, Flow};
+
+use super::{Shard, TransactionUser};
+use crate::Config;
+
+/// The memory of all waiting datagrams.
+const MAX_OCTETS: usize = 16 << 20;
+/// The memory of a waiting datagram beside its own octets.
+const OVERHEAD_OCTETS: usize = 256;
+/// The most sources whose rate is remembered.
+const MAX_SOURCES: usize = 50_000;
+/// A source may save up its requests of this many seconds.
+const BURST_SECONDS: u32 = 10;
+/// Large input counts as one more request for each of these.
+const OCTETS_PER_REQUEST: usize = 2048;
+/// A TLS handshake counts as this many requests.
+const HANDSHAKE_REQUESTS: u32 = 10;
+/// The time for strangers before the sockets are read again.
+const TURN: Duration = Duration::from_micros(500);
+/// The inputs between two looks at the clock.
+const STEP: usize = 8;
+/// While other input is waiting, strangers get one turn in this time, so that new peers can still become known.
+const TURN_INTERVAL: Duration = Duration::from_millis(10);
+/// A thread is behind if its waiting messages have more octets.
+const BEHIND_OCTETS: usize = 32 << 10;
+
+/// The rates and the waiting input of strangers.
+pub(super) struct Strangers {
+    rate: Rate,
+    rates: RecentMap<Sender, TokenBucket>,
+    queue: FairQueue<Sender, Waiting>,
+    /// The connections in `queue`.
+    paused: HashSet<u64>,
+    served_at: Instant,
+    pub(super) dropped_datagrams: u64,
+    pub(super) closed_connections: u64,
+}
+
+/// Connections are counted apart, so that forged datagrams cannot use up their share.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Sender {
+    Datagrams(Source),
+    Connections(Source),
+}
+
+enum Waiting {
+    Datagram(Bytes, Flow, Instant),
+    Connection(u64, EpollFlags),
+}
+
+impl Strangers {
+    pub(super) fn new(config: &Config) -> Self {
+        let rate = config.requests_per_stranger;
+        Self {
+            rate: Rate::per_second(rate, rate.saturating_mul(BURST_SECONDS)),
+            rates: RecentMap::new(MAX_SOURCES),
+            queue: FairQueue::new(MAX_OCTETS),
+            paused: HashSet::default(),
+            served_at: Instant::now(),
+            dropped_datagrams: 0,
+            closed_connections: 0,
+        }
+    }
+
+    pub(super) fn are_waiting(&self) -> bool {
+        !self.queue.is_empty()
+    }
+
+    fn charge(&mut self, sender: Sender, requests: u32, now: Instant) -> bool {
+        self.rates.entry(sender).take_many(requests, self.rate, now)
+    }
+}
+
+fn as_requests(octets: usize) -> u32 {
+    u32::try_from(1 + octets / OCTETS_PER_REQUEST).unwrap_or(u32::MAX)
+}
+
+impl<T: TransactionUser> Shard<T> {
+    /// Routes the datagram of a known peer, and queues or drops that of a stranger.
+    pub(super) fn screen_datagram(&mut self, octets: Bytes, flow: Flow, arrived_at: Instant) {
+        if Endpoint::acknowledges_overload(&octets) {
+            return;
+        }
+        let sender = Sender::Datagrams(flow.peer.ip().into());
+        if self.user.knows(flow.peer.ip()) {
+            // The peer may just have become known, and its BYE must not overtake its ACK.
+            while let Some(earlier) = self.strangers.queue.pop_of(sender) {
+                self.serve(earlier);
+            }
+            return self.route_datagram(octets, flow, arrived_at);
+        }
+        let (strangers, size) = (&mut self.strangers, octets.len());
+        let is_queued = strangers.charge(sender, as_requests(size), arrived_at)
+            && strangers.queue.push(
+                sender,
+                Waiting::Datagram(octets, flow, arrived_at),
+                size + OVERHEAD_OCTETS,
+            );
+        strangers.dropped_datagrams += u64::from(!is_queued);
+    }
+
+    /// Reads the connection of a known peer, and pauses that of a stranger until its turn.
+    pub(super) fn screen_connection(&mut self, id: u64, flags: EpollFlags) {
+        let connection = self.connections.get(id);
+        let Some(connection) = connection.filter(|one| !self.user.knows(one.peer.ip())) else {
+            return self.handle_connection(id, flags);
+        };
+        if self.strangers.paused.insert(id) {
+            // Errors cannot be masked, but are reported only once this way. After a failure, epoll just repeats its report.
+            let _ = self.epoll.modify(
+                &connection.stream,
+                &mut EpollEvent::new(EpollFlags::EPOLLONESHOT, id),
+            );
+            // The kernel has the octets, so the entry has no size and always fits.
+            let sender = Sender::Connections(connection.peer.ip().into());
+            self.strangers
+                .queue
+                .push(sender, Waiting::Connection(id, flags), 0);
+        }
+    }
+
+    /// Counts a new connection, and closes it or another one if there are too many. `is_own` is set if this node has
+    /// opened it for a request.
+    pub(super) fn admit_connection(&mut self, id: u64, is_own: bool) {
+        let Some(connection) = self.connections.get_mut(id) else {
+            return;
+        };
+        let (peer, now) = (connection.peer.ip(), Instant::now());
+        let knows = |other: IpAddr| (is_own && other == peer) || self.user.knows(other);
+        let requests = if connection.transport().is_secure() {
+            HANDSHAKE_REQUESTS
+        } else {
+            1
+        };
+        let is_within_rate = knows(peer) || {
+            connection.expect_input(now);
+            self.strangers
+                .charge(Sender::Connections(peer.into()), requests, now)
+        };
+        let excess = match is_within_rate {
+            true => self.connection_shares.insert(id, peer, knows),
+            false => Some(id),
+        };
+        if let Some(excess) = excess {
+            self.strangers.closed_connections += 1;
+            self.remove_connection(excess, Failure::Unreachable);
+        }
+    }
+
+    /// Gives the strangers a turn, unless known peers may be waiting. Returns whether another turn can follow at once.
+    pub(super) fn serve_strangers(&mut self, has_other_input: bool) -> bool {
+        if !self.strangers.are_waiting() {
+            return false;
+        }
+        let began = Instant::now();
+        if (has_other_input || self.is_any_thread_behind())
+            && began - self.strangers.served_at < TURN_INTERVAL
+        {
+            return false;
+        }
+        loop {
+            for _ in 0..STEP {
+                let Some(waiting) = self.strangers.queue.pop() else {
+                    break;
+                };
+                // A connection may bring a handshake, or hundreds of messages.
+                let is_dear = matches!(waiting, Waiting::Connection(..));
+                self.serve(waiting);
+                if is_dear {
+                    break;
+                }
+            }
+            self.deliver();
+            self.strangers.served_at = Instant::now();
+            let may_go_on = self.strangers.are_waiting() && !self.is_any_thread_behind();
+            if !may_go_on || self.strangers.served_at - began >= TURN {
+                return may_go_on;
+            }
+        }
+    }
+
+    fn is_any_thread_behind(&self) -> bool {
+        self.sender
+            .threads
+            .inboxes
+            .iter()
+            .any(|inbox| inbox.octets() > BEHIND_OCTETS)
+    }
+
+    fn serve(&mut self, waiting: Waiting) {
+        match waiting {
+            Waiting::Datagram(octets, flow, arrived_at) => {
+                self.route_datagram(octets, flow, arrived_at)
+            }
+            Waiting::Connection(id, flags) => self.resume_connection(id, flags),
+        }
+    }
+
+    /// Reads a connection, and closes it if its source exceeds its rate: a stream cannot skip messages unparsed.
+    fn resume_connection(&mut self, id: u64, flags: EpollFlags) {
+        self.strangers.paused.remove(&id);
+        self.handle_connection(id, flags);
+        let Some(connection) = self.connections.get(id) else {
+            return;
+        };
+        self.set_write_interest(connection, id, connection.has_unsent());
+        let (sender, now) = (
+            Sender::Connections(connection.peer.ip().into()),
+            Instant::now(),
+        );
+        let (octets, messages) = connection.last_read;
+        if !self
+            .strangers
+            .charge(sender, as_requests(octets).max(messages), now)
+        {
+            self.strangers.closed_connections += 1;
+            self.close(id, Failure::Unreachable, now);
+        }
+    }
+}
