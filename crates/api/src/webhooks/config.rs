@@ -31,5 +31,6 @@ impl LiveKitWebhooks {
         "call_transferred",
         "call_transfer_failed",
         "call_ended",
+        "source_locked_out",
     ];
 }

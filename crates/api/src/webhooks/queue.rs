@@ -2,8 +2,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use serde_json::json;
 use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallEvent, CallObserver, Direction};
+use tandem_control_plane::calls::{CallEvent, CallObserver, Direction, LockoutEvent};
 use tandem_model::Timestamp;
 use tandem_rooms::{LifecycleEvent, RoomObserver};
 use tandem_webhooks::Webhooks;
@@ -98,6 +99,20 @@ impl CallObserver for EventQueue {
         if !is_scan(call) {
             self.send(Input::Call(event, Box::new(call.clone())));
         }
+    }
+
+    fn locked_out(&self, event: &LockoutEvent) {
+        let lockout = json!({
+            "source": event.source,
+            "interface": event.interface,
+            "user": event.user,
+            "seconds": event.duration.as_secs(),
+        });
+        self.send(Event::livekit(
+            "source_locked_out",
+            None,
+            json!({"lockout": lockout}),
+        ));
     }
 }
 

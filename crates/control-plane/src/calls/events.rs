@@ -2,8 +2,9 @@
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
-use super::{CallRecord, CallState};
+use super::{CallLog, CallRecord, CallState};
 
 /// A call event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,10 +55,34 @@ pub enum MoveStep {
     Failed,
 }
 
+/// The beginning of a lock-out after wrong credentials.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LockoutEvent {
+    /// An IPv4 address or an IPv6 network.
+    pub source: String,
+    /// `sip` or `api`.
+    pub interface: &'static str,
+    /// The name as the peer has sent it; `None` if the lock-out covers all users.
+    pub user: Option<String>,
+    /// The time until the source may try again.
+    pub duration: Duration,
+}
+
 /// Receives the events of all calls of a node.
 pub trait CallObserver: Send + Sync {
     /// Called on the SIP thread while the record is locked, so it must not block.
     fn call_event(&self, event: CallEvent, call: &CallRecord);
+    /// Must not block either. Ignored by default.
+    fn locked_out(&self, _event: &LockoutEvent) {}
+}
+
+impl CallLog {
+    /// Passes a lock-out to the observer.
+    pub fn report_lockout(&self, event: &LockoutEvent) {
+        if let Some(observer) = self.inner.events.observer.get() {
+            observer.locked_out(event);
+        }
+    }
 }
 
 /// Sends events to the observer while events are turned on.

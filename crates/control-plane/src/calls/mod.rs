@@ -3,6 +3,7 @@
 mod ended;
 mod ended_calls;
 mod events;
+mod flood;
 mod retention;
 mod search;
 mod texts;
@@ -20,7 +21,7 @@ use tandem_model::{
 use ended_calls::EndedCalls;
 use events::{EventSender, RecordSnapshot};
 
-pub use events::{CallEvent, CallObserver, MoveStep, TransferStep};
+pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use search::{CallPosition, CallQuery};
 
 /// The default number of ended calls that are kept; the oldest are dropped first.
@@ -270,6 +271,8 @@ struct Inner {
     ended: Mutex<EndedCalls>,
     /// Calls that were refused at once. Anybody can cause these, so they must not displace the others.
     refused: Mutex<EndedCalls>,
+    /// Attempts of a flood, which must not displace the refused calls of real peers either.
+    flood: Mutex<EndedCalls>,
     events: EventSender,
 }
 
@@ -290,6 +293,7 @@ impl CallLog {
                 live: std::array::from_fn(|_| Mutex::default()),
                 ended: Mutex::new(EndedCalls::new(ended)),
                 refused: Mutex::new(EndedCalls::new(refused)),
+                flood: Mutex::new(EndedCalls::new(refused)),
                 events: EventSender::default(),
             }),
         }
@@ -439,9 +443,7 @@ impl CallLog {
             records.extend(latest.map(|record| record.to_record()));
             drop(ended);
             let most = (limit / 2).max(limit.saturating_sub(records.len()));
-            let refused = self.refused();
-            let latest = refused.latest().take(most);
-            records.extend(latest.map(|record| record.to_record()));
+            records.extend(self.latest_refused(most));
         }
         records.sort_by_key(|record| std::cmp::Reverse(record.times.started));
         records.truncate(limit);
@@ -470,7 +472,7 @@ impl CallLog {
     }
 
     fn stores(&self) -> impl Iterator<Item = &Mutex<EndedCalls>> {
-        [&self.inner.ended, &self.inner.refused].into_iter()
+        [&self.inner.ended, &self.inner.refused, &self.inner.flood].into_iter()
     }
 }
 

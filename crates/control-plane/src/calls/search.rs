@@ -166,6 +166,13 @@ impl CallLog {
         before: Option<CallPosition<'_>>,
         limit: usize,
     ) -> Vec<CallRecord> {
-        self.refused().search(query, before, limit)
+        let found = [&self.inner.refused, &self.inner.flood]
+            .map(|store| lock(store).search(query, before, limit));
+        let calls = found.iter().flatten().map(|call| (call.summary(), call));
+        query
+            .select(calls, before, limit)
+            .into_iter()
+            .cloned()
+            .collect()
     }
 }
