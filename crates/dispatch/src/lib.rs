@@ -15,6 +15,7 @@ mod entry;
 pub mod explain;
 mod headers;
 mod key;
+mod listed_networks;
 mod map;
 mod matcher;
 pub mod placement;

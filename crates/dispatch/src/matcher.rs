@@ -12,6 +12,7 @@ use tandem_provisioning::{Catalog, Event};
 use crate::candidate::Found;
 use crate::considered::Recorder;
 use crate::key::{Hasher, Numbers, Shape, Shapes, distinct_or_wildcard};
+use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
 use crate::prefixes::{NormalizedNumbers, Prefixes, prefix};
 use crate::rule_set::{RuleSet, best_admitting};
@@ -37,6 +38,7 @@ pub struct Matcher {
     /// The number of trunks that restrict callers by number, for each called number.
     restricted: Map<u32>,
     prefixes: Prefixes,
+    listed: ListedNetworks,
     rules: Rules,
     calls_without_trunk: CallsWithoutTrunk,
 }
@@ -59,6 +61,7 @@ impl Matcher {
             trunk_shapes: Shapes::default(),
             restricted: Map::default(),
             prefixes: Prefixes::default(),
+            listed: ListedNetworks::default(),
             rules: Rules::default(),
             calls_without_trunk: CallsWithoutTrunk::default(),
         }
@@ -138,6 +141,12 @@ impl Matcher {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == (0, 0)
+    }
+
+    /// Whether any trunk has this address in its `allowed_addresses`, other than by a prefix of length 0.
+    #[must_use]
+    pub fn lists_source(&self, source: IpAddr) -> bool {
+        self.listed.contains(source)
     }
 
     /// Decides a call.
@@ -375,6 +384,8 @@ impl Matcher {
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
         self.prefixes.update_count(trunk, is_added);
+        self.listed
+            .update_count(&trunk.spec.allowed_addresses, is_added);
         let spec = &trunk.spec;
         for called in distinct_or_wildcard(&spec.numbers) {
             if called.is_some() && !spec.allowed_numbers.is_empty() {

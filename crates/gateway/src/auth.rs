@@ -1,5 +1,6 @@
 use std::collections::HashSet;
 use std::net::IpAddr;
+use std::time::Instant;
 
 use ahash::RandomState;
 use tandem_model::{Auth, TrunkId};
@@ -99,11 +100,17 @@ impl Gateway {
         source: IpAddr,
     ) -> CredentialCheck {
         let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let (user, now) = (credentials.username(), Instant::now());
+        let is_right = !self.is_locked_out(source, user, now) && is_right;
         let mut nonces = self.shared.nonces(principal);
         let nonce = match is_right {
             true => nonces.accept(credentials, source, unix_s),
             false => nonces.check(credentials, source, unix_s),
         };
+        drop(nonces);
+        if nonce == Nonce::Fresh {
+            self.count_credentials(source, user, is_right, now);
+        }
         match (is_right, nonce) {
             (_, Nonce::Stale) => CredentialCheck::Stale,
             (_, Nonce::Foreign) => CredentialCheck::Missing,

@@ -9,7 +9,7 @@ use tandem_sip_io::Advertised;
 pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 use tandem_sip_proto::{Flow, HostName};
 
-use crate::{RegistrarConfig, SiprecConfig};
+use crate::{EdgeConfig, RegistrarConfig, SiprecConfig};
 
 /// Settings of a gateway.
 #[derive(Clone, Debug)]
@@ -32,6 +32,8 @@ pub struct GatewayConfig {
     pub max_calls: usize,
     /// Sends no response to calls that the matcher refuses.
     pub hide_unmatched: bool,
+    /// Refusals and limits for strangers.
+    pub edge: EdgeConfig,
     /// `Retry-After` of refused calls, in seconds; 10.
     pub retry_after_s: u32,
     /// Session interval to request from peers that support session timers, at least 90 s; 30 minutes. `None` requests
@@ -126,6 +128,7 @@ impl Default for GatewayConfig {
             digests: vec![DigestAlgorithm::Md5, DigestAlgorithm::Sha256],
             max_calls: 10_000,
             hide_unmatched: false,
+            edge: EdgeConfig::default(),
             retry_after_s: 10,
             session_interval: Some(Duration::from_secs(1800)),
             registrar: RegistrarConfig::default(),

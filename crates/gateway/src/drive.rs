@@ -342,9 +342,12 @@ impl Gateway {
         self.services.capture_ended(&call, report.as_ref());
         let now = tandem_control_plane::now();
         let calls = self.services.plane.calls();
-        calls.end(&call.id, now, |entry| {
-            record::ended(entry, call.final_status, reason, report.as_ref())
-        });
+        let complete =
+            |entry: &mut _| record::ended(entry, call.final_status, reason, report.as_ref());
+        match self.edge.end_share(slot) {
+            true => calls.end_in_flood(&call.id, now, complete),
+            false => calls.end(&call.id, now, complete),
+        }
         tracing::debug!(call = %call.id, %reason, "a call ended");
     }
 }

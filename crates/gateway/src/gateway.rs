@@ -27,6 +27,7 @@ use tokio::sync::oneshot;
 use crate::GatewayConfig;
 use crate::auth::StaleCredentials;
 use crate::dtmf::DtmfSource;
+use crate::edge::Edge;
 use crate::fallback_call::FallbackCalls;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::{CallOrder, TransferOrder};
@@ -58,6 +59,7 @@ pub struct Gateway {
     /// Calls that have ended, newest first.
     pub(crate) ended: VecDeque<(Slot, CallId)>,
     pub(crate) unconfirmed: Unconfirmed,
+    pub(crate) edge: Edge,
     pub(crate) phones: Phones,
     pub(crate) byes: PendingByes,
     pub(crate) fallback_calls: FallbackCalls,
@@ -105,6 +107,8 @@ pub enum GatewayCommand {
     MediaHost(u64, Box<str>, LookupResult),
     /// The looked-up addresses of host names in the dialog of a call.
     PeerAddresses(u64, Vec<IpAddr>),
+    /// Another thread has verified the address of this peer.
+    Verified(IpAddr),
     /// The requester of this call no longer waits for the answer.
     Abandoned(CallId),
     /// End a call at an operator's request.
@@ -138,6 +142,7 @@ impl Gateway {
     ) -> Self {
         let cluster = Cluster::alone(services.rooms.clone());
         let trunk_monitor = TrunkMonitor::new(services.plane.trunk_states().clone());
+        let (edge, lockout) = (Edge::new(&config.edge), config.edge.lockout);
         Self {
             phones: Phones::new(&config.registrar, &services.plane, command_sender.thread()),
             config,
@@ -148,10 +153,11 @@ impl Gateway {
             slot_by_tag: HashMap::default(),
             slot_by_invite: HashMap::default(),
             deadlines: Deadlines::default(),
-            shared: Arc::new(Shared::new(NonceKeeper::new(key), trunk_monitor)),
+            shared: Arc::new(Shared::new(NonceKeeper::new(key), trunk_monitor, lockout)),
             stale_credentials: StaleCredentials::default(),
             ended: VecDeque::new(),
             unconfirmed: Unconfirmed::default(),
+            edge,
             byes: PendingByes::default(),
             fallback_calls: FallbackCalls::default(),
             siprec: RecordingSessions::default(),
@@ -193,7 +199,7 @@ impl Gateway {
         (self.command_sender.thread() == 0).then(|| self.shared.trunk_monitor())
     }
 
-    fn handle_request(
+    pub(crate) fn handle_request(
         &mut self,
         tx: ServerTx,
         message: &Message,
@@ -220,7 +226,11 @@ impl Gateway {
             Method::Options => {
                 self.handle_keep_alive(flow);
                 let status = if self.is_draining { 503 } else { 200 };
-                endpoint.respond(tx, &Self::capabilities(status), now);
+                let reply = match self.may_amplify(flow) {
+                    true => Self::capabilities(status),
+                    false => Reply::new(status).to_tag("options"),
+                };
+                endpoint.respond(tx, &reply, now);
             }
             Method::Update => self.handle_reinvite(tx, message, flow, endpoint, now),
             Method::Notify => self.handle_notify(tx, message, flow, endpoint, now),
@@ -264,6 +274,7 @@ impl TransactionUser for Gateway {
     type Command = GatewayCommand;
 
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+        self.observe_at_edge(&event, endpoint, now);
         if self.take_subscription_event(&event, endpoint, now) {
             return;
         }
@@ -272,7 +283,7 @@ impl TransactionUser for Gateway {
         };
         match event {
             Event::Request { tx, message, flow } => {
-                self.handle_request(tx, &message, flow, endpoint, now)
+                self.screen_request(tx, message, flow, endpoint, now)
             }
             Event::Cancelled { tx, message } => {
                 if let Some(slot) = self.slot_by_invite.get(&tx).copied() {
@@ -382,6 +393,7 @@ impl TransactionUser for Gateway {
                 self.peer_addresses_found(Slot::of(cookie), &addresses);
             }
             GatewayCommand::Recorder(id, found) => self.invite_recorder(&id, found, endpoint, now),
+            GatewayCommand::Verified(peer) => self.edge.add_verified(peer, now),
             GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
             GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
@@ -423,6 +435,7 @@ impl TransactionUser for Gateway {
             endpoint.abandon(invite);
             self.feed_invite(invite, Input::AckTimedOut, endpoint, now);
         }
+        self.delayed_requests_due(endpoint, now);
         self.phones_due(endpoint, now);
         self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
@@ -441,6 +454,10 @@ impl TransactionUser for Gateway {
         }
     }
 
+    fn knows(&self, peer: IpAddr) -> bool {
+        self.is_known(peer)
+    }
+
     fn poll_timeout(&self) -> Option<Instant> {
         let of_calls = self.deadlines.earliest();
         [
@@ -448,6 +465,7 @@ impl TransactionUser for Gateway {
             self.phones.poll_timeout(),
             self.siprec.poll_timeout(),
             self.unconfirmed.poll_timeout(),
+            self.edge.poll_timeout(),
             self.own_trunk_monitor()
                 .and_then(|monitor| monitor.poll_timeout()),
         ]

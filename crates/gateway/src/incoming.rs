@@ -103,7 +103,9 @@ impl Gateway {
         }
         endpoint.respond(invite, &reply, now);
         call.final_status = 200;
-        self.unconfirmed.insert(invite, now);
+        if !self.edge.is_replaceable(slot) {
+            self.unconfirmed.insert(invite, now);
+        }
         if let Some(reliable) = call.reliable() {
             reliable.settle();
         }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, CallConfig, InboundCall, Liveness};
+use tandem_control_plane::calls::CallRecord;
 use tandem_dispatch::{Attempt, Decision, PinInput, Verdict, header_rules, merged_media};
 use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, TrunkId};
 use tandem_rtp_proto::Trust;
@@ -24,6 +25,11 @@ use crate::session::Session;
 use crate::take_over::has_replaces;
 use crate::{headers, record};
 
+/// The one refusal that strangers get.
+const UNIFORM_STATUS: u16 = 403;
+/// Proxies need a provisional response every minute (RFC 3261 §13.3.1.1).
+const LONGEST_RING_INTERVAL: Duration = Duration::from_secs(60);
+
 /// The final response to a refused INVITE.
 pub(crate) struct Refused {
     status: u16,
@@ -32,6 +38,9 @@ pub(crate) struct Refused {
 }
 
 impl Refused {
+    /// The status in the record of an INVITE that gets no response.
+    pub(crate) const NO_RESPONSE: u16 = 0;
+
     pub(crate) fn new(status: u16, reason: ReasonCode) -> Self {
         Self {
             status,
@@ -215,12 +224,12 @@ impl Gateway {
             Verdict::Enter(rule) => (rule, false),
             Verdict::AskPin(rule) => (rule, true),
             Verdict::Refuse(refusal) => {
-                if self.config.hide_unmatched {
-                    endpoint.abandon(intake.tx);
-                    let unanswered = Refused::new(0, refusal.reason());
-                    return self.remember_refused(&intake, Some(decision), &unanswered);
-                }
-                let refused = Refused::new(refusal.status(), refusal.reason());
+                let status = if self.config.hide_unmatched {
+                    Refused::NO_RESPONSE
+                } else {
+                    refusal.status()
+                };
+                let refused = Refused::new(status, refusal.reason());
                 return self.refuse(&intake, Some(decision), &refused, endpoint, now);
             }
             Verdict::Challenge => {
@@ -229,6 +238,9 @@ impl Gateway {
                 return self.refuse(&intake, Some(decision), &refused, endpoint, now);
             }
         };
+        if !self.check_share(&intake, decision, endpoint, now) {
+            return;
+        }
         match self.prepare(&intake, decision.trunk.as_ref(), rule) {
             Ok(prepared) => self.begin(intake, decision, rule, asks_pin, prepared, endpoint, now),
             Err(refused) => self.refuse(&intake, Some(decision), &refused, endpoint, now),
@@ -319,6 +331,7 @@ impl Gateway {
             session,
         } = prepared;
         let sip_call_id = intake.invite.call_id().unwrap_or_default();
+        let standing = self.standing(&intake, decision);
         let rules = header_rules(decision.trunk.as_deref(), rule);
         let facts = Facts {
             from_headers: headers::attributes(
@@ -337,7 +350,7 @@ impl Gateway {
         self.services.plane.calls().begin(entry);
         self.services.note_repair(&intake.id, intake.invite);
         instruments::call_began();
-        let config = self.call_config(decision.trunk.as_deref(), asks_pin);
+        let config = self.call_config(decision.trunk.as_deref(), asks_pin, intake.flow);
         let tag = intake.id.clone();
         let new_call = |slot| LiveCall {
             id: intake.id,
@@ -367,14 +380,14 @@ impl Gateway {
             spans: intake.spans,
         };
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
-        self.services.capture_begun(&self.calls[slot]);
+        self.begin_share(slot, standing, now);
         self.slot_by_tag.insert(tag, slot);
         self.shared.add_call();
         self.slot_by_invite.insert(intake.tx, slot);
         self.drive(slot, endpoint, now);
     }
 
-    fn call_config(&self, trunk: Option<&InboundTrunk>, asks_pin: bool) -> CallConfig {
+    fn call_config(&self, trunk: Option<&InboundTrunk>, asks_pin: bool, flow: Flow) -> CallConfig {
         let limits = trunk.map(|trunk| trunk.spec.limits).unwrap_or_default();
         let or = |own: Option<Duration>, default: Duration| {
             own.filter(|time| !time.is_zero()).unwrap_or(default)
@@ -382,7 +395,11 @@ impl Gateway {
         CallConfig {
             answer: self.config.answer,
             asks_pin,
-            ring_interval: self.config.ring_interval,
+            ring_interval: if self.may_amplify(flow) {
+                self.config.ring_interval
+            } else {
+                LONGEST_RING_INTERVAL
+            },
             ringing_timeout: or(limits.ringing_timeout, self.config.ringing_timeout),
             max_duration: or(limits.max_call_duration, self.config.max_duration)
                 .min(self.config.max_duration),
@@ -392,7 +409,7 @@ impl Gateway {
 
     /// Records and counts a refused INVITE, although it becomes no call.
     fn remember_refused(
-        &self,
+        &mut self,
         intake: &Intake<'_>,
         decision: Option<&Decision>,
         refused: &Refused,
@@ -400,7 +417,6 @@ impl Gateway {
         let (status, reason) = (refused.status, refused.reason);
         intake.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
-        tracing::info!(call = %intake.id, status, %reason, "a call was rejected");
         let sip_call_id = intake.invite.call_id().unwrap_or_default();
         let entry = record::record(
             &intake.id,
@@ -411,20 +427,43 @@ impl Gateway {
         );
         let notice = record::repair(&intake.id, intake.invite);
         let now = tandem_control_plane::now();
-        self.services.plane.calls().refuse(entry, now, |entry| {
+        let complete = |entry: &mut CallRecord| {
             notice.into_iter().for_each(|notice| entry.notice(notice));
             record::ended(entry, status, reason, None);
-        });
+        };
+        if self.is_flood(intake.flow.peer.ip(), intake.began) {
+            return self
+                .services
+                .plane
+                .calls()
+                .refuse_in_flood(entry, now, complete);
+        }
+        tracing::info!(call = %intake.id, status, %reason, "a call was rejected");
+        self.services.plane.calls().refuse(entry, now, complete);
     }
 
+    /// Sends and records a refusal. Only the record has a reason that a stranger must not learn.
     pub(crate) fn refuse(
-        &self,
+        &mut self,
         intake: &Intake<'_>,
         decision: Option<&Decision>,
         refused: &Refused,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        if refused.status == Refused::NO_RESPONSE {
+            endpoint.abandon(intake.tx);
+            return self.remember_refused(intake, decision, refused);
+        }
+        let trunk = decision.and_then(|decision| decision.trunk.as_deref());
+        if self.hides_reason(refused.reason, intake.flow.peer.ip(), trunk) {
+            endpoint.refuse_uniformly(intake.tx, UNIFORM_STATUS, now);
+            return self.remember_refused(
+                intake,
+                decision,
+                &Refused::new(UNIFORM_STATUS, refused.reason),
+            );
+        }
         self.remember_refused(intake, decision, refused);
         let reason = headers::reason(refused.status, refused.reason);
         let mut reply = Reply::new(refused.status)

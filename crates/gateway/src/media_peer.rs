@@ -179,7 +179,7 @@ pub(crate) fn is_admitted(call: &LiveCall) -> bool {
 }
 
 /// Whether a trunk admits a caller by password or address. A trunk that is open to every address does not count.
-fn admits(trunk: &InboundTrunk, source: IpAddr) -> bool {
+pub(crate) fn admits(trunk: &InboundTrunk, source: IpAddr) -> bool {
     let spec = &trunk.spec;
     spec.auth.password.is_some() || lists(&spec.allowed_addresses, source)
 }

@@ -1,6 +1,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use tandem_limits::{Lockout, LockoutPolicy};
 use tandem_sip_proto::digest::NonceKeeper;
 
 use crate::auth::Principal;
@@ -9,6 +10,7 @@ use crate::trunk_monitor::TrunkMonitor;
 /// State of all SIP threads of a gateway.
 pub(crate) struct Shared {
     calls: AtomicUsize,
+    lockout: Mutex<Lockout>,
     /// Shared, or credentials could be replayed once on each thread.
     nonces: Mutex<NonceKeeper>,
     /// Has a key of this process only. A digest does not cover Contact, so a REGISTER that could be replayed at another
@@ -19,9 +21,14 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    pub(crate) fn new(nonces: NonceKeeper, trunk_monitor: TrunkMonitor) -> Self {
+    pub(crate) fn new(
+        nonces: NonceKeeper,
+        trunk_monitor: TrunkMonitor,
+        lockout: LockoutPolicy,
+    ) -> Self {
         Self {
             calls: AtomicUsize::new(0),
+            lockout: Mutex::new(Lockout::new(lockout)),
             nonces: Mutex::new(nonces),
             account_nonces: Mutex::new(NonceKeeper::new(rand::random())),
             trunk_monitor: Mutex::new(trunk_monitor),
@@ -30,6 +37,10 @@ impl Shared {
 
     pub(crate) fn calls(&self) -> usize {
         self.calls.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn lockout(&self) -> MutexGuard<'_, Lockout> {
+        self.lockout.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn add_call(&self) {

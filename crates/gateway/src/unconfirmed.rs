@@ -6,9 +6,9 @@ use tandem_sip_proto::ServerTx;
 /// The most calls of one thread that wait the whole 32 s for their ACK.
 const MAX_WAITING: usize = 256;
 /// Every call may wait this long: enough for the ACK of the first retransmission of its 200.
-const SHORTEST_WAIT: Duration = Duration::from_millis(800);
+pub(crate) const SHORTEST_WAIT: Duration = Duration::from_millis(800);
 
-/// Answered calls without an ACK. After a burst whose callers have given up, they would keep all ports for 32 s.
+/// Answered calls of known peers without an ACK. After a burst whose callers have given up, they would keep all ports for 32 s.
 #[derive(Default)]
 pub(crate) struct Unconfirmed {
     /// The earliest end of each wait. Older INVITEs have lower numbers.

@@ -94,6 +94,8 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         instruments::sip_messages("malformed", sip.counters.malformed);
         instruments::sip_messages("overloaded", sip.counters.overloaded);
         instruments::sip_messages("unconfirmed", sip.counters.unconfirmed);
+        instruments::sip_messages("limited", sip.limited_datagrams);
+        instruments::sip_messages("connection-limited", sip.limited_connections);
     }
 }
 

@@ -356,6 +356,7 @@ fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         digit_timeout: sip.digit_timeout,
         max_calls: config.limits.calls,
         hide_unmatched: sip.hide_unmatched,
+        edge: (&sip.strangers).into(),
         retry_after_s: u32::try_from(sip.retry_after.as_secs()).unwrap_or(u32::MAX),
         redirects: RedirectPolicy {
             most: sip.outbound.redirects,
@@ -411,6 +412,7 @@ fn sip_config(
         capture: Some(capture.clone()),
         receive_buffer: limits.receive_buffer_bytes,
         max_queue_delay: limits.queue_delay,
+        requests_per_stranger: sip.strangers.per_source.requests_per_second,
         max_connections: limits.connections,
         max_connections_per_source: limits.connections_per_source,
         message_timeout: limits.message_timeout,

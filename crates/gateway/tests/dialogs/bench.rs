@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tandem_control_plane::calls::{CallFilter, CallRecord};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_gateway::{
-    AnswerPolicy, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
+    AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
 use tandem_model::{
     Attributes, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin, RoomName,
@@ -148,6 +148,10 @@ impl Bench {
         };
         let config = GatewayConfig {
             answer,
+            edge: EdgeConfig {
+                has_detailed_refusals: true,
+                ..EdgeConfig::default()
+            },
             ..GatewayConfig::default()
         };
         let listener = Listener {

@@ -14,6 +14,7 @@ mod recordings;
 mod registrar;
 pub mod sections;
 mod siprec;
+mod strangers;
 pub mod values;
 mod webhooks;
 mod webrtc;
@@ -100,6 +101,7 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     }
     config.sip.listeners = listeners(args);
     config.sip.answer = args.answer;
+    config.sip.strangers = strangers::Strangers::for_development(&args.bind);
     config.sip.threads =
         std::num::NonZero::new(args.sip_threads.into()).unwrap_or(config.sip.threads);
     // A first call needs only a rule; calls from other machines still need a trunk.

@@ -24,6 +24,7 @@ use super::sections::{
     Telemetry, Tls, Transport,
 };
 use super::siprec::siprec;
+use super::strangers::strangers;
 use super::values::{FROM_LOOPBACK, PortRange, Secret};
 use super::webhooks::webhooks;
 use super::webrtc::webrtc;
@@ -192,6 +193,7 @@ fn sip(mut section: Section<'_>) -> Sip {
     section.set("advertised_ip", &mut sip.advertised_ip, advertised_ip);
     section.set("advertised_host", &mut sip.advertised_host, advertised_host);
     section.set("name_servers", &mut sip.name_servers, addresses);
+    sip.strangers = strangers(&mut section);
     section.set("websocket_origins", &mut sip.websocket_origins, origins);
     sip.limits = sip_limits(section.section("limits"));
     sip.tls = section.optional("tls").map(sip_tls);

@@ -15,6 +15,7 @@ use super::outbound::Outbound;
 use super::recordings::Recordings;
 use super::registrar::Registrar;
 use super::siprec::Siprec;
+use super::strangers::Strangers;
 use super::values::{
     Answer, Country, LogFormat, PortRange, Role, Secret, serialize_calls_without_trunk,
     serialize_duration,
@@ -224,6 +225,8 @@ pub struct Sip {
     pub websocket_origins: Vec<String>,
     /// Limits on messages, transactions and connections.
     pub limits: SipLimits,
+    #[serde(flatten)]
+    pub strangers: Strangers,
     /// SIP over TLS, inbound and outbound; disabled without this section.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<SipTls>,
@@ -255,6 +258,7 @@ impl Default for Sip {
             name_servers: Vec::new(),
             websocket_origins: Vec::new(),
             limits: SipLimits::default(),
+            strangers: Strangers::default(),
             tls: None,
             outbound: Outbound::default(),
             registrar: Registrar::default(),
@@ -358,9 +362,9 @@ pub struct SipLimits {
     pub body_bytes: usize,
     /// Maximum concurrent transactions of each signalling thread; further requests get 503.
     pub transactions: usize,
-    /// Maximum concurrent TCP connections; further ones are closed at once.
+    /// Maximum concurrent TCP connections; beyond that, the stranger with the most loses one.
     pub connections: usize,
-    /// Maximum concurrent TCP connections per source.
+    /// Maximum concurrent TCP connections of a stranger.
     pub connections_per_source: usize,
     /// How long a message may take on TCP from its first byte to its last.
     #[serde(serialize_with = "serialize_duration")]

@@ -34,6 +34,7 @@ mod silence;
 mod sip_threads;
 mod siprec;
 mod spans;
+mod strangers;
 mod support;
 mod torture;
 mod trace;

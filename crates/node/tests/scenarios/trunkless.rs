@@ -40,7 +40,7 @@ fn stranger_refused_by_default() {
     let node = serve(folder.path(), "51600-51619", "");
     let stranger = Caller::at("127.0.0.9");
     for to in OF_NO_TRUNK {
-        assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 404);
+        assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 403);
         let explained = explain(&node, to, "127.0.0.9");
         assert_eq!(explained["verdict"], "no-trunk", "{explained}");
         assert_eq!(explained["considered"][1]["outcome"], "trunk-required");

@@ -1,0 +1,396 @@
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use ahash::{HashMap, RandomState};
+use slotmap::SecondaryMap;
+use tandem_limits::{Rate, RecentMap, Shares, Source, TokenBucket};
+
+use super::EdgeConfig;
+use crate::live::Slot;
+use crate::unconfirmed::SHORTEST_WAIT;
+
+/// Shares of the node's capacity are never smaller than this, so that one peer can fill a small node.
+const MIN_SHARE: usize = 32;
+/// All strangers together may have this many more unconfirmed calls than one.
+const RESERVED_FOR_OTHERS: usize = 256;
+/// A ringing call of a stranger may be replaced after this time.
+const SHORTEST_RING: Duration = Duration::from_secs(10);
+/// Calls of one stranger that end unconfirmed. Without this limit, CANCEL would free its share at once.
+const WASTED_BY_SOURCE: Rate = Rate::per_second(50, 1200);
+/// The same for all strangers together.
+const WASTED_BY_ALL: Rate = Rate::per_second(100, 3000);
+/// Calls that are admitted beyond a share, so that forged INVITEs have no effect once they stop.
+const EXCEPTIONS: Rate = Rate::per_second(10, 20);
+/// The same for INVITEs that were retransmitted or came over a connection.
+const PERSISTENT_EXCEPTIONS: Rate = Rate::per_second(100, 100);
+/// The most ignored INVITEs that are remembered: at least 0.5 s of 100,000 a second.
+const MAX_IGNORED: usize = 100_000;
+/// The most sources whose unconfirmed calls are remembered after their end.
+const MAX_SOURCES: usize = 4096;
+
+/// How far a caller is trusted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Standing {
+    Stranger,
+    Verified,
+    /// With a password or a listed address.
+    Admitted,
+}
+
+/// A call that asks for a share.
+#[derive(Clone, Copy)]
+pub(super) struct NewCall<'a> {
+    pub(super) source: Source,
+    pub(super) standing: Standing,
+    pub(super) sip_call_id: &'a [u8],
+    pub(super) has_connection: bool,
+}
+
+/// Numbers of calls, inbound and outbound.
+#[derive(Clone, Copy)]
+pub(super) struct Load {
+    pub(super) of_thread: usize,
+    pub(super) of_node: usize,
+    pub(super) capacity: usize,
+}
+
+impl Load {
+    /// Estimates a count of the node from that of this thread. Calls are spread by a hash, and this needs no lock.
+    fn scale(self, count: usize) -> usize {
+        count * self.of_node / self.of_thread.max(1)
+    }
+
+    /// The share with which the unconfirmed calls of its owner leave one free call for each `ratio` of them.
+    fn share(self, ratio: usize) -> usize {
+        let free = self.capacity.saturating_sub(self.of_node);
+        (ratio * free).max(self.capacity / 4).max(MIN_SHARE)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Admission {
+    Admit,
+    /// Admit the call, and end this unconfirmed one.
+    Replace(Slot),
+    Refuse,
+    /// Send no response. A real caller retransmits, and is then preferred.
+    Ignore,
+}
+
+/// The inbound calls of a thread by their source. A call is unconfirmed from its INVITE to its ACK.
+pub(super) struct CallShares {
+    max_unconfirmed: usize,
+    max_calls: Option<usize>,
+    calls: SecondaryMap<Slot, Share>,
+    counts: HashMap<Source, Counts>,
+    /// The unconfirmed calls of strangers.
+    strangers: Shares<(Instant, Slot)>,
+    strangers_by_age: BTreeSet<(Instant, Slot)>,
+    wasted_by_source: RecentMap<Source, TokenBucket>,
+    wasted_by_all: TokenBucket,
+    exceptions_of_sources: TokenBucket,
+    exceptions_of_all: TokenBucket,
+    persistent_exceptions: TokenBucket,
+    hasher: RandomState,
+    ignored: RecentMap<u64, ()>,
+}
+
+struct Share {
+    source: Source,
+    /// `None` after the ACK.
+    unconfirmed_since: Option<Instant>,
+    is_flood: bool,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Counts {
+    calls: usize,
+    unconfirmed: usize,
+}
+
+impl CallShares {
+    pub(super) fn new(config: &EdgeConfig) -> Self {
+        Self {
+            max_unconfirmed: config.unconfirmed_calls_per_source,
+            max_calls: config.calls_per_source,
+            calls: SecondaryMap::new(),
+            counts: HashMap::default(),
+            strangers: Shares::default(),
+            strangers_by_age: BTreeSet::new(),
+            wasted_by_source: RecentMap::new(MAX_SOURCES),
+            wasted_by_all: TokenBucket::default(),
+            exceptions_of_sources: TokenBucket::default(),
+            exceptions_of_all: TokenBucket::default(),
+            persistent_exceptions: TokenBucket::default(),
+            hasher: RandomState::new(),
+            ignored: RecentMap::new(MAX_IGNORED),
+        }
+    }
+
+    pub(super) fn decide(
+        &mut self,
+        call: NewCall<'_>,
+        load: Load,
+        is_answered: impl Fn(Slot) -> bool,
+        now: Instant,
+    ) -> Admission {
+        let counts = self.counts.get(&call.source).copied().unwrap_or_default();
+        let max_calls = self
+            .max_calls
+            .unwrap_or((load.capacity * 9 / 10).max(2 * MIN_SHARE));
+        if call.standing != Standing::Admitted && load.scale(counts.calls) >= max_calls {
+            return Admission::Refuse;
+        }
+        if call.standing == Standing::Stranger {
+            let is_overdue = |(since, slot): &(Instant, Slot)| {
+                now - *since
+                    >= if is_answered(*slot) {
+                        SHORTEST_WAIT
+                    } else {
+                        SHORTEST_RING
+                    }
+            };
+            return self.decide_stranger(call, load, is_overdue, now);
+        }
+        match load.scale(counts.unconfirmed) < load.share(2) {
+            true => Admission::Admit,
+            false => Admission::Refuse,
+        }
+    }
+
+    fn decide_stranger(
+        &mut self,
+        call: NewCall<'_>,
+        load: Load,
+        is_overdue: impl Fn(&(Instant, Slot)) -> bool,
+        now: Instant,
+    ) -> Admission {
+        let wasted = self.wasted_by_source.get(&call.source);
+        if wasted.is_some_and(|wasted| !wasted.wait(WASTED_BY_SOURCE, now).is_zero()) {
+            return Admission::Refuse;
+        }
+        if load.scale(self.strangers.count(call.source)) >= load.share(1).min(self.max_unconfirmed)
+        {
+            let oldest = self.strangers.oldest_of(call.source).filter(is_overdue);
+            let oldest = oldest.filter(|_| self.exceptions_of_sources.take(EXCEPTIONS, now));
+            return oldest.map_or(Admission::Refuse, |(_, slot)| Admission::Replace(slot));
+        }
+        let max_of_all = load
+            .share(2)
+            .min(self.max_unconfirmed + RESERVED_FOR_OTHERS);
+        let has_room = load.scale(self.strangers_by_age.len()) < max_of_all;
+        if has_room && self.wasted_by_all.wait(WASTED_BY_ALL, now).is_zero() {
+            return Admission::Admit;
+        }
+        let of_largest = self.strangers.largest().map(|(_, oldest)| oldest);
+        let overdue = of_largest
+            .into_iter()
+            .chain(self.strangers_by_age.first().copied())
+            .find(is_overdue);
+        let exception = match has_room {
+            true => Some(Admission::Admit),
+            false => overdue.map(|(_, slot)| Admission::Replace(slot)),
+        };
+        let key = self.hasher.hash_one((call.source, call.sip_call_id));
+        let is_persistent = call.has_connection || self.ignored.get(&key).is_some();
+        self.ignored.entry(key);
+        let exception = exception.filter(|_| match is_persistent {
+            true => self.persistent_exceptions.take(PERSISTENT_EXCEPTIONS, now),
+            false => self.exceptions_of_all.take(EXCEPTIONS, now),
+        });
+        exception.unwrap_or(if call.has_connection {
+            Admission::Refuse
+        } else {
+            Admission::Ignore
+        })
+    }
+
+    pub(super) fn insert(
+        &mut self,
+        slot: Slot,
+        source: Source,
+        standing: Standing,
+        is_flood: bool,
+        now: Instant,
+    ) {
+        self.calls.insert(
+            slot,
+            Share {
+                source,
+                unconfirmed_since: Some(now),
+                is_flood,
+            },
+        );
+        let counts = self.counts.entry(source).or_default();
+        counts.calls += 1;
+        counts.unconfirmed += 1;
+        if standing == Standing::Stranger {
+            self.strangers.insert(source, (now, slot));
+            self.strangers_by_age.insert((now, slot));
+        }
+    }
+
+    /// Whether this is an unconfirmed call of a stranger.
+    pub(super) fn is_replaceable(&self, slot: Slot) -> bool {
+        let since = self
+            .calls
+            .get(slot)
+            .and_then(|share| share.unconfirmed_since);
+        since.is_some_and(|since| self.strangers_by_age.contains(&(since, slot)))
+    }
+
+    /// Returns whether the call had been taken for part of a flood.
+    pub(super) fn confirm(&mut self, slot: Slot) -> bool {
+        self.end_wait(slot);
+        self.calls
+            .get_mut(slot)
+            .is_some_and(|share| std::mem::take(&mut share.is_flood))
+    }
+
+    /// Stops counting a call as unconfirmed. Returns its source if that is a stranger.
+    pub(super) fn end_wait(&mut self, slot: Slot) -> Option<Source> {
+        let share = self.calls.get_mut(slot)?;
+        let item = (share.unconfirmed_since.take()?, slot);
+        self.counts.get_mut(&share.source)?.unconfirmed -= 1;
+        self.strangers_by_age.remove(&item);
+        self.strangers
+            .remove(share.source, item)
+            .then_some(share.source)
+    }
+
+    /// Returns whether the call was part of a flood.
+    pub(super) fn remove(&mut self, slot: Slot, now: Instant) -> bool {
+        if let Some(stranger) = self.end_wait(slot) {
+            self.wasted_by_source
+                .entry(stranger)
+                .take_on_credit(WASTED_BY_SOURCE, now);
+            self.wasted_by_all.take_on_credit(WASTED_BY_ALL, now);
+        }
+        let Some(share) = self.calls.remove(slot) else {
+            return false;
+        };
+        match self.counts.get_mut(&share.source) {
+            Some(counts) if counts.calls > 1 => counts.calls -= 1,
+            Some(_) | None => drop(self.counts.remove(&share.source)),
+        }
+        share.is_flood
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{IpAddr, Ipv4Addr};
+
+    use slotmap::SlotMap;
+
+    use super::Standing::{Admitted, Stranger, Verified};
+    use super::*;
+
+    /// A node for 300 calls, which it answers at once.
+    struct Node {
+        shares: CallShares,
+        calls: SlotMap<Slot, ()>,
+        now: Instant,
+    }
+
+    impl Node {
+        fn new() -> Self {
+            Self {
+                shares: CallShares::new(&EdgeConfig::default()),
+                calls: SlotMap::with_key(),
+                now: Instant::now(),
+            }
+        }
+
+        fn call(&mut self, host: u32, standing: Standing) -> Option<Slot> {
+            let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
+            let call = NewCall {
+                source,
+                standing,
+                sip_call_id: b"1",
+                has_connection: false,
+            };
+            let load = Load {
+                of_thread: self.calls.len(),
+                of_node: self.calls.len(),
+                capacity: 300,
+            };
+            match self.shares.decide(call, load, |_| true, self.now) {
+                Admission::Admit => {}
+                Admission::Replace(slot) => self.end(slot),
+                Admission::Refuse | Admission::Ignore => return None,
+            }
+            let slot = self.calls.insert(());
+            self.shares.insert(slot, source, standing, false, self.now);
+            Some(slot)
+        }
+
+        fn end(&mut self, slot: Slot) {
+            self.shares.remove(slot, self.now);
+            self.calls.remove(slot);
+        }
+    }
+
+    #[test]
+    fn unconfirmed_calls_of_one_source_leave_room() {
+        for (standing, share) in [(Stranger, 150), (Verified, 200), (Admitted, 200)] {
+            let mut node = Node::new();
+            assert_eq!(
+                (0..300).filter_map(|_| node.call(1, standing)).count(),
+                share
+            );
+            assert!(node.call(2, Stranger).is_some());
+        }
+    }
+
+    #[test]
+    fn only_an_admitted_source_may_fill_the_node() {
+        for (standing, share) in [(Verified, 270), (Admitted, 300)] {
+            let mut node = Node::new();
+            let confirmed = |_| node.call(1, standing).map(|slot| node.shares.confirm(slot));
+            assert_eq!((0..300).filter_map(confirmed).count(), share);
+        }
+    }
+
+    #[test]
+    fn retransmitted_invite_passes_a_flood_of_forged_sources() {
+        let mut node = Node::new();
+        assert_eq!(
+            (10..5000)
+                .filter_map(|host| node.call(host, Stranger))
+                .count(),
+            200
+        );
+        node.now += SHORTEST_WAIT;
+        assert_eq!(
+            (5000..9000)
+                .filter_map(|host| node.call(host, Stranger))
+                .count(),
+            20
+        );
+        assert!(node.call(1, Stranger).is_none());
+        assert!(node.call(1, Stranger).is_some());
+        assert_eq!(node.calls.len(), 200);
+    }
+
+    #[test]
+    fn forged_invites_do_not_keep_the_share_of_an_address() {
+        let mut node = Node::new();
+        while node.call(1, Stranger).is_some() {}
+        node.now += SHORTEST_WAIT;
+        assert!(node.call(1, Stranger).is_some());
+    }
+
+    #[test]
+    fn cancelled_calls_use_up_the_share() {
+        let mut node = Node::new();
+        assert_eq!(
+            (0..2000)
+                .filter_map(|_| node.call(1, Stranger).map(|slot| node.end(slot)))
+                .count(),
+            1200
+        );
+        assert!(node.shares.counts.is_empty());
+        assert!(node.call(2, Stranger).is_some());
+    }
+}

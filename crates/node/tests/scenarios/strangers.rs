@@ -1,0 +1,291 @@
+//! Strangers at the SIP ports of a node with default settings. `loadtest/flood-run` measures real floods.
+
+use std::cell::Cell;
+use std::io::{ErrorKind, Read as _, Write as _};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream, UdpSocket};
+
+use serde_json::{Value, json};
+use tandem_sip_proto::digest::{DigestClient, Login};
+use tandem_sip_proto::{HeaderName, Limits, Message, Method};
+use tempfile::TempDir;
+
+use crate::hostile::SDP;
+use crate::reason;
+use crate::receiver::Receiver;
+use crate::sip_threads::await_metric;
+use crate::support::{Node, TIMEOUT, until, write_node_config};
+
+const OPEN: &str = "100";
+/// Only for the host [`CARRIER`].
+const LISTED: &str = "200";
+const PROTECTED: &str = "300";
+const UNASSIGNED: &str = "400";
+const CARRIER: u8 = 77;
+
+/// Starts a node with further lines of `[sip]` and further sections.
+fn start(rtp: &str, sip: &str, sections: &str) -> (TempDir, Node) {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::serve(&write_node_config(
+        data.path(),
+        rtp,
+        &format!("threads = 1\n{sip}"),
+        sections,
+    ));
+    let trunks = [
+        json!({"numbers": [OPEN]}),
+        json!({"numbers": [LISTED], "allowed_addresses": [format!("127.0.0.{CARRIER}")]}),
+        json!({"numbers": [PROTECTED], "auth_username": "anna", "auth_password": "right"}),
+    ];
+    let ids = trunks.map(|trunk| {
+        node.sip_api("CreateSIPInboundTrunk", &json!({"trunk": trunk}))["sip_trunk_id"].clone()
+    });
+    let rule = json!({"trunk_ids": ids, "rule": {"dispatchRuleIndividual": {"roomPrefix": "r"}}});
+    node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    (data, node)
+}
+
+/// A host whose From always claims the carrier's address.
+struct Peer {
+    socket: UdpSocket,
+    address: SocketAddr,
+    calls: Cell<u32>,
+}
+
+impl Peer {
+    fn new(node: &Node, host: u8) -> Self {
+        let socket = UdpSocket::bind((Ipv4Addr::new(127, 0, 0, host), 0)).expect("a socket");
+        socket.connect(node.sip).expect("a route");
+        socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+        Self {
+            address: socket.local_addr().expect("bound"),
+            socket,
+            calls: Cell::new(1000),
+        }
+    }
+
+    fn call_id(&self) -> String {
+        format!("{}@{}", self.calls.get(), self.address)
+    }
+
+    /// A request of a new call; an ACK belongs to the last one.
+    fn request(&self, method: &str, to: &str, lines: &str) -> String {
+        self.calls
+            .update(|calls| calls + u32::from(method != "ACK"));
+        let (own, number, call_id) = (self.address, self.calls.get(), self.call_id());
+        let (kind, body) = if method == "INVITE" {
+            ("c: application/sdp\r\n", SDP)
+        } else {
+            ("", "")
+        };
+        format!(
+            "{method} sip:node SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{number};rport\r\n\
+             From: <sip:eve@127.0.0.{CARRIER}>;tag=f\r\nTo: {to}\r\nCall-ID: {call_id}\r\nCSeq: 1 {method}\r\n\
+             Max-Forwards: 70\r\nContact: <sip:{own}>\r\n{lines}{kind}Content-Length: {}\r\n\r\n{body}",
+            body.len()
+        )
+    }
+
+    fn send(&self, request: &str) {
+        self.socket.send(request.as_bytes()).expect("sent");
+    }
+
+    /// Returns the final response.
+    fn ask(&self, request: &str) -> Message {
+        self.send(request);
+        loop {
+            let mut space = vec![0; 8192];
+            let count = self.socket.recv(&mut space).expect("a response");
+            space.truncate(count);
+            let message = Message::parse(space.into(), &Limits::default()).expect("SIP");
+            if message.status() >= 200 && message.call_id() == Ok(self.call_id().as_bytes()) {
+                return message;
+            }
+        }
+    }
+
+    fn invite(&self, number: &str, lines: &str) -> Message {
+        self.ask(&self.request("INVITE", &format!("<sip:{number}@node>"), lines))
+    }
+
+    /// Places a call and confirms it.
+    fn call(&self, number: &str) -> u16 {
+        let response = self.invite(number, "");
+        let to = String::from_utf8_lossy(response.header(HeaderName::To).expect("To"));
+        self.send(&self.request("ACK", &to, ""));
+        response.status()
+    }
+
+    /// The header line that answers a new challenge.
+    fn credentials(&self, password: &str) -> String {
+        let mut digest = DigestClient::new(Login {
+            username: "anna".to_owned(),
+            password: password.into(),
+        });
+        digest
+            .take_challenge(&self.invite(PROTECTED, ""), 7)
+            .expect("a challenge");
+        let (name, value) = &digest.fields(Method::Invite, b"sip:node")[0];
+        format!("{name}: {}\r\n", String::from_utf8_lossy(value))
+    }
+
+    fn log_in(&self, password: &str) -> u16 {
+        self.invite(PROTECTED, &self.credentials(password)).status()
+    }
+
+    /// The record of the last call.
+    fn record(&self, node: &Node) -> Value {
+        let (_, list) = node.post(
+            "/twirp/tandem.admin.v1.Admin/ListCalls",
+            &json!({"limit": 1000}),
+        );
+        let mut calls = list["calls"].as_array().expect("a list").iter();
+        calls
+            .find(|call| call["sip_call_id"] == self.call_id())
+            .expect("a record")
+            .clone()
+    }
+}
+
+#[test]
+fn strangers_get_one_uniform_refusal() {
+    let (_data, node) = start("9400-9409", "trusted_networks = [\"127.0.0.8\"]\n", "");
+    let stranger = Peer::new(&node, 9);
+    let wrong = stranger.credentials("wrong");
+    let attempts = [
+        (UNASSIGNED, "", "no-trunk"),
+        (LISTED, "", "source-not-allowed"),
+        (PROTECTED, &*wrong, "auth-failed"),
+    ];
+    let sizes = attempts.map(|(number, lines, recorded)| {
+        let refusal = stranger.invite(number, lines);
+        assert_eq!((refusal.status(), &*reason(&refusal)), (403, ""));
+        assert_eq!(stranger.record(&node)["reason"], recorded);
+        refusal.bytes().len()
+    });
+    assert_eq!(sizes, [sizes[0]; 3]);
+    // Without a transaction, nothing is retransmitted.
+    await_metric(&node, "tandem_sip_messages_total{kind=\"request\"} 4");
+    let (_, page) = node.get_as("", "/metrics");
+    assert!(
+        page.as_str()
+            .expect("text")
+            .contains("tandem_sip_transactions{side=\"server\"} 0")
+    );
+    for host in [8, CARRIER] {
+        assert!(reason(&Peer::new(&node, host).invite(UNASSIGNED, "")).contains("no-trunk"));
+    }
+}
+
+#[test]
+fn no_method_serves_or_amplifies_a_stranger() {
+    let (_data, node) = start("9410-9419", "", "");
+    let stranger = Peer::new(&node, 9);
+    let wrong = stranger.credentials("wrong");
+    for method in "INVITE OPTIONS BYE CANCEL UPDATE INFO PRACK REFER NOTIFY MESSAGE PUBLISH SUBSCRIBE REGISTER OTHER".split(' ') {
+        let vias = format!(";rport{}", ",a".repeat(200));
+        for (lines, via_end) in [("", ";rport"), (&*wrong, ";rport"), ("", &*vias)] {
+            let request = stranger.request(method, "<sip:400@node>", lines).replace(";rport", via_end);
+            let response = stranger.ask(&request);
+            assert_eq!(response.status() < 400, method == "OPTIONS", "{method}");
+            let percent = 100 * response.bytes().len() / request.len();
+            let limit = if response.status() == 401 { 200 } else { 150 }; assert!(percent < limit, "{method}: {percent} %");
+        }
+    }
+}
+
+#[test]
+fn guessing_locks_out_only_the_guesser() {
+    let receiver = Receiver::start();
+    let sections = format!(
+        "[sip.per_source]\nauth_failures = 4\n[webhooks]\nurls = [\"{}\"]\n",
+        receiver.url()
+    );
+    let (_data, node) = start("9420-9429", "", &sections);
+    let [guesser, honest] = [9, 10].map(|host| Peer::new(&node, host));
+    for _ in 0..6 {
+        // A forger has only nonces for its own address.
+        assert_eq!(
+            honest
+                .invite(PROTECTED, &guesser.credentials("wrong"))
+                .status(),
+            407
+        );
+        assert_eq!(guesser.log_in("wrong"), 403);
+    }
+    assert_eq!(guesser.log_in("right"), 403);
+    assert_eq!(
+        ["a", "b", "c", "right"].map(|password| honest.log_in(password)),
+        [403, 403, 403, 200]
+    );
+    let event = until("the event", || {
+        Some(receiver.next()).filter(|event| event["event"] == "source_locked_out")
+    });
+    assert_eq!(
+        event["lockout"],
+        json!({"source": "127.0.0.9", "interface": "sip", "user": "anna", "seconds": 300})
+    );
+    await_metric(&node, "tandem_lockouts_total{interface=\"sip\"} 1");
+}
+
+#[test]
+fn stranger_without_acks_leaves_calls_for_others() {
+    let (_data, node) = start("9440-9539", "", "");
+    let greedy = Peer::new(&node, 9);
+    let refusal = until("the share is used up", || {
+        Some(greedy.invite(OPEN, "")).filter(|response| response.status() == 503)
+    });
+    assert!(reason(&refusal).contains("source-limit"));
+    assert_eq!(Peer::new(&node, 10).call(OPEN), 200);
+}
+
+#[test]
+fn only_strangers_have_a_request_rate() {
+    let (_data, node) = start(
+        "9430-9439",
+        "",
+        "[sip.per_source]\nrequests_per_second = 2\n",
+    );
+    let [stranger, caller, carrier] = [9, 10, CARRIER].map(|host| Peer::new(&node, host));
+    assert_eq!(caller.call(OPEN), 200);
+    let options = |peer: &Peer| peer.request("OPTIONS", "<sip:node>", "");
+    for _ in 0..200 {
+        stranger.send(&options(&stranger));
+        for known in [&caller, &carrier] {
+            assert_eq!(known.ask(&options(known)).status(), 200);
+        }
+    }
+    until("datagrams are dropped", || {
+        let (_, page) = node.get_as("", "/metrics");
+        let (_, count) = page.as_str()?.split_once("{kind=\"limited\"} ")?;
+        (!count.starts_with('0')).then_some(())
+    });
+}
+
+#[test]
+fn flood_leaves_the_records_of_known_peers() {
+    let (_data, node) = start("9540-9549", "", "[limits]\nrefused_calls = 400\n");
+    let [stranger, carrier] = [9, CARRIER].map(|host| Peer::new(&node, host));
+    let flood = |count| (0..count).for_each(|_| drop(stranger.invite(UNASSIGNED, "")));
+    flood(600);
+    carrier.call(UNASSIGNED);
+    flood(410);
+    for peer in [stranger, carrier] {
+        assert_eq!(peer.record(&node)["reason"], "no-trunk");
+    }
+}
+
+#[test]
+fn silent_and_flooding_connections_are_closed() {
+    let (_data, node) = start("9550-9559", "", "[sip.limits]\nmessage_timeout = \"1s\"\n");
+    for keep_alives in [0, 2000] {
+        let mut stream = TcpStream::connect(node.listener("TCP", true)).expect("connected");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+        // The node may already have closed the connection.
+        let _ = stream.write_all(&b"\r\n\r\n".repeat(keep_alives));
+        let error = stream
+            .read_to_end(&mut Vec::new())
+            .err()
+            .map(|error| error.kind());
+        assert_ne!(error, Some(ErrorKind::WouldBlock));
+    }
+}
