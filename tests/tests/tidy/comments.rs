@@ -28,7 +28,7 @@ fn first_word(line: &str) -> Option<&str> {
     text.split(|letter: char| !letter.is_alphanumeric()).next()
 }
 
-fn files(folder: &Path) -> Vec<PathBuf> {
+pub(super) fn files(folder: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     let mut open = vec![folder.to_owned()];
     while let Some(directory) = open.pop() {

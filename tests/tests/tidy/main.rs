@@ -2,6 +2,7 @@
 
 mod comments;
 mod observability;
+mod security;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
