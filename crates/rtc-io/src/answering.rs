@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::Instant;
 
 use rtc::peer_connection::RTCPeerConnection;
-use rtc::peer_connection::sdp::RTCSessionDescription;
+use rtc::peer_connection::sdp::RTCSdpType;
 use rtc::rtp_transceiver::rtp_sender::{RTCRtpCodecParameters, RtpCodecKind};
 use rtc::rtp_transceiver::{RTCRtpSenderId, RTCRtpTransceiverDirection};
 use rtc::shared::error::Error;
@@ -24,8 +24,10 @@ impl Peer {
         offer: &Description,
         now: Instant,
     ) -> Result<Answer, Error> {
+        let remote = offer.to_library(RTCSdpType::Offer);
+        self.connection.set_remote_description(now, remote)?;
         let offer = offer.as_str();
-        let sdp = self.answer_sections(sections(offer), offer, now)?;
+        let sdp = self.answer_sections(sections(offer), now)?;
         self.ice.local = Credentials::of(&sdp);
         self.ice.remote = Credentials::of(offer);
         self.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
@@ -44,14 +46,7 @@ impl Peer {
         })
     }
 
-    fn answer_sections(
-        &mut self,
-        sections: Vec<Section>,
-        sdp: &str,
-        now: Instant,
-    ) -> Result<String, Error> {
-        let offer = RTCSessionDescription::offer(sdp.to_owned())?;
-        self.connection.set_remote_description(now, offer)?;
+    fn answer_sections(&mut self, sections: Vec<Section>, now: Instant) -> Result<String, Error> {
         // Sections whose track has ended rest until the next offer, so that clients notice the end.
         let (mut resting, ending) = (HashSet::new(), self.ending_tracks());
         for ended in self.subscriptions.extract_if(.., |one| one.is_ended) {
@@ -85,11 +80,11 @@ impl Peer {
         }
         self.rest_unused_sections();
         let answer = self.connection.create_answer(None)?;
+        let sdp = answer.sdp.clone();
         self.connection.set_local_description(now, answer)?;
         self.sections = Some(sections);
         self.learn_payload_types();
-        let answer = self.connection.local_description();
-        Ok(answer.map(|answer| answer.sdp).unwrap_or_default())
+        Ok(sdp)
     }
 
     /// Makes sections without a track inactive. Otherwise they would announce one without a name.

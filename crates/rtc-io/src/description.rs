@@ -3,6 +3,8 @@
 //! Four fifths of a browser's offer list codecs that are never chosen. The library would parse, copy and keep them on
 //! the thread that forwards everybody's media.
 
+use rtc::peer_connection::sdp::{RTCSdpType, RTCSessionDescription};
+
 use crate::connection::HEADER_EXTENSIONS;
 
 /// The longest description in octets. A browser needs 1 kB for each audio track and 5 kB for each video.
@@ -69,6 +71,14 @@ impl Description {
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
+    }
+
+    /// Avoids the library's constructors: they parse the text, and the connection parses it again.
+    pub(crate) fn to_library(&self, sdp_type: RTCSdpType) -> RTCSessionDescription {
+        let mut description = RTCSessionDescription::default();
+        description.sdp_type = sdp_type;
+        description.sdp.clone_from(&self.0);
+        description
     }
 }
 

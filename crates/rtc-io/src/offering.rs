@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use rtc::peer_connection::configuration::RTCOfferOptions;
-use rtc::peer_connection::sdp::RTCSessionDescription;
+use rtc::peer_connection::sdp::{RTCSdpType, RTCSessionDescription};
 use rtc::rtp_transceiver::RTCRtpTransceiverDirection;
 use rtc::shared::error::Error;
 
@@ -114,7 +114,7 @@ impl Peer {
         // Older clients do not number their answers.
         if offers.is_pending && (id == 0 || id == offers.last_id) {
             offers.is_pending = false;
-            let answer = RTCSessionDescription::answer(sdp.as_str().to_owned())?;
+            let answer = sdp.to_library(RTCSdpType::Answer);
             self.ice.remote = Credentials::of(sdp.as_str());
             self.connection.set_remote_description(now, answer)?;
         }
