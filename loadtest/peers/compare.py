@@ -1,7 +1,7 @@
 """Compares Tandem with Kamailio, SIPp, rtpengine and a UDP echo, and writes loadtest/report/peers.html.
 
 Servers alternate in each round, and each measurement starts new processes. TANDEM names the binary, and TOOLS the folder with
-tandem-rtpload and tandem-udp-echo (default: target/release). Without TANDEM, all three are built.
+tandem-rtpload, tandem-siplat and tandem-udp-echo (default: target/release). Without TANDEM, all are built.
 """
 
 import argparse
@@ -24,6 +24,7 @@ TOOLS = Path(os.environ.get("TOOLS", ROOT / "target/release"))
 PACKAGES = {"sipp": "sip-tester", "kamailio": "kamailio", "rtpengine": "rtpengine-daemon"}
 RATES = [2000, 4000, 6000, 8000, 12000, 16000]
 GOAL_RATE = 8000
+OVERLOAD_S = 2
 
 
 @dataclasses.dataclass
@@ -111,17 +112,25 @@ def memory(results):
             results.add("memory", name, server.resident_mb())
 
 
+def burst(server, rate, seconds):
+    """Starts the generator of an overload. At such rates SIPp would be overloaded before the server."""
+    command = [TOOLS / "tandem-siplat", "--target", server.sip, "--to-template", SIPP_NUMBER, "--rate", rate,
+               "--calls", rate * seconds, "--hold-ms", 0]
+    # Its error would only say that calls were refused.
+    return subprocess.Popen(map(str, command), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+
+
 def overload(results):
     for name, start in ("Tandem", tandem), ("Kamailio stateless", lambda: kamailio("STATELESS")):
-        # SIPp stops reading responses beyond twice the goal, so a faster server is not fully overloaded.
-        limit = min(results.last("rate", name) or GOAL_RATE, GOAL_RATE)
+        limit = results.last("rate", name) or clean_rate(start)
         with start() as server:
             call(server, 1000, 0.1)
-            burst = call(server, 2 * limit, 2, grace=0)
-            time.sleep(1)
-            after = call(server, 200, 0.5)
-        results.add("offered", name, 100 * burst.placed / burst.seconds / limit)
-        results.add("overload", name, 100 * burst.completed / burst.seconds / limit)
+            with burst(server, 2 * limit, OVERLOAD_S) as generator:
+                time.sleep(OVERLOAD_S + 1)
+                after = call(server, 200, 0.5)
+                per_second = json.load(generator.stdout)["per_second"]
+        results.add("offered", name, 100 * per_second["placed"] / limit)
+        results.add("overload", name, 100 * per_second["completed"] / limit)
         results.add("recovery", name, 100 * after.completed / after.placed, after.faults)
 
 

@@ -10,7 +10,7 @@ TITLES = {
     "rate": "Clean calls/s with one signalling thread",
     "media": "CPU per forwarded G.711 packet, µs",
     "memory": "Resident memory when idle, MB",
-    "offered": "Calls that SIPp placed in 2 s of overload, % of the limit",
+    "offered": "Calls placed in 2 s of overload, % of the limit",
     "overload": "Calls completed in 2 s of overload, % of the limit",
     "recovery": "Calls completed 1 s after the overload, %",
 }
@@ -27,7 +27,7 @@ GOALS = {
 }
 COLUMNS = ["Measure", "Server", "Median", "Rounds", "Faults", "Ratio", "Goal"]
 LEGEND = ("A ratio is the first server's figure divided by this server's: the median of the rounds. "
-          "Faults are failed calls, retransmissions and lost packets. The limit is the clean rate, up to 8,000 calls/s.")
+          "Faults are failed calls, retransmissions and lost packets. The limit is the clean rate.")
 
 
 def short(figure):

@@ -8,6 +8,7 @@ use std::os::fd::AsFd as _;
 use std::time::{Duration, Instant};
 
 use nix::poll::{PollFd, PollFlags, ppoll};
+use nix::sys::socket::{setsockopt, sockopt};
 use nix::sys::time::TimeSpec;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::{AudioStream, Encryption, Policy, Session};
@@ -24,6 +25,8 @@ const TIMER_B: Duration = Duration::from_secs(32);
 const MAX_WAIT: Duration = Duration::from_millis(5);
 /// The maximum length of a datagram.
 const MAX_DATAGRAM: usize = 65_535;
+/// Octets of the socket's receive buffer. The default loses responses at high rates.
+const RECEIVE_BUFFER: usize = 4 << 20;
 
 /// The calls to place.
 #[derive(Clone, Debug)]
@@ -64,6 +67,15 @@ pub struct Uac {
     open: usize,
     setup: Histogram,
     retransmitted: u64,
+}
+
+/// Calls per second between the first INVITE and the last.
+#[derive(Clone, Copy, Default, Debug, serde::Serialize)]
+pub struct Throughput {
+    /// Less than the plan's rate if the generator was too slow.
+    pub placed: f64,
+    /// Calls whose BYE was answered in that time.
+    pub completed: f64,
 }
 
 /// One call.
@@ -110,6 +122,7 @@ impl Uac {
         let any = SocketAddr::new(rtp.first().map_or(plan.target.ip(), SocketAddr::ip), 0);
         let socket = UdpSocket::bind(any)?;
         socket.set_nonblocking(true)?;
+        setsockopt(&socket, sockopt::RcvBuf, &RECEIVE_BUFFER)?;
         let local = socket.local_addr()?;
         let now = Instant::now();
         let call = |(index, rtp): (usize, &SocketAddr)| {
@@ -132,7 +145,7 @@ impl Uac {
             plan,
             socket,
             local,
-            run: u64::from(std::process::id()) << 16 | u64::from(local.port()),
+            run: rand::random(),
             calls,
             resends: BinaryHeap::new(),
             answered: VecDeque::new(),
@@ -169,7 +182,8 @@ impl Uac {
     }
 
     /// Places all calls at the plan's rate, ends each `hold` after its answer, and waits until each BYE is answered.
-    pub fn churn(&mut self, hold: Duration) {
+    pub fn churn(&mut self, hold: Duration) -> Throughput {
+        let mut throughput = Throughput::default();
         let start = Instant::now();
         let mut placed = 0;
         while placed < self.calls.len() || self.open > 0 || !self.answered.is_empty() {
@@ -181,6 +195,9 @@ impl Uac {
             {
                 self.place(placed);
                 placed += 1;
+                if placed == self.calls.len() {
+                    throughput = self.throughput(start.elapsed());
+                }
             }
             while let Some((at, index)) = self.answered.front().copied() {
                 if at + hold > now {
@@ -197,6 +214,16 @@ impl Uac {
                 self.due(start, placed)
             };
             self.wait(leaves.map_or(next, |leaves| leaves.min(next)));
+        }
+        throughput
+    }
+
+    fn throughput(&self, elapsed: Duration) -> Throughput {
+        let per_second = |calls| f64::from(index_u32(calls)) / elapsed.as_secs_f64();
+        let completed = self.states().filter(|state| *state == State::Ended);
+        Throughput {
+            placed: per_second(self.calls.len()),
+            completed: per_second(completed.count()),
         }
     }
 

@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use clap::Parser;
 use serde::Serialize;
 use tandem_loadtest::cpu::{Meter, Reading};
-use tandem_loadtest::uac::{CallPlan, State, Uac};
+use tandem_loadtest::uac::{CallPlan, State, Throughput, Uac};
 use tandem_rtp_proto::Codec;
 
 /// Places SIP calls and measures the time from INVITE to 200, in steps of 5 µs.
@@ -52,6 +52,7 @@ struct Arguments {
 struct Outcome {
     calls: usize,
     rate: u32,
+    per_second: Option<Throughput>,
     failed: usize,
     retransmitted: u64,
     setup_p50_ms: f64,
@@ -82,13 +83,13 @@ fn main() -> anyhow::Result<()> {
     let mut uac = Uac::new(plan, &vec![nowhere; arguments.calls]).context("a socket for SIP")?;
     let meter = arguments.server_pid.map(Meter::new);
     let before = meter.as_ref().and_then(look);
-    let mut held = None;
+    let (mut held, mut per_second) = (None, None);
     if arguments.hold_all {
         uac.place_all();
         held = meter.as_ref().and_then(look);
         uac.end_all();
     } else {
-        uac.churn(Duration::from_millis(arguments.hold_ms));
+        per_second = Some(uac.churn(Duration::from_millis(arguments.hold_ms)));
     }
     let after = meter.as_ref().and_then(look);
     #[expect(clippy::cast_precision_loss, reason = "counts below 2^52")]
@@ -97,6 +98,7 @@ fn main() -> anyhow::Result<()> {
     let outcome = Outcome {
         calls: arguments.calls,
         rate: arguments.rate,
+        per_second,
         failed: uac.states().filter(|state| *state != State::Ended).count(),
         retransmitted: uac.retransmitted(),
         setup_p50_ms: setup(0.5),
