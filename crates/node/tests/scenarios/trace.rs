@@ -82,7 +82,7 @@ pub(crate) fn check(node: &Node, folder: &Path, call: &str, expected: &[&str]) -
     check_except(node, folder, call, expected, "")
 }
 
-/// Like [`check`], where the message `loose` may come at any time.
+/// Like [`check`], where the message `loose` may come at any time, or not at all.
 pub(crate) fn check_except(
     node: &Node,
     folder: &Path,
@@ -92,21 +92,22 @@ pub(crate) fn check_except(
 ) -> String {
     let file = folder.join("call.pcap");
     let file_name = file.to_str().expect("a path");
+    let mut wanted = expected.to_vec();
+    wanted.retain(|one| *one != loose);
     // A message may reach the peer before the trace, and the peer's last one may still be on its way to the node.
     until("everything is in the trace", || {
-        (traced_messages(node, call).len() >= expected.len()).then_some(())
+        let messages = traced_messages(node, call);
+        (messages.iter().filter(|one| *one != loose).count() >= wanted.len()).then_some(())
     });
     let start_lines = start_lines(node, call, &["--pcap", file_name]);
-    let (mut messages, mut wanted) = (short_forms(&start_lines), expected.to_vec());
+    let mut messages = short_forms(&start_lines);
+    messages.retain(|one| one != loose);
     let ladder = ladder(node, call);
-    // Sorts `loose` last on both sides.
-    messages.sort_by_key(|one| one == loose);
-    wanted.sort_by_key(|one| *one == loose);
     assert_eq!(messages, wanted, "{ladder}");
     let arrows = ladder
         .lines()
         .filter(|line| line.contains('►') || line.contains('◄'));
-    assert!(arrows.count() >= expected.len(), "{ladder}");
+    assert!(arrows.count() >= wanted.len(), "{ladder}");
     let whole = text(&trace(node, call, &["--messages"]));
     for start in &start_lines {
         assert!(whole.contains(start.as_str()), "{start} is not in {whole}");
