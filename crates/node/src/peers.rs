@@ -11,12 +11,12 @@ use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
 use tandem_rooms::{Dial, RoomNode, STREAM_BOUND};
 use tandem_rtp_io::RelayConfig;
-use tokio::net::TcpListener;
+use tandem_tcp_io::{Connection, FairListener, PortLimits};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tonic::metadata::MetadataMap;
-use tonic::service::Routes;
-use tonic::transport::server::TcpIncoming;
+use tonic::service::{InterceptorLayer, Routes};
+use tonic::transport::server::TlsConnectInfo;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity, Server, ServerTlsConfig};
 use tonic::{Request, Status};
 
@@ -152,9 +152,9 @@ impl PeerListener {
         credentials: &Credentials,
         services: Routes,
     ) -> Result<Self> {
-        let listener = TcpListener::bind(listen).await;
+        let listener = FairListener::bind(listen, "cluster", PortLimits::default()).await;
         let listener = listener.with_context(|| format!("cluster.listen {listen}"))?;
-        let address = listener.local_addr()?;
+        let address = listener.address();
         let mut server = Server::builder()
             .http2_keepalive_interval(Some(KEEP_ALIVE_INTERVAL))
             .http2_keepalive_timeout(Some(KEEP_ALIVE_TIMEOUT))
@@ -163,12 +163,10 @@ impl PeerListener {
             server = server.tls_config(tls.clone()).context("cluster.tls")?;
         }
         let (stop, stopped) = watch::channel(false);
-        // The server's own setting applies only to listeners that it creates. Without TCP_NODELAY, each response
-        // between nodes is delayed by 40 ms.
-        let incoming = TcpIncoming::from(listener).with_nodelay(Some(true));
         let serving = server
+            .layer(InterceptorLayer::new(verify_connection))
             .add_routes(services)
-            .serve_with_incoming_shutdown(incoming, wait_for_stop(stopped));
+            .serve_with_incoming_shutdown(listener.into_stream(), wait_for_stop(stopped));
         let task = tokio::spawn(async move {
             if let Err(error) = serving.await {
                 tracing::error!(%error, "the server for other nodes has failed");
@@ -188,6 +186,18 @@ impl PeerListener {
         // The result of an aborted task says nothing.
         let _ = self.task.await;
     }
+}
+
+/// Protects the connections of nodes from eviction. With TLS, only a node gets as far as a request.
+fn verify_connection(request: Request<()>) -> Result<Request<()>, Status> {
+    let extensions = request.extensions();
+    let secure = extensions
+        .get::<TlsConnectInfo<Connection>>()
+        .map(TlsConnectInfo::get_ref);
+    if let Some(connection) = secure.or_else(|| extensions.get()) {
+        connection.verify();
+    }
+    Ok(request)
 }
 
 async fn wait_for_stop(mut stopped: watch::Receiver<bool>) {

@@ -1,6 +1,6 @@
 //! ICE over TCP (RFC 6544), for clients whose network blocks UDP. Each datagram follows its length (RFC 4571 §2).
 
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::collections::{BTreeMap, HashMap};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::os::fd::{AsFd as _, BorrowedFd};
@@ -8,6 +8,8 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
+use nix::sys::resource::{Resource, getrlimit};
+use tandem_limits::Shares;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::MAX_PEERS;
@@ -15,7 +17,7 @@ use crate::port::{LONGEST_DATAGRAM, Route};
 
 /// How long a stream stays open without a datagram of a connection. Clients check a pair in reserve every 25 s.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
-/// A stream must bring a valid check before this many later ones have been accepted.
+/// The most streams without a valid check, unless that is more than 1/16 of the limit of open files.
 const MAX_UNVERIFIED: usize = 512;
 /// The most streams.
 const MAX_STREAMS: usize = MAX_PEERS + MAX_UNVERIFIED;
@@ -37,8 +39,11 @@ pub(crate) struct TcpPort {
     ready: Vec<EpollEvent>,
     streams: BTreeMap<u64, Stream>,
     token_by_address: HashMap<SocketAddr, u64, RandomState>,
-    /// The newest streams, the oldest of them first.
-    recent: VecDeque<u64>,
+    /// The tokens of the streams without a valid check.
+    unverified: Shares<u64>,
+    /// How many more of them may be open. Negative until one has given way.
+    unverified_left: i64,
+    last_token: u64,
     /// A stream could not be accepted, as without file descriptors. The listener then stays ready.
     pub(crate) is_stalled: bool,
 }
@@ -57,6 +62,7 @@ struct Stream {
 impl TcpPort {
     pub(crate) fn new(listener: TcpListener) -> io::Result<Self> {
         listener.set_nonblocking(true)?;
+        let (files, _) = getrlimit(Resource::RLIMIT_NOFILE)?;
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
         epoll.add(&listener, EpollEvent::new(EpollFlags::EPOLLIN, LISTENER))?;
         Ok(Self {
@@ -65,7 +71,9 @@ impl TcpPort {
             ready: vec![EpollEvent::empty(); MAX_READY],
             streams: BTreeMap::new(),
             token_by_address: HashMap::default(),
-            recent: VecDeque::new(),
+            unverified: Shares::default(),
+            unverified_left: (files / 16).min(MAX_UNVERIFIED as u64).cast_signed(),
+            last_token: LISTENER,
             is_stalled: false,
         })
     }
@@ -84,11 +92,16 @@ impl TcpPort {
                 let accepted = (0..MAX_ACCEPTED).try_for_each(|_| self.accept(now));
                 self.is_stalled =
                     accepted.is_err_and(|error| error.kind() != ErrorKind::WouldBlock);
-            } else if let Some(stream) = self.streams.get_mut(&token)
-                && let Err(error) = stream.read(now, &mut receive)
-                && error.kind() != ErrorKind::WouldBlock
-            {
-                self.close(token);
+            } else if let Some(stream) = self.streams.get_mut(&token) {
+                let was_verified = stream.is_verified;
+                let read = stream.read(now, &mut receive);
+                if stream.is_verified && !was_verified {
+                    let address = stream.address;
+                    self.remove_unverified(address, token);
+                }
+                if read.is_err_and(|error| error.kind() != ErrorKind::WouldBlock) {
+                    self.close(token);
+                }
             }
         }
     }
@@ -103,9 +116,10 @@ impl TcpPort {
     pub(crate) fn close_idle(&mut self, now: Instant) {
         let idle = self
             .streams
-            .extract_if(.., |_, stream| stream.expires_at <= now);
-        for (_, stream) in idle {
-            self.token_by_address.remove(&stream.address);
+            .iter()
+            .filter(|(_, stream)| stream.expires_at <= now);
+        for token in idle.map(|(token, _)| *token).collect::<Vec<_>>() {
+            self.close(token);
         }
     }
 
@@ -117,22 +131,21 @@ impl TcpPort {
         }
         socket.set_nonblocking(true)?;
         socket.set_nodelay(true)?;
-        let token = self.recent.back().unwrap_or(&LISTENER) + 1;
+        self.last_token += 1;
+        let token = self.last_token;
         self.epoll
             .add(&socket, EpollEvent::new(EpollFlags::EPOLLIN, token))?;
         if let Some(earlier) = self.token_by_address.insert(address, token) {
             self.streams.remove(&earlier);
+            self.remove_unverified(address, earlier);
         }
         self.streams
             .insert(token, Stream::new(socket, address, now));
-        self.recent.push_back(token);
-        // The oldest gives way, so that idle streams of strangers keep no client out.
-        if self.recent.len() > MAX_UNVERIFIED
-            && let Some(oldest) = self.recent.pop_front()
-            && self
-                .streams
-                .get(&oldest)
-                .is_some_and(|stream| !stream.is_verified)
+        self.unverified.insert(address.ip().into(), token);
+        self.unverified_left -= 1;
+        // The source with the most streams gives way, so that strangers keep no client out.
+        if self.unverified_left < 0
+            && let Some((_, oldest)) = self.unverified.largest()
         {
             webrtc_limited(WebrtcLimit::Connections);
             self.close(oldest);
@@ -143,7 +156,12 @@ impl TcpPort {
     fn close(&mut self, token: u64) {
         if let Some(stream) = self.streams.remove(&token) {
             self.token_by_address.remove(&stream.address);
+            self.remove_unverified(stream.address, token);
         }
+    }
+
+    fn remove_unverified(&mut self, address: SocketAddr, token: u64) {
+        self.unverified_left += i64::from(self.unverified.remove(address.ip().into(), token));
     }
 }
 

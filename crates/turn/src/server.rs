@@ -2,7 +2,8 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use tokio::net::{TcpListener, UdpSocket};
+use tandem_tcp_io::{FairListener, PortLimits};
+use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -72,8 +73,8 @@ pub(crate) async fn start_with_limits(
         listeners.spawn(udp::listen(socket, Arc::clone(&shared), stop.subscribe()));
     }
     if let Some((address, mut settings)) = config.tls {
-        let listener = TcpListener::bind(address).await?;
-        tls_address = Some(listener.local_addr()?);
+        let listener = FairListener::bind(address, "turn", PortLimits::default()).await?;
+        tls_address = Some(listener.address());
         // Settings that are shared with HTTPS would reject clients that offer `stun.turn` (RFC 7443).
         Arc::make_mut(&mut settings).alpn_protocols.clear();
         let acceptor = TlsAcceptor::from(settings);

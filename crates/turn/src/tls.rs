@@ -1,15 +1,14 @@
 //! TURN over TLS: one task accepts, and each connection has a task of its own.
 
-use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::BytesMut;
+use tandem_tcp_io::{FairListener, FairStream};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::TlsAcceptor;
 
 use crate::Refusal;
@@ -18,12 +17,9 @@ use crate::frame::{LONGEST_MESSAGE, split_message};
 use crate::quota::Quota;
 use crate::server::Shared;
 
-/// The pause after `accept` has failed. Without file descriptors, it would fail again at once.
-const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
-
 /// Serves the port until the sender of `stop` is dropped.
 pub(crate) async fn listen(
-    listener: TcpListener,
+    mut listener: FairListener,
     acceptor: TlsAcceptor,
     shared: Arc<Shared>,
     mut stop: watch::Receiver<()>,
@@ -34,7 +30,7 @@ pub(crate) async fn listen(
     );
     let mut tasks = JoinSet::new();
     loop {
-        let (stream, address) = tokio::select! {
+        let stream = tokio::select! {
             _ = stop.changed() => break,
             Some(ended) = tasks.join_next() => {
                 if let Err(error) = ended {
@@ -42,9 +38,10 @@ pub(crate) async fn listen(
                 }
                 continue;
             }
-            accepted = accept(&listener) => accepted,
+            accepted = listener.accept() => accepted,
         };
-        let Ok(permit) = quota.acquire(network(address.ip())) else {
+        let address = stream.connection().peer();
+        let Ok(permit) = quota.acquire(stream.connection().source()) else {
             shared.refusals.add(Refusal::ConnectionLimit);
             continue;
         };
@@ -59,37 +56,18 @@ pub(crate) async fn listen(
     tasks.shutdown().await;
 }
 
-async fn accept(listener: &TcpListener) -> (TcpStream, SocketAddr) {
-    loop {
-        match listener.accept().await {
-            Ok(accepted) => return accepted,
-            Err(error) => tracing::debug!(%error, "cannot accept a TURN connection"),
-        }
-        sleep(ACCEPT_BACKOFF).await;
-    }
-}
-
-/// The IPv4 address, or the IPv6 /64, within which a host can choose its address freely.
-fn network(ip: IpAddr) -> IpAddr {
-    match ip.to_canonical() {
-        IpAddr::V4(ip) => ip.into(),
-        IpAddr::V6(ip) => Ipv6Addr::from_bits(ip.to_bits() & (u128::MAX << 64)).into(),
-    }
-}
-
 async fn handshake_and_serve(
-    stream: TcpStream,
+    stream: FairStream,
     acceptor: &TlsAcceptor,
     address: SocketAddr,
     shared: &Arc<Shared>,
 ) -> Result<(), Refusal> {
-    // Nagle's algorithm would delay audio. A broken socket also fails the handshake.
-    let _ = stream.set_nodelay(true);
+    let connection = stream.connection().clone();
     let stream = timeout(shared.limits.handshake_timeout, acceptor.accept(stream))
         .await
         .map_err(|_| Refusal::Timeout)?
         .map_err(|_| Refusal::Handshake)?;
-    serve(stream, address, shared).await
+    serve(stream, address, shared, || connection.verify()).await
 }
 
 /// Serves a client until it disconnects, or its allocation is deleted or expires.
@@ -97,12 +75,16 @@ pub(crate) async fn serve(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
     address: SocketAddr,
     shared: &Arc<Shared>,
+    while_allocated: impl Fn(),
 ) -> Result<(), Refusal> {
     let mut client = Client::new(address, Arc::clone(shared));
     let mut buffer = BytesMut::with_capacity(LONGEST_MESSAGE);
     let allocate_by = Instant::now() + shared.limits.allocate_timeout;
     loop {
         let expires_at = client.expires_at();
+        if expires_at.is_some() {
+            while_allocated();
+        }
         let message = tokio::select! {
             () = sleep_until(expires_at.unwrap_or(allocate_by)) => return match expires_at {
                 Some(_) => Ok(()),

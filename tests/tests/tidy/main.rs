@@ -38,6 +38,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
         &[
             "wire",
             "telemetry",
+            "tcp-io",
             "consensus",
             "sip-trace",
             "sip-io",

@@ -319,7 +319,7 @@ async fn allocate_and_write_timeouts() {
         let (mut client, stream) = duplex(capacity);
         client.write_all(&binding).await.expect("written");
         let start = Instant::now();
-        let ended = tls::serve(stream, address("127.0.0.1:5000"), &shared).await;
+        let ended = tls::serve(stream, address("127.0.0.1:5000"), &shared, || {}).await;
         assert_eq!((ended, start.elapsed()), (Err(Refusal::Timeout), timeout));
     }
 }

@@ -1,0 +1,104 @@
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::task::Waker;
+
+use tandem_limits::Source;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use crate::pool::{Eviction, Pool};
+
+/// The connections of one port.
+pub(crate) struct Pools {
+    pub(crate) unverified: Pool,
+    pub(crate) verified: Pool,
+}
+
+/// A handle to an accepted connection, for the code that authenticates its peer. Clones share the state.
+#[derive(Clone)]
+pub struct Connection(Arc<State>);
+
+struct State {
+    peer: SocketAddr,
+    serial: u64,
+    pools: Arc<Mutex<Pools>>,
+    eviction: Arc<Eviction>,
+    is_verified: AtomicBool,
+    permit: OnceLock<OwnedSemaphorePermit>,
+}
+
+impl Connection {
+    pub(crate) fn open(peer: SocketAddr, serial: u64, pools: Arc<Mutex<Pools>>) -> Self {
+        let eviction = Arc::<Eviction>::default();
+        let connection = Self(Arc::new(State {
+            peer,
+            serial,
+            pools,
+            eviction: Arc::clone(&eviction),
+            is_verified: false.into(),
+            permit: OnceLock::new(),
+        }));
+        connection
+            .pools()
+            .unverified
+            .insert(connection.source(), serial, eviction);
+        connection
+    }
+
+    /// The address of the socket's other end.
+    #[must_use]
+    pub fn peer(&self) -> SocketAddr {
+        self.0.peer
+    }
+
+    /// The source that the connection counts for.
+    #[must_use]
+    pub fn source(&self) -> Source {
+        self.0.peer.ip().into()
+    }
+
+    /// Notes that the peer has authenticated. Strangers can then no longer evict the connection, and it may be idle.
+    pub fn verify(&self) {
+        if self.0.is_verified.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        let mut pools = self.pools();
+        if let Some(eviction) = pools.unverified.remove(self.source(), self.0.serial) {
+            pools
+                .verified
+                .insert(self.source(), self.0.serial, eviction);
+        }
+    }
+
+    /// Takes a permit for the rest of the connection's life, unless it has one. Returns `false` if none is left.
+    #[must_use]
+    pub fn hold_permit(&self, permits: &Arc<Semaphore>) -> bool {
+        if self.0.permit.get().is_none()
+            && let Ok(permit) = Arc::clone(permits).try_acquire_owned()
+        {
+            self.0.permit.get_or_init(|| permit);
+        }
+        self.0.permit.get().is_some()
+    }
+
+    pub(crate) fn is_verified(&self) -> bool {
+        self.0.is_verified.load(Ordering::Relaxed)
+    }
+
+    /// If not, a later eviction wakes the waker.
+    pub(crate) fn is_evicted(&self, waker: &Waker) -> bool {
+        self.0.eviction.waker.register(waker);
+        self.0.eviction.is_due.load(Ordering::Acquire)
+    }
+
+    pub(crate) fn close(&self) {
+        let mut pools = self.pools();
+        pools.unverified.remove(self.source(), self.0.serial);
+        pools.verified.remove(self.source(), self.0.serial);
+    }
+
+    fn pools(&self) -> MutexGuard<'_, Pools> {
+        // After a panic, at worst one connection is miscounted.
+        self.0.pools.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
