@@ -1,7 +1,7 @@
 //! The *catalog* is the replicated configuration, such as trunks and rules, and its *revision* grows with each recorded
 //! write. The Raft leader *decides* a write: it records or refuses it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -21,7 +21,7 @@ use crate::context::Context;
 use crate::egress::Recordings;
 use crate::forward::forwarder::Forwarder;
 use crate::videosdk::SigningKeyGenerator;
-use crate::{ApiError, Code, targets};
+use crate::{ApiError, Code, KeyLimits, targets};
 
 /// How long a request waits for the revision in `Tandem-Wait-Revision`.
 pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -39,6 +39,8 @@ pub struct Api {
     pub(crate) signing_keys: SigningKeyGenerator,
     pub(crate) forwarder: Forwarder,
     pub(crate) reveal_secrets: bool,
+    /// Has an entry for every API key.
+    pub(crate) key_limits: Arc<BTreeMap<String, KeyLimits>>,
     pub(crate) wait_timeout: Duration,
     /// Addresses that outbound trunks must not have.
     pub(crate) refused: RefusedNetworks,

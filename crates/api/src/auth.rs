@@ -104,6 +104,18 @@ impl Keys {
         verified(token, self.key(&issuer)?).map(Some)
     }
 
+    /// The API keys, without their secrets.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
+        self.0.key_by_name.keys()
+    }
+
+    /// Whether one of the keys has signed a token, which comes as for [`Self::caller`] and may still be invalid.
+    pub(crate) fn has_signed(&self, authorization: &str, access_token: &str) -> bool {
+        let token = token(authorization, access_token).unwrap_or_default();
+        let key = unverified(token).and_then(|issuer| self.key(&issuer));
+        key.is_ok_and(|key| is_signed_by(token, key))
+    }
+
     /// Signs claims with the key that `iss` names; `None` if there is none.
     pub(crate) fn sign(&self, claims: &Map<String, Value>) -> Option<String> {
         let issuer = claims.get("iss")?.as_str()?;
@@ -188,6 +200,14 @@ fn decoded_part(token: &str, number: usize) -> Result<Vec<u8>, String> {
     URL_SAFE_NO_PAD.decode(part).map_err(|_| invalid())
 }
 
+/// Verifies only the signature of a token.
+pub(crate) fn is_signed_by(token: &str, key: &DecodingKey) -> bool {
+    token.rsplit_once('.').is_some_and(|(signed, signature)| {
+        jsonwebtoken::crypto::verify(signature, signed.as_bytes(), key, Algorithm::HS256)
+            .unwrap_or(false)
+    })
+}
+
 /// Verifies the signature and times of a token, and returns its claims.
 pub(crate) fn verified<T: DeserializeOwned>(token: &str, key: &DecodingKey) -> Result<T, String> {
     refuse_critical(token)?;
@@ -233,13 +253,27 @@ pub(crate) struct VideoGrant {
 }
 
 /// SIP grants in a token.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Default, Debug, Deserialize)]
 #[serde(default)]
 pub(crate) struct SipGrant {
     admin: bool,
     call: bool,
     /// Tandem's own; `admin` implies it.
     read: bool,
+    /// Tandem's own: limits `call` to the trunks with these ids. An empty list allows no call.
+    trunks: Option<Vec<String>>,
+    /// Tandem's own: limits `call` to these destinations. An empty list allows no call.
+    destinations: Option<Vec<String>>,
+}
+
+impl SipGrant {
+    fn may_call(&self) -> bool {
+        self.call
+            && ![&self.trunks, &self.destinations]
+                .into_iter()
+                .flatten()
+                .any(Vec::is_empty)
+    }
 }
 
 /// An authenticated caller and its grants. The default is an anonymous caller without grants.
@@ -288,6 +322,7 @@ impl Caller {
                 admin: true,
                 call: true,
                 read: true,
+                ..SipGrant::default()
             },
             video: VideoGrant {
                 room_create: true,
@@ -326,6 +361,7 @@ impl Caller {
                 admin: true,
                 call: false,
                 read: true,
+                ..SipGrant::default()
             },
             ..Self::default()
         }
@@ -342,15 +378,25 @@ impl Caller {
         self.key.as_deref().unwrap_or_default()
     }
 
+    /// The trunks that the token limits calls to; empty if it names none.
+    pub(crate) fn trunks(&self) -> &[String] {
+        self.sip.trunks.as_deref().unwrap_or_default()
+    }
+
+    /// The destinations that the token limits calls to; empty if it names none.
+    pub(crate) fn destinations(&self) -> &[String] {
+        self.sip.destinations.as_deref().unwrap_or_default()
+    }
+
     /// The claims for another node.
     pub(crate) fn to_wire(&self) -> wire::Claims {
         wire::Claims {
             key: self.key().to_owned(),
             sip_admin: self.sip.admin,
-            sip_call: self.sip.call,
+            sip_call: self.sip.may_call(),
             sip_read: self.sip.read,
-            sip_trunks: Vec::new(),
-            sip_destinations: Vec::new(),
+            sip_trunks: self.trunks().to_vec(),
+            sip_destinations: self.destinations().to_vec(),
             room_create: self.video.room_create,
             room_list: self.video.room_list,
             room_record: self.video.room_record,
@@ -377,6 +423,8 @@ impl Caller {
                 admin: claims.sip_admin,
                 call: claims.sip_call,
                 read: claims.sip_read,
+                trunks: Some(claims.sip_trunks).filter(|list| !list.is_empty()),
+                destinations: Some(claims.sip_destinations).filter(|list| !list.is_empty()),
             },
         }
     }
@@ -389,7 +437,7 @@ impl Caller {
         let is_granted = match grant {
             Grant::SipAdmin => self.sip.admin,
             Grant::SipRead => self.sip.admin || self.sip.read,
-            Grant::SipCall => self.sip.call,
+            Grant::SipCall => self.sip.may_call(),
             Grant::RoomCreate => self.video.room_create,
             Grant::RoomList => self.video.room_list,
             Grant::RoomRecord => self.video.room_record,
@@ -408,165 +456,4 @@ impl Caller {
 }
 
 #[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    const NOW: u64 = 4_000_000_000;
-
-    fn token(algorithm: Algorithm, secret: &str, claims: &Value) -> String {
-        encode(
-            &Header::new(algorithm),
-            claims,
-            &EncodingKey::from_secret(secret.as_bytes()),
-        )
-        .expect("a token")
-    }
-
-    fn keys() -> Keys {
-        Keys::new([("devkey".to_owned(), "secret".to_owned())])
-    }
-
-    #[test]
-    fn grants_from_token() {
-        let claims = json!({"iss": "devkey", "exp": NOW, "sip": {"admin": true}, "video": {"roomAdmin": true, "room": "r"}, "x": 1});
-        let bearer = format!("Bearer {}", token(Algorithm::HS256, "secret", &claims));
-        let caller = keys().caller(&bearer, "").expect("a caller");
-        assert!(caller.check(Grant::SipAdmin).is_ok());
-        assert!(caller.check(Grant::SipCall).is_err(), "admin is not call");
-        assert!(
-            caller.check(Grant::RoomAdmin("r")).is_ok()
-                && caller.check(Grant::RoomAdmin("s")).is_err()
-        );
-        let same = keys()
-            .caller("", &token(Algorithm::HS256, "secret", &claims))
-            .expect("a caller");
-        assert_eq!(same, caller);
-    }
-
-    #[test]
-    fn invalid_tokens() {
-        let good = json!({"iss": "devkey", "exp": NOW});
-        let none = format!(
-            "{}.{}.",
-            URL_SAFE_NO_PAD.encode(r#"{"alg":"none"}"#),
-            URL_SAFE_NO_PAD.encode(good.to_string())
-        );
-        let cases = [
-            (
-                "Basic x".to_owned(),
-                "invalid authorization header. Must start with Bearer ",
-            ),
-            ("Bearer junk".to_owned(), "invalid authorization token"),
-            (format!("Bearer {none}"), "invalid authorization token"),
-            (
-                format!("Bearer {}", token(Algorithm::HS512, "secret", &good)),
-                "invalid authorization token",
-            ),
-            (
-                format!("Bearer {}", token(Algorithm::HS256, "wrong", &good)),
-                "invalid authorization token",
-            ),
-            (
-                format!(
-                    "Bearer {}",
-                    token(Algorithm::HS256, "secret", &json!({"iss": "devkey"}))
-                ),
-                "invalid authorization token",
-            ),
-            (
-                format!(
-                    "Bearer {}",
-                    token(
-                        Algorithm::HS256,
-                        "secret",
-                        &json!({"iss": "devkey", "exp": 1})
-                    )
-                ),
-                "invalid authorization token",
-            ),
-            (
-                format!(
-                    "Bearer {}",
-                    token(
-                        Algorithm::HS256,
-                        "secret",
-                        &json!({"iss": "devkey", "exp": NOW, "nbf": NOW})
-                    )
-                ),
-                "invalid authorization token",
-            ),
-            (
-                format!(
-                    "Bearer {}",
-                    token(
-                        Algorithm::HS256,
-                        "secret",
-                        &json!({"iss": "other", "exp": NOW})
-                    )
-                ),
-                "invalid API key",
-            ),
-            (
-                format!("Bearer a.{}.c", "b".repeat(20_000)),
-                "invalid authorization token",
-            ),
-        ];
-        for (header, text) in cases {
-            let error = keys().caller(&header, "").expect_err(text);
-            assert!(error.starts_with(text), "{error}");
-        }
-    }
-
-    #[test]
-    fn critical_header_parameters() {
-        let key = EncodingKey::from_secret(b"secret");
-        for crit in [json!(["exp"]), json!(["b64"]), json!([]), Value::Null] {
-            let header = json!({"alg": "HS256", "typ": "JWT", "crit": crit, "b64": true});
-            let claims = json!({"iss": "devkey", "exp": NOW});
-            let parts = [header, claims].map(|part| URL_SAFE_NO_PAD.encode(part.to_string()));
-            let signed = parts.join(".");
-            let signature = jsonwebtoken::crypto::sign(signed.as_bytes(), &key, Algorithm::HS256);
-            let token = format!("Bearer {signed}.{}", signature.expect("signed"));
-            let error = keys().caller(&token, "").expect_err("unknown extension");
-            assert!(error.contains("crit"), "{error}");
-        }
-    }
-
-    #[test]
-    fn cached_token_expires() {
-        let keys = keys();
-        let now = get_current_timestamp();
-        let bearer = |exp: u64| {
-            let claims = json!({"iss": "devkey", "exp": exp, "sip": {"admin": true}});
-            format!("Bearer {}", token(Algorithm::HS256, "secret", &claims))
-        };
-        let valid = bearer(now + 1_000);
-        let first = keys.caller(&valid, "").expect("a caller");
-        assert_eq!(keys.caller(&valid, ""), Ok(first));
-        assert_eq!(keys.lock().len(), 1);
-        for verified in keys.lock().values_mut() {
-            verified.expires = now - 2 * LEEWAY_S;
-        }
-        let token = valid.trim_start_matches("Bearer ");
-        assert_eq!(keys.cached(token), None);
-        for more in 0..=MOST_CACHED_TOKENS as u64 {
-            let one = bearer(now + 2_000 + more);
-            assert!(keys.caller(&one, "").is_ok());
-        }
-        assert!(keys.lock().len() <= MOST_CACHED_TOKENS);
-    }
-
-    #[test]
-    fn anonymous_caller_has_no_grants() {
-        let nobody = keys().caller("", "").expect("nobody");
-        let error = nobody
-            .check(Grant::SipAdmin)
-            .expect_err("nothing is granted");
-        assert_eq!(
-            (error.code.status().as_u16(), &*error.message),
-            (401, "permissions denied")
-        );
-    }
-}
+mod tests;

@@ -1,7 +1,7 @@
 //! The external interfaces: Twirp over HTTP, gRPC, VideoSDK's REST API, health and metrics.
 //!
 //! ```text
-//! servers     http  grpc               Twirp and gRPC call the same methods, by the table in `methods.rs`
+//! servers     http  grpc  access       Twirp and gRPC call the same methods, by the table in `methods.rs`
 //! protocols   livekit  signal  agents  egress  admin  accounts  objects  videosdk  webhooks
 //! cluster     forward                  requests that another node has to serve
 //! shared      api  call  context  auth  error
@@ -11,6 +11,7 @@
 //! commands, or names the wrong field; `to_wire.rs` converts objects to responses. Commands are decided by
 //! `tandem-control-plane`, and rooms are managed by `tandem-rooms`. Read [`Api`] and [`serve`] first.
 
+mod access;
 mod accounts;
 mod admin;
 mod agents;
@@ -40,6 +41,7 @@ mod traced;
 mod videosdk;
 mod webhooks;
 
+pub use access::{AccessConfig, ClientLimits, KeyLimits};
 pub use accounts::servers::SipServers;
 pub use admin::watch::WatchBounds;
 pub use api::{Answer, Api};

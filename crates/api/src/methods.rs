@@ -198,6 +198,7 @@ methods! {
         Leader "SetCountryRoute" => set_country_route,
         AnyNode "ListCountryRoutes" => list_country_routes,
         AnyNode "ListTrunkHealth" => list_trunk_health,
+        AnyNode "ListUsage" => list_usage,
         Leader "DeleteCountryRoute" => delete_country_route,
         AnyNode "ExplainPlacement" => explain_placement,
         AnyNode "ListHistory" => list_history,

@@ -12,6 +12,8 @@ use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use crate::context::NO_TEXT;
 use crate::{ApiError, Code};
 
+/// The longest body of a request without a token, which is refused in any case.
+pub(crate) const LONGEST_ANONYMOUS_BODY: usize = 64 << 10;
 /// The most octets of a refused body that are read before the response.
 const DISCARDED_BYTES: usize = 1 << 20;
 /// The time limit for reading them.

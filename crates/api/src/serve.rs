@@ -11,11 +11,11 @@ use tandem_control_plane::ControlPlane;
 use tandem_rooms::{Cluster, Rtc};
 use tandem_sip_proto::{OwnPort, RefusedNetworks};
 use tandem_sip_trace::Capture;
+use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_webhooks::WebhooksConfig;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
-use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio_stream::wrappers::ReceiverStream;
@@ -24,6 +24,7 @@ use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
 use crate::Api;
+use crate::access::{AccessConfig, Limiter, limit};
 use crate::accounts::servers::SipServers;
 use crate::admin::ready::Readiness;
 use crate::admin::watch::{WatchBounds, Watchers};
@@ -37,7 +38,7 @@ use crate::forward::service::ForwardService;
 use crate::grpc::health::HealthService;
 use crate::grpc::services::{self, Grpc};
 use crate::http::listen::serve_http;
-use crate::http::router::router;
+use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
 use crate::methods::Services;
 use crate::request::RequestLimits;
@@ -50,6 +51,8 @@ use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
 /// The most requests at once on one gRPC connection.
 const MOST_STREAMS: u32 = 256;
+/// The longest request for health or reflection, in octets. These need no token.
+const LONGEST_PUBLIC_MESSAGE: usize = 4 << 10;
 
 /// The most octets that a forwarded request adds to its body: claims, headers, names.
 const FORWARD_HEADER: usize = 64 << 10;
@@ -68,6 +71,8 @@ pub struct ApiConfig {
     pub keys: Keys,
     /// API keys for VideoSDK's API.
     pub videosdk_keys: VideoSdkKeys,
+    /// Limits of clients and keys.
+    pub access: AccessConfig,
     /// The longest request body, in octets; usually 10 MiB.
     pub max_body: usize,
     /// The default timeout of a request; usually 30 s.
@@ -142,6 +147,8 @@ pub struct Running {
     pub http: SocketAddr,
     /// The bound address of gRPC.
     pub grpc: SocketAddr,
+    /// The bound address of `/metrics`, if it has its own.
+    pub metrics: Option<SocketAddr>,
     /// The bound address of WebRTC; `None` if it is not served.
     pub webrtc: Option<SocketAddr>,
     /// Serves forwarded requests. Mount it only where other nodes connect, as it trusts their claims.
@@ -178,8 +185,9 @@ pub async fn serve_with(
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
-    let (http_listener, http) = bind(config.http).await?;
-    let (grpc_listener, grpc) = bind(config.grpc).await?;
+    let listeners = Listeners::bind(&config).await?;
+    let (http, grpc) = (listeners.http.address(), listeners.grpc.address());
+    let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
     let notifier = NotifierOwner::start(&config, &plane, rooms.here()).await?;
@@ -201,19 +209,17 @@ pub async fn serve_with(
     let videosdk = VideoSdk::new(api.clone(), config.videosdk_keys.clone());
     let is_draining = Arc::new(AtomicBool::new(false));
     let readiness = Readiness::new(api.clone(), Arc::clone(&is_draining));
-    let health = HealthService::new(readiness.clone(), stopped.clone());
-    let grpc_server = grpc_services(&config, api.clone(), watchers.clone(), health)?;
     let served = Arc::new(Services {
         api: api.clone(),
         videosdk: videosdk.clone(),
         signal: signal.clone(),
     });
     let forward = forward_service(&served, config.max_body);
-    let app = router(Http {
+    let state = Http {
         api,
         videosdk,
         watchers,
-        keys: config.keys,
+        keys: config.keys.clone(),
         metrics,
         limits: RequestLimits {
             max_body: config.max_body,
@@ -222,15 +228,14 @@ pub async fn serve_with(
         readiness,
         test_phone: config.test_phone,
         signal,
-    });
+    };
     tasks.spawn(served.api.agents.clone().run(stopped.clone()));
     tasks.spawn(signal_owner.run(stopped.clone()));
-    let (http_tls, grpc_tls) = (config.http_tls, config.grpc_tls);
-    tasks.spawn(serve_http(http_listener, app, http_tls, stopped.clone()));
-    tasks.spawn(serve_grpc(grpc_listener, grpc_tls, grpc_server, stopped));
+    listeners.serve(&config, state, &notifier, &mut tasks, stopped)?;
     Ok(Running {
         http,
         grpc,
+        metrics: metrics_address,
         webrtc: config.rtc.map(|rtc| rtc.address()),
         forward,
         served,
@@ -292,6 +297,7 @@ fn new_api(
         rooms,
         recordings,
         reveal_secrets: config.reveal_secrets,
+        key_limits: Arc::new(config.limits_by_key()),
         capture: config.capture.clone(),
         sip_servers: SipServers::default(),
         webhooks: notifier.webhooks.clone(),
@@ -313,7 +319,7 @@ fn forward_service(served: &Arc<Services>, max_body: usize) -> ForwardServer<For
 }
 
 async fn serve_grpc(
-    listener: TcpListener,
+    listener: FairListener,
     tls: Option<Arc<ServerConfig>>,
     server: GrpcRouter,
     stopped: watch::Receiver<bool>,
@@ -332,6 +338,7 @@ fn grpc_services(
     api: Api,
     watchers: Watchers,
     health: HealthService,
+    limiter: Arc<Limiter>,
 ) -> Result<GrpcRouter, ServeError> {
     let service = Grpc {
         api,
@@ -346,21 +353,86 @@ fn grpc_services(
         .build_v1()?;
     let methods = axum::Router::new()
         .fallback(services::serve)
+        .layer(axum::middleware::from_fn_with_state(limiter, limit))
         .with_state(Arc::new(service));
     let server = Server::builder()
         .http2_keepalive_interval(Some(KEEP_ALIVE))
         .max_concurrent_streams(MOST_STREAMS)
         .add_routes(methods.into())
-        .add_service(HealthServer::new(health))
-        .add_service(reflection);
+        .add_service(HealthServer::new(health).max_decoding_message_size(LONGEST_PUBLIC_MESSAGE))
+        .add_service(reflection.max_decoding_message_size(LONGEST_PUBLIC_MESSAGE));
     Ok(server)
 }
 
-async fn bind(address: SocketAddr) -> Result<(TcpListener, SocketAddr), ServeError> {
-    let wrap = |source| ServeError::Bind { address, source };
-    let listener = TcpListener::bind(address).await.map_err(wrap)?;
-    let address = listener.local_addr().map_err(wrap)?;
-    Ok((listener, address))
+/// The bound ports.
+struct Listeners {
+    http: FairListener,
+    grpc: FairListener,
+    metrics: Option<FairListener>,
+}
+
+impl Listeners {
+    async fn bind(config: &ApiConfig) -> Result<Self, ServeError> {
+        let limits = PortLimits {
+            unverified_per_source: config.access.clients.anonymous_connections,
+            ..PortLimits::default()
+        };
+        let bind = |address, port| async move {
+            FairListener::bind(address, port, limits)
+                .await
+                .map_err(|source| ServeError::Bind { address, source })
+        };
+        Ok(Self {
+            http: bind(config.http, "http").await?,
+            grpc: bind(config.grpc, "grpc").await?,
+            metrics: match config.access.metrics_address {
+                Some(address) => Some(bind(address, "metrics").await?),
+                None => None,
+            },
+        })
+    }
+
+    /// Starts a task for each port.
+    fn serve(
+        self,
+        config: &ApiConfig,
+        state: Http,
+        notifier: &NotifierOwner,
+        tasks: &mut JoinSet<()>,
+        stopped: watch::Receiver<bool>,
+    ) -> Result<(), ServeError> {
+        let limiter = Limiter::new(config, notifier.events.clone());
+        let health = HealthService::new(state.readiness.clone(), stopped.clone());
+        let grpc = grpc_services(
+            config,
+            state.api.clone(),
+            state.watchers.clone(),
+            health,
+            Arc::clone(&limiter),
+        )?;
+        let app = router(state.clone(), Arc::clone(&limiter), self.metrics.is_none());
+        if let Some(listener) = self.metrics {
+            tasks.spawn(serve_http(
+                listener,
+                metrics_router(state, limiter),
+                None,
+                stopped.clone(),
+            ));
+        }
+        tasks.spawn(serve_http(
+            self.http,
+            app,
+            config.http_tls.clone(),
+            stopped.clone(),
+        ));
+        tasks.spawn(serve_grpc(
+            self.grpc,
+            config.grpc_tls.clone(),
+            grpc,
+            stopped,
+        ));
+        Ok(())
+    }
 }
 
 pub(crate) async fn until(mut stopped: watch::Receiver<bool>) {

@@ -4,8 +4,6 @@ use std::time::Duration;
 
 use crate::{ApiError, Code};
 
-/// The pause after a failed `accept`, for example when the process has no file descriptor left.
-pub(crate) const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// The longest timeout that a client may set.
 pub(crate) const LONGEST_TIMEOUT: Duration = Duration::from_secs(600);
 /// The default timeout of requests that wait for a person to answer the phone.

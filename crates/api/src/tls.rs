@@ -7,29 +7,27 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use rustls::ServerConfig;
+use tandem_tcp_io::{Connection, FairListener, FairStream};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
-use tonic::transport::server::{Connected, TcpConnectInfo};
+use tonic::transport::server::Connected;
 
 /// How long a client may take for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The most connections that are in their handshake, or wait for the gRPC server.
-const MOST_HANDSHAKES: usize = 1_024;
 
 /// An accepted connection.
 pub(crate) enum Stream {
-    Plain(TcpStream),
-    Secure(Box<TlsStream<TcpStream>>),
+    Plain(FairStream),
+    Secure(Box<TlsStream<FairStream>>),
 }
 
 impl Stream {
     /// Performs the TLS handshake, if the server uses TLS.
     pub(crate) async fn accept(
-        stream: TcpStream,
+        stream: FairStream,
         tls: Option<&Arc<ServerConfig>>,
     ) -> io::Result<Self> {
         let Some(config) = tls else {
@@ -43,7 +41,7 @@ impl Stream {
 
 /// Accepts connections for the gRPC server until `stopped` is set. A slow handshake delays no other.
 pub(crate) async fn accept_all(
-    listener: TcpListener,
+    mut listener: FairListener,
     tls: Option<Arc<ServerConfig>>,
     accepted: mpsc::Sender<io::Result<Stream>>,
     mut stopped: watch::Receiver<bool>,
@@ -52,34 +50,26 @@ pub(crate) async fn accept_all(
     loop {
         while handshakes.try_join_next().is_some() {}
         let next = tokio::select! {
-            next = listener.accept(), if handshakes.len() < MOST_HANDSHAKES => next,
+            next = listener.accept() => next,
             Some(_) = handshakes.join_next() => continue,
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => return,
         };
-        if next.is_err() {
-            tokio::time::sleep(crate::timeouts::ACCEPT_RETRY_DELAY).await;
-        }
         let (tls, accepted) = (tls.clone(), accepted.clone());
         handshakes.spawn(async move {
-            let stream = match next {
-                Ok((stream, _)) => {
-                    // Responses are written whole, so that delaying them has no benefit.
-                    let _ = stream.set_nodelay(true);
-                    Stream::accept(stream, tls.as_ref()).await
-                }
-                Err(error) => Err(error),
-            };
-            // Fails only when the server has stopped.
-            let _ = accepted.send(stream).await;
+            match Stream::accept(next, tls.as_ref()).await {
+                // Sending fails only when the server has stopped.
+                Ok(stream) => drop(accepted.send(Ok(stream)).await),
+                Err(error) => tracing::debug!(%error, "a TLS handshake failed"),
+            }
         });
     }
 }
 
 impl Connected for Stream {
-    type ConnectInfo = TcpConnectInfo;
+    type ConnectInfo = Connection;
 
-    fn connect_info(&self) -> TcpConnectInfo {
+    fn connect_info(&self) -> Connection {
         match self {
             Self::Plain(stream) => stream.connect_info(),
             Self::Secure(stream) => stream.get_ref().0.connect_info(),

@@ -21,6 +21,7 @@ use crate::nodes::Nodes;
 use crate::outbound::{Originate, PendingCalls};
 use crate::phones::Locations;
 use crate::trunks::TrunkStates;
+use crate::usage::{Usage, UsageOwner};
 use crate::view::{Metrics, View};
 use crate::{CallLog, ClusterConfig, Vault, clock, once};
 
@@ -30,7 +31,7 @@ pub(crate) const ALONE: &str = "tandem";
 /// The settings of the control plane.
 #[derive(Clone)]
 pub struct Config {
-    /// The directory of the log, used by nothing else. It is created if it is missing.
+    /// The directory of the log and the usage counts, used by nothing else. It is created if it is missing.
     pub dir: PathBuf,
     /// The id of this node, which must never change.
     pub node_id: NodeId,
@@ -58,6 +59,7 @@ pub(crate) struct Inner {
     vault: Vault,
     calls: CallLog,
     pub(crate) locations: Locations,
+    usage: Arc<Usage>,
     nodes: Nodes,
     pending_calls: PendingCalls,
     trunks: TrunkStates,
@@ -67,6 +69,7 @@ pub(crate) struct Inner {
 #[must_use = "dropping it leaves the log open: call shutdown"]
 pub struct ControlPlaneOwner {
     consensus: ConsensusOwner,
+    usage: UsageOwner,
 }
 
 /// A command with its author and its conditions.
@@ -159,6 +162,7 @@ impl ControlPlane {
             calls.clone(),
             config.calls_without_trunk,
         ));
+        let usage = Arc::new(Usage::open(config.node_id, config.dir.join("usage")).await);
         let name = cluster.as_ref().map(|cluster| cluster.name.clone());
         let log = ConsensusConfig {
             dir: config.dir,
@@ -186,6 +190,7 @@ impl ControlPlane {
             vault,
             calls,
             locations: Locations::new(config.node_id),
+            usage,
             nodes: Nodes::default(),
             pending_calls: PendingCalls::default(),
             trunks: TrunkStates::default(),
@@ -193,7 +198,14 @@ impl ControlPlane {
         let plane = Self {
             inner: Arc::new(inner),
         };
-        Ok((plane, ControlPlaneOwner { consensus: owner }))
+        let usage = UsageOwner::start(&plane);
+        Ok((
+            plane,
+            ControlPlaneOwner {
+                consensus: owner,
+                usage,
+            },
+        ))
     }
 
     /// The id of this node, which never changes.
@@ -206,6 +218,12 @@ impl ControlPlane {
     #[must_use]
     pub fn cluster(&self) -> Option<&ClusterConfig> {
         self.inner.cluster.as_ref()
+    }
+
+    /// The calls that count for quotas.
+    #[must_use]
+    pub fn usage(&self) -> &Arc<Usage> {
+        &self.inner.usage
     }
 
     pub(crate) fn consensus(&self) -> &Consensus {
@@ -386,6 +404,7 @@ impl ControlPlaneOwner {
 
     /// Closes the log. Later commands fail with the cause "stopped".
     pub async fn shutdown(self) {
+        self.usage.shutdown().await;
         self.consensus.shutdown().await;
     }
 }

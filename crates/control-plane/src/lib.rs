@@ -18,8 +18,10 @@ pub mod once;
 pub mod outbound;
 pub mod phones;
 pub mod trunks;
+pub mod usage;
 mod vault;
 mod view;
+mod weak;
 
 pub use backup::restore;
 pub use calls::{CallLog, CallRecord};
@@ -37,3 +39,4 @@ pub use tandem_consensus::{
 pub use tandem_dispatch::CallsWithoutTrunk;
 pub use vault::{InvalidKey, Unopened, Vault};
 pub use view::{CallPlaced, Metrics};
+pub use weak::WeakControlPlane;

@@ -261,6 +261,7 @@ impl Gateway {
         self.slot_by_tag.remove(headers::tag(&call.id));
         self.ended.truncate(MAX_ENDED - 1);
         self.ended.push_front((slot, call.id.clone()));
+        self.services.plane.usage().end(&call.id);
         self.services.end_transfer(call);
         let mut referrer = None;
         match &mut call.side {
@@ -409,6 +410,7 @@ impl crate::Services {
     /// Records that the call was answered.
     pub(crate) fn remember_answer(&self, call: &mut LiveCall, now: Instant) {
         call.spans.answered();
+        self.plane.usage().answer(&call.id);
         instruments::call_answered(now.elapsed() + (now - call.began));
         self.plane.calls().update(&call.id, |record| {
             record.state = CallState::Active;

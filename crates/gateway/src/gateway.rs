@@ -113,6 +113,8 @@ pub enum GatewayCommand {
     Abandoned(CallId),
     /// End a call at an operator's request.
     HangUp(CallId),
+    /// Ends a call that has reached a limit.
+    CutOff(CallId, ReasonCode),
     /// Move the participant of a call to another room.
     Move(Box<MoveOrder>),
     /// Transfer the peer of a call.
@@ -396,6 +398,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::Verified(peer) => self.edge.add_verified(peer, now),
             GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
             GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
+            GatewayCommand::CutOff(call, reason) => self.cut_off(&call, reason, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
             GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),

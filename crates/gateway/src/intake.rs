@@ -274,9 +274,12 @@ impl Gateway {
         let dialog = Dialog::uas(intake.invite, headers::tag(&intake.id), intake.flow)
             .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
             .with_host_name(self.host_name(trunk, intake.flow));
+        self.admit_inbound(&intake.id, trunk.map(|trunk| &**trunk))?;
         // Last, so that a refused INVITE takes no port.
         let (ips, host) = (self.config.media_ips(intake.flow), intake.flow.peer.ip());
         let reservation = self.services.media.reserve_for(ips, stream.as_ref(), host);
+        let reservation =
+            reservation.inspect_err(|_| self.services.plane.usage().cancel(&intake.id));
         let reservation = reservation.map_err(|_| Refused {
             status: 503,
             reason: ReasonCode::NoPort,

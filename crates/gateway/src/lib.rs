@@ -44,6 +44,7 @@ mod shared;
 mod siprec;
 mod take_over;
 mod test_phone;
+mod toll;
 mod transfer;
 mod trunk_monitor;
 mod trunk_planner;

@@ -6,6 +6,7 @@ use tandem_control_plane::outbound::{
     Begun, CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest,
     PlacedCall, TransferError, TransferRequest, Transferred,
 };
+use tandem_control_plane::{ControlPlane, WeakControlPlane};
 use tandem_model::{CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, LookupError, Resolver};
@@ -13,10 +14,10 @@ use tandem_sip_proto::Flow;
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::GatewayCommand;
 use crate::next_hop::{MAX_TARGETS, next_hop};
 use crate::refer::ReferTarget;
 use crate::relocate::MoveOrder;
+use crate::{GatewayCommand, toll};
 
 /// An outbound call for the SIP thread to place.
 #[derive(Debug)]
@@ -95,6 +96,7 @@ impl Requester {
 /// Places calls through this node's gateway.
 #[derive(Clone)]
 pub struct Originator {
+    plane: WeakControlPlane,
     command_sender: CommandSender<GatewayCommand>,
     rooms: Cluster,
     resolver: Resolver,
@@ -138,6 +140,13 @@ impl Originate for Originator {
         posted.map_err(|_| GatewayBusy)
     }
 
+    fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        sender
+            .post(GatewayCommand::CutOff(call.clone(), reason))
+            .map_err(|_| GatewayBusy)
+    }
+
     fn abandon(&self, call: &CallId) {
         if self
             .command_sender
@@ -151,7 +160,7 @@ impl Originate for Originator {
 
     fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>> {
         let (originator, span) = (self.clone(), Span::current());
-        async move { originator.begin(request, span).await }.boxed()
+        async move { originator.begin_within_limits(request, span).await }.boxed()
     }
 }
 
@@ -159,11 +168,13 @@ impl Originator {
     /// Places calls through the gateway behind this mailbox.
     #[must_use]
     pub fn new(
+        plane: &ControlPlane,
         command_sender: CommandSender<GatewayCommand>,
         rooms: Cluster,
         resolver: Resolver,
     ) -> Self {
         Self {
+            plane: plane.downgrade(),
             command_sender,
             rooms,
             resolver,
@@ -193,6 +204,23 @@ impl Originator {
         })?;
         targets.truncate(MAX_TARGETS);
         Ok(targets)
+    }
+
+    /// Checks the limits before any look-up. A call that then cannot begin does not count.
+    async fn begin_within_limits(
+        self,
+        request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let stopped = || refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        let (plane, call) = (
+            self.plane.upgrade().ok_or_else(stopped)?,
+            request.call.clone(),
+        );
+        toll::reserve(&plane, &request).await?;
+        self.begin(request, span)
+            .await
+            .inspect_err(|_| plane.usage().cancel(&call))
     }
 
     /// Asks the room's node for the participant id of a callee. After a quick refusal the callee has already left the

@@ -254,6 +254,8 @@ impl Gateway {
         // The call has no slot yet, so `Self::invite` sets the owner.
         let uac = Uac::new(invitation, policy, 0, rand::random());
         let uac = uac.map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?;
+        let admitted = self.admit_outbound(request, referral.map(ReferTarget::request));
+        admitted.map_err(|denied| (denied.reason, denied.text))?;
         let media = CallMedia {
             session: media,
             stream: None,

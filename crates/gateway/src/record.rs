@@ -35,14 +35,22 @@ pub(crate) fn record(
 
 /// The record of a new outbound call.
 pub(crate) fn outbound(request: &OutboundRequest, sip_call_id: &str, flow: Flow) -> CallRecord {
+    let mut record = unplaced(request);
+    record.sip_call_id = sip_call_id.into();
+    record.parties.source = flow.peer;
+    record.parties.transport = flow.transport.as_str();
+    record
+}
+
+/// The record of an outbound call that has no INVITE and no peer.
+pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
     let parties = Parties {
         from: request.dial.from_number.clone(),
         to: request.dial.number.clone(),
-        source: flow.peer,
-        transport: flow.transport.as_str(),
+        source: (std::net::Ipv4Addr::UNSPECIFIED, 0).into(),
+        transport: "",
     };
     CallRecord {
-        sip_call_id: sip_call_id.into(),
         verdict: Some(VerdictRecord {
             code: "place",
             trunk: request.dial.trunk_id.clone(),

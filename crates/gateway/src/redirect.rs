@@ -96,7 +96,9 @@ impl Gateway {
             return;
         };
         let trunk = &outbound.request.dial.trunk;
-        match outbound.redirects.next(policy, trunk) {
+        let next = std::iter::from_fn(|| outbound.redirects.next(policy, trunk))
+            .find(|(uri, _)| self.services.may_redirect(&outbound.request, uri));
+        match next {
             Some((uri, hop)) => {
                 let command_sender = self.command_sender.clone();
                 outbound.resolver.look_up(hop, move |found| {

@@ -26,10 +26,10 @@ use tracing::Span;
 
 use crate::config::RedirectPolicy;
 use crate::gateway::{Gateway, GatewayCommand};
-use crate::headers;
 use crate::live::{LiveCall, Side, Slot};
 use crate::next_hop::{MAX_TARGETS, next_hop};
 use crate::originate::{CallOrder, Requester};
+use crate::{headers, toll};
 
 /// Maximum duration of a subscription, in seconds: longer than a call may ring.
 const SUBSCRIBED_FOR_S: u32 = 3600;
@@ -60,6 +60,10 @@ pub(crate) struct ReferTarget {
 }
 
 impl ReferTarget {
+    pub(crate) fn request(&self) -> &ReferRequest {
+        &self.refer_request
+    }
+
     /// Writes the target and the header fields of Refer-To into the INVITE. The trunk's own fields take precedence: its
     /// operator knows better than the peer what the provider needs.
     pub(crate) fn complete(&self, invitation: &mut Invitation, own: &OwnAddresses) {
@@ -180,7 +184,7 @@ impl Gateway {
         }
         let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
         let room = room(call).ok_or(refused)?;
-        let hides_number = call.hides_number();
+        let (hides_number, sponsor) = (call.hides_number(), call.sponsor());
         let here = self.own_uri_if_replacing(slot, &refer_request);
         let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
@@ -191,6 +195,9 @@ impl Gateway {
             hides_number,
             catalog.revision(),
         );
+        let request = OutboundRequest { sponsor, ..request };
+        self.admit_outbound(&request, Some(&refer_request))
+            .map_err(|denied| (toll::status_of(&denied), denied.reason))?;
         Ok((refer_request, request, resolver))
     }
 
@@ -212,7 +219,7 @@ impl Gateway {
 
     /// Asks the call records, because the call may belong to another SIP thread. That thread checks the peer's tag when
     /// it receives the INVITE.
-    fn replaces_own_call(&self, refer_request: &ReferRequest) -> bool {
+    pub(crate) fn replaces_own_call(&self, refer_request: &ReferRequest) -> bool {
         refer_request.to.replaces.as_ref().is_some_and(|replaces| {
             let id = CallId::try_new(headers::text(&replaces.to_tag)).ok();
             let record = id.and_then(|id| self.services.plane.calls().get(&id));

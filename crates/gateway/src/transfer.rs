@@ -112,8 +112,12 @@ impl Gateway {
             }
             Some(_) => TransferError::Elsewhere,
             None if !call.state_machine.is_answered() => TransferError::NotEstablished,
-            None => match call.ask(refer(&request), endpoint, now) {
-                true => {
+            None => match self
+                .services
+                .admit_transfer(call, &request)
+                .map(|()| call.ask(refer(&request), endpoint, now))
+            {
+                Ok(true) => {
                     call.transfer = Some(Box::new(LiveTransfer {
                         state_machine: Transfer::new(request.timeout, now),
                         request,
@@ -127,7 +131,8 @@ impl Gateway {
                     self.set_ringback(slot, true);
                     return self.drive(slot, endpoint, now);
                 }
-                false => TransferError::NotEstablished,
+                Ok(false) => TransferError::NotEstablished,
+                Err(denied) => TransferError::Denied(denied),
             },
         };
         let _ = requester.send(Err(error));

@@ -243,7 +243,12 @@ fn start_calling(
     if !config.node.roles.contains(&Role::Gateway) {
         return None;
     }
-    let originator = Originator::new(command_sender.clone(), rooms.clone(), resolver.clone());
+    let originator = Originator::new(
+        plane,
+        command_sender.clone(),
+        rooms.clone(),
+        resolver.clone(),
+    );
     plane.set_gateway(Arc::new(originator));
     for sender in command_sender.to_each() {
         if sender
@@ -315,12 +320,14 @@ async fn start_peers(
         return Ok(None);
     };
     let require_cluster = require_cluster(&cluster.name);
+    let usage = InterceptedService::new(plane.usage_server(), require_cluster.clone());
     let nodes = InterceptedService::new(plane.nodes_server(), require_cluster.clone());
     let phones = InterceptedService::new(plane.phones_server(), require_cluster.clone());
     let calls = InterceptedService::new(plane.calls_server(), require_cluster.clone());
     let mut services = Routes::new(plane.raft_server())
         .add_service(api.forward.clone())
         .add_service(phones)
+        .add_service(usage)
         .add_service(nodes)
         .add_service(calls);
     if let Some(rooms) = rooms.service() {
@@ -442,6 +449,7 @@ fn api_config(
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
         keys: Keys::new(config.api.keys.iter().map(revealed)),
         videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed)),
+        access: config.access_config(),
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,

@@ -10,5 +10,6 @@ pub(crate) mod ready;
 pub(crate) mod regions;
 mod trace;
 mod trunk_health;
+pub(crate) mod usage;
 pub(crate) mod watch;
 mod webhooks;

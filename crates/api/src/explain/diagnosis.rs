@@ -5,7 +5,8 @@ use tandem_control_plane::calls::Direction;
 use tandem_dispatch::explain::{label, list, quoted};
 use tandem_dispatch::merged_media;
 use tandem_model::{
-    DispatchRule, InboundTrunk, MediaConfig, MediaEncryption, OutboundTrunk, ReasonCode, normalize,
+    DialledNumber, DispatchRule, InboundTrunk, MediaConfig, MediaEncryption, OutboundTrunk,
+    ReasonCode, normalize,
 };
 use tandem_provisioning::Catalog;
 use tandem_rtp_proto::Codec;
@@ -81,8 +82,52 @@ impl<'a> Diagnosis<'a> {
             (Direction::Outbound, Reason::TrunkAuthFailed) => self.own_credentials(),
             (Direction::Outbound, Reason::NoCommonCodec) => self.own_offer(),
             (_, Reason::MediaTimeout) => self.missing_media(),
+            (
+                _,
+                Reason::PremiumDestination
+                | Reason::DestinationNotAllowed
+                | Reason::CallsPerDay
+                | Reason::MinutesPerDay
+                | Reason::CallsAtOnce
+                | Reason::CallsPerSecond,
+            ) => Some(self.limit(reason)),
             (_, _) => None,
         }
+    }
+
+    /// The trunk's part in a refusal by a limit. The record does not have the limits of keys and tokens.
+    fn limit(&self, reason: ReasonCode) -> Finding {
+        let inbound = self.inbound.map(|trunk| &trunk.spec.terms);
+        let terms = inbound
+            .or(self.outbound.map(|trunk| &trunk.spec.terms))
+            .and_then(Option::as_ref);
+        let limits = terms.map(|terms| terms.limits.clone()).unwrap_or_default();
+        let (trunk, quota) = (self.trunk_label(), limits.quota);
+        let quotas = [
+            (ReasonCode::CallsPerDay, quota.calls_per_day),
+            (ReasonCode::MinutesPerDay, quota.minutes_per_day),
+            (ReasonCode::CallsAtOnce, quota.calls_at_once),
+            (ReasonCode::CallsPerSecond, quota.calls_per_second),
+        ];
+        let cause = match quotas.iter().find(|one| one.0 == reason) {
+            Some((_, 0)) => "The limit is that of the API key, in [api.key_limits].".to_owned(),
+            Some((_, limit)) => format!("The limit of {trunk} is {limit}."),
+            None => {
+                let parties = &self.record.parties;
+                let home = self.outbound.and_then(|trunk| trunk.spec.home_country());
+                let dialled =
+                    DialledNumber::new(parties.to.as_str(), home.or(parties.from.country()));
+                let destination = dialled
+                    .destination()
+                    .unwrap_or_else(|| "extensions".to_owned());
+                let finding = match limits.destinations.check(&dialled) {
+                    Ok(()) => "allows it: check key, token and account, and the Request-URI and To of the request".to_owned(),
+                    Err(_) => format!("has allowed_destinations = {:?}", limits.destinations.to_texts()),
+                };
+                format!("The number counts as {destination:?}, and {trunk} {finding}.")
+            }
+        };
+        (cause, None)
     }
 
     fn trunk_label(&self) -> String {

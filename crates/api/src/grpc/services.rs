@@ -16,11 +16,13 @@ use tonic::{Request, Response, Status};
 use tower::service_fn;
 
 use super::codec::RawCodec;
+use crate::access::Authenticated;
 use crate::admin::watch::{Step, Steps, Watchers};
 use crate::auth::Keys;
 use crate::call::{Call, Encoding, Reply, WARNING};
 use crate::context::{Context, NO_TEXT};
 use crate::methods::exists;
+use crate::request::{LONGEST_ANONYMOUS_BODY, client_address};
 use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
 use crate::traced::traced;
 use crate::{Api, ApiError, Code};
@@ -47,7 +49,11 @@ pub(crate) async fn serve(
 ) -> http::Response<tonic::body::Body> {
     let uri = request.uri().clone();
     let route = uri.path().trim_start_matches('/');
-    let mut server = tonic::server::Grpc::new(RawCodec).max_decoding_message_size(grpc.max_message);
+    let longest = match request.extensions().get::<Authenticated>() {
+        Some(_) => grpc.max_message,
+        None => grpc.max_message.min(LONGEST_ANONYMOUS_BODY),
+    };
+    let mut server = tonic::server::Grpc::new(RawCodec).max_decoding_message_size(longest);
     if route == WATCH {
         return server
             .server_streaming(service_fn(|request| ready(grpc.watch(request))), request)
@@ -78,7 +84,7 @@ impl Grpc {
             .keys
             .caller(text("authorization"), "")
             .map_err(|text| Status::from(ApiError::new(Code::Unauthenticated, text)))?;
-        let client = request.remote_addr().map(|address| address.ip());
+        let client = client_address(request.extensions());
         Ok(Context::read(caller, client, route, text)?)
     }
 

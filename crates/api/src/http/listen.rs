@@ -1,6 +1,5 @@
 //! Accepts HTTP connections, with limits on their number and idle time.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,17 +9,15 @@ use hyper_util::server::conn::auto;
 use hyper_util::server::graceful::GracefulShutdown;
 use hyper_util::service::TowerToHyperService;
 use rustls::ServerConfig;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, watch};
+use tandem_tcp_io::FairListener;
+use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tower_http::add_extension::AddExtension;
 
-use crate::request::ClientAddress;
-use crate::timeouts::ACCEPT_RETRY_DELAY;
 use crate::tls::Stream;
 
-/// The most connections at once; further ones wait in the listener's queue.
-const MOST_CONNECTIONS: usize = 4_096;
+/// The longest header of a request, in octets. The default would let each stranger hold 400 KiB.
+const LONGEST_HEADER: usize = 128 << 10;
 /// The time limit for a request's header and for idle connections. The SDKs close idle connections earlier.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The most requests at once on one HTTP/2 connection.
@@ -28,27 +25,22 @@ const MOST_STREAMS: u32 = 128;
 
 /// Serves until `stopped` is set, then waits for requests in progress.
 pub(crate) async fn serve_http(
-    listener: TcpListener,
+    mut listener: FairListener,
     app: Router,
     tls: Option<Arc<ServerConfig>>,
     mut stopped: watch::Receiver<bool>,
 ) {
-    let permits = Arc::new(Semaphore::new(MOST_CONNECTIONS));
     let graceful = GracefulShutdown::new();
     let server = server();
     let mut connections = JoinSet::new();
     loop {
         while connections.try_join_next().is_some() {}
-        let accepted = tokio::select! {
-            accepted = accept(&listener, &permits) => accepted,
+        let stream = tokio::select! {
+            accepted = listener.accept() => accepted,
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => break,
         };
-        let Some((stream, client, permit)) = accepted else {
-            tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
-            continue;
-        };
-        let app = AddExtension::new(app.clone(), ClientAddress(client));
+        let app = AddExtension::new(app.clone(), stream.connection().clone());
         let service = TowerToHyperService::new(app);
         let (server, watcher, tls) = (server.clone(), graceful.watcher(), tls.clone());
         connections.spawn(async move {
@@ -60,7 +52,6 @@ pub(crate) async fn serve_http(
             if let Err(error) = watcher.watch(connection.into_owned()).await {
                 tracing::debug!(%error, "an HTTP connection was interrupted");
             }
-            drop(permit);
         });
     }
     drop(listener);
@@ -72,6 +63,7 @@ fn server() -> auto::Builder<TokioExecutor> {
     let mut server = auto::Builder::new(TokioExecutor::new());
     server
         .http1()
+        .max_buf_size(LONGEST_HEADER)
         .timer(TokioTimer::new())
         .header_read_timeout(HEADER_TIMEOUT);
     server
@@ -80,22 +72,4 @@ fn server() -> auto::Builder<TokioExecutor> {
         .keep_alive_interval(HEADER_TIMEOUT)
         .max_concurrent_streams(MOST_STREAMS);
     server
-}
-
-async fn accept(
-    listener: &TcpListener,
-    permits: &Arc<Semaphore>,
-) -> Option<(TcpStream, IpAddr, tokio::sync::OwnedSemaphorePermit)> {
-    let permit = Arc::clone(permits).acquire_owned().await.ok()?;
-    match listener.accept().await {
-        Ok((stream, client)) => {
-            // Responses are written whole, so that delaying them (Nagle's algorithm) has no benefit.
-            let _ = stream.set_nodelay(true);
-            Some((stream, client.ip().to_canonical(), permit))
-        }
-        Err(error) => {
-            tracing::warn!(%error, "a connection could not be accepted");
-            None
-        }
-    }
 }

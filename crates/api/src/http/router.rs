@@ -1,9 +1,11 @@
 //! The HTTP routes: Twirp, health and metrics.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Request, State};
+use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use http::{Method, StatusCode};
@@ -12,12 +14,19 @@ use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
 use super::{backup, console, events, page, recording, twirp};
+use crate::access::{Limiter, limit};
 use crate::{agents, signal};
 
 /// How long browsers may cache the response to a preflight request.
 const PREFLIGHT_AGE: Duration = Duration::from_secs(86_400);
 
-pub(crate) fn router(http: Http) -> Router {
+/// The routes of the port that only serves metrics.
+pub(crate) fn metrics_router(http: Http, limiter: Arc<Limiter>) -> Router {
+    with_health(metrics_route(), limiter).with_state(http)
+}
+
+/// The routes of the main port.
+pub(crate) fn router(http: Http, limiter: Arc<Limiter>, has_metrics: bool) -> Router {
     let cors = CorsLayer::new()
         .allow_origin(Any)
         // A `*` would not cover `Authorization`: browsers require its name.
@@ -33,23 +42,36 @@ pub(crate) fn router(http: Http) -> Router {
         ])
         .expose_headers(Any)
         .max_age(PREFLIGHT_AGE);
-    Router::new()
-        .route("/", get(page::index))
+    let routes = has_metrics
+        .then(metrics_route)
+        .unwrap_or_default()
         .route("/page/{name}", get(page::file))
         .route("/console", get(console::index))
         .route("/console/", get(console::index))
         .route("/assets/{name}", get(console::asset))
-        .route("/healthz", get(|| async { "ok" }))
-        .route("/readyz", get(ready))
-        .route("/metrics", get(metrics))
         .merge(signal::routes())
         .route("/agent", get(agents::connect))
         .route("/v1/watch", get(events::watch))
         .route("/v1/backup", get(backup::backup))
         .route("/v1/recordings/{id}", get(recording::download))
-        .fallback(dispatch)
+        .fallback(dispatch);
+    // LiveKit answers health checks at `/`.
+    with_health(routes, limiter)
+        .route("/", get(page::index))
         .layer(cors)
         .with_state(http)
+}
+
+fn metrics_route() -> Router<Http> {
+    Router::new().route("/metrics", get(metrics))
+}
+
+/// Limits the routes, and adds the health checks, which no limit may refuse.
+fn with_health(routes: Router<Http>, limiter: Arc<Limiter>) -> Router<Http> {
+    routes
+        .layer(from_fn_with_state(limiter, limit))
+        .route("/healthz", get(|| async { "ok" }))
+        .route("/readyz", get(ready))
 }
 
 async fn ready(State(http): State<Http>) -> Response {

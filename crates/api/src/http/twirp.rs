@@ -10,13 +10,12 @@ use tandem_telemetry::spans::{self, TRACEPARENT};
 use super::state::Http;
 use crate::call::{Call, Encoding};
 use crate::context::Context;
-use crate::request::{access_token, client_address, collected, discard, header, too_large};
+use crate::request::{
+    LONGEST_ANONYMOUS_BODY, access_token, client_address, collected, discard, header, too_large,
+};
 use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
 use crate::traced::traced;
 use crate::{ApiError, Code};
-
-/// The longest body of a request without a token, which is answered with 401 in any case.
-const LONGEST_ANONYMOUS_BODY: usize = 64 << 10;
 
 /// Serves a request for `route`, which is the service, a slash and the method.
 pub(super) async fn serve(http: &Http, route: &str, path: &str, request: Request) -> Response {

@@ -13,6 +13,7 @@ mod participants;
 pub(crate) mod room_service;
 mod sip_failure;
 mod sip_service;
-mod terms;
+mod sponsor;
+pub(crate) mod terms;
 pub(crate) mod to_wire;
 mod transfer;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
 use tandem_control_plane::outbound::{
-    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _, Sponsor,
+    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _,
 };
 use tandem_dispatch::hashed;
 use tandem_model::{
@@ -48,7 +48,7 @@ impl Api {
         check(&request)?;
         let revision = self.plane.catalog().revision();
         let (trunk_id, trunk) = self.trunk_of(&request)?;
-        let placed = outbound_request(context, request, (trunk_id, trunk), revision)?;
+        let placed = outbound_request(self, context, request, (trunk_id, trunk), revision)?;
         let placed = OutboundRequest { rule, ..placed };
         let mut message = wire::SipParticipantInfo {
             participant_identity: placed.participant.identity.to_string(),
@@ -219,6 +219,7 @@ fn check_dtmf(keys: &str) -> Result<(), Fault> {
 }
 
 fn outbound_request(
+    api: &Api,
     context: &Context,
     request: wire::CreateSipParticipantRequest,
     (trunk_id, trunk): (Option<TrunkId>, OutboundTrunkSpec),
@@ -239,7 +240,7 @@ fn outbound_request(
     Ok(OutboundRequest {
         call: call_id(context),
         rule: None,
-        sponsor: Sponsor::default(),
+        sponsor: api.sponsor(&context.caller, request.headers.keys())?,
         region: preferred_region(&request),
         limits: limits(context, &request)?,
         dial: Dial {

@@ -40,7 +40,7 @@ impl ApiError {
     }
 }
 
-fn not_placed(unplaced: &Unplaced) -> ApiError {
+pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
     let reason = unplaced.reason;
     let is = |reasons: &[ReasonCode]| reasons.contains(&reason);
     let code = if is(&[
@@ -56,7 +56,19 @@ fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::ProtocolError,
     ]) {
         Code::InvalidArgument
-    } else if is(&[ReasonCode::RoomFull]) {
+    } else if is(&[
+        ReasonCode::PremiumDestination,
+        ReasonCode::DestinationNotAllowed,
+        ReasonCode::TrunkNotAllowed,
+    ]) {
+        Code::PermissionDenied
+    } else if is(&[
+        ReasonCode::RoomFull,
+        ReasonCode::CallsPerDay,
+        ReasonCode::MinutesPerDay,
+        ReasonCode::CallsAtOnce,
+        ReasonCode::CallsPerSecond,
+    ]) {
         Code::ResourceExhausted
     } else if is(&[ReasonCode::Internal]) {
         Code::Internal

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use tandem_control_plane::outbound::{TransferError, TransferRequest, Transferred};
+use tandem_dispatch::placement::Unplaced;
 use tandem_model::{IdSuffix, PhoneNumber};
 use tandem_provisioning::check_call;
 use tandem_wire::livekit as wire;
@@ -11,7 +12,7 @@ use tandem_wire::livekit as wire;
 use super::duration::duration;
 use super::from_wire::{map, room_name};
 use super::participants::call_of;
-use super::sip_failure::{PREFIX, code_of_status, with_status};
+use super::sip_failure::{PREFIX, code_of_status, not_placed, with_status};
 use crate::auth::Grant;
 use crate::call::Call;
 use crate::context::Context;
@@ -65,6 +66,7 @@ impl Api {
                 duration("ringing_timeout", request.ringing_timeout)?,
             ),
             play_dialtone: request.play_dialtone,
+            sponsor: self.sponsor(&context.caller, request.headers.keys())?,
         };
         match self.plane.transfer_call(transfer).await {
             Ok(done) => Ok(response(done).into()),
@@ -173,6 +175,12 @@ fn transfer_id() -> String {
 fn failed(error: &TransferError) -> ApiError {
     let (code, reason) = match error {
         TransferError::UnknownCall => return unknown_call(format!("{PREFIX}unknown call")),
+        TransferError::Denied(denied) => {
+            return not_placed(&Unplaced {
+                reason: denied.reason,
+                text: denied.text.clone(),
+            });
+        }
         TransferError::Elsewhere => (Code::InvalidArgument, ""),
         TransferError::NotEstablished | TransferError::CallGone => (Code::FailedPrecondition, ""),
         TransferError::Status { status, .. } => (code_of_status(*status), "STR_REJECTED"),

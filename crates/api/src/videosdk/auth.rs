@@ -4,7 +4,7 @@ use std::sync::Arc;
 use jsonwebtoken::DecodingKey;
 use serde::Deserialize;
 
-use crate::auth::{Caller, unverified, verified};
+use crate::auth::{Caller, is_signed_by, unverified, verified};
 use crate::{ApiError, Code};
 
 /// The version of management tokens; the claim may be absent.
@@ -25,11 +25,14 @@ struct Issuer {
 }
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct Claims {
     #[serde(default)]
     permissions: Vec<String>,
     roles: Option<Vec<String>>,
     version: Option<u64>,
+    room_id: Option<String>,
+    participant_id: Option<String>,
 }
 
 impl VideoSdkKeys {
@@ -45,6 +48,19 @@ impl VideoSdkKeys {
     /// Whether this key exists.
     pub(crate) fn has(&self, key: &str) -> bool {
         self.0.contains_key(key)
+    }
+
+    /// The API keys, without their secrets.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
+        self.0.keys()
+    }
+
+    /// Whether one of the keys has signed a token, which may still be invalid.
+    pub(crate) fn has_signed(&self, token: &str) -> bool {
+        let key = unverified::<Issuer>(token)
+            .ok()
+            .and_then(|issuer| self.0.get(&issuer.apikey));
+        key.is_some_and(|key| is_signed_by(token, key))
     }
 
     /// Authenticates by an `Authorization` value, which is the token without a prefix.
@@ -80,6 +96,16 @@ impl Claims {
             .is_some_and(|roles| !roles.iter().any(is_role))
         {
             return denied("roles must contain crawler: create a token for management");
+        }
+        // Such tokens are handed to browsers, whose users must not place calls with them.
+        let is_for_participant = [&self.room_id, &self.participant_id]
+            .into_iter()
+            .flatten()
+            .any(|id| !id.is_empty());
+        if is_for_participant && self.roles.is_none() {
+            return denied(
+                "a token with roomId or participantId only joins rooms: create one with the role crawler",
+            );
         }
         let is_enough = |permission: &String| PERMISSIONS.contains(&permission.as_str());
         if !self.permissions.iter().any(is_enough) {

@@ -33,7 +33,7 @@ mod serve;
 mod service;
 mod webhooks;
 
-pub(crate) use answer::time;
+pub(crate) use answer::{failure, time};
 pub use auth::VideoSdkKeys;
 pub(crate) use request::SERVICE;
 pub(crate) use service::VideoSdk;

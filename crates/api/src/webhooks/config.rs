@@ -24,6 +24,7 @@ impl LiveKitWebhooks {
         "egress_started",
         "egress_updated",
         "egress_ended",
+        "new_destination",
         "call_started",
         "call_ringing",
         "call_answered",

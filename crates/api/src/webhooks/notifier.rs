@@ -58,6 +58,7 @@ impl NotifierOwner {
         if has_urls {
             rooms.observe(Arc::new(events.clone()));
         }
+        crate::admin::usage::report_new_destinations(config, plane, events.clone());
         let notifier = Notifier {
             plane: plane.clone(),
             events: events.clone(),

@@ -23,8 +23,13 @@ impl Api {
         context: &Context,
         request: wire::ListWebhookEventsRequest,
     ) -> Result<Answer<wire::ListWebhookEventsResponse>, ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
         let filter = request.filter.clone().unwrap_or_default();
+        // A single event comes with its body, which may have dialled keys and the metadata of rooms.
+        context.caller.check(if filter.id.is_empty() {
+            Grant::SipRead
+        } else {
+            Grant::SipAdmin
+        })?;
         let limit = match request.limit {
             0 => DEFAULT_LIMIT,
             limit => MAX_LIMIT.min(limit as usize),

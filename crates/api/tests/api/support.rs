@@ -110,6 +110,7 @@ impl Servers {
         let config = ApiConfig {
             http: any,
             grpc: any,
+            access: tandem_api::AccessConfig::default(),
             keys: Keys::new([("devkey".to_owned(), "secret".to_owned())]),
             videosdk_keys: VideoSdkKeys::new([("vskey".to_owned(), "vssecret".to_owned())]),
             max_body: MAX_BODY,

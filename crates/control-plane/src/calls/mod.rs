@@ -450,6 +450,10 @@ impl CallLog {
         records
     }
 
+    pub(crate) fn has_live(&self, id: &CallId) -> bool {
+        self.shard(id).contains_key(id)
+    }
+
     /// The number of live calls.
     #[must_use]
     pub fn live(&self) -> usize {

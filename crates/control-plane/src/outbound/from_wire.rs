@@ -80,6 +80,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
 fn sponsor(sponsor: wire::Sponsor) -> Option<Sponsor> {
     Some(Sponsor {
         key: sponsor.key.into(),
+        trunks: sponsor.trunk_ids,
         narrowed: AllowedDestinations::try_new(&sponsor.narrowed_destinations).ok()?,
         limits: UsageLimits {
             destinations: AllowedDestinations::try_new(&sponsor.allowed_destinations).ok()?,

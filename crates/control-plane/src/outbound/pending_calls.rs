@@ -45,6 +45,14 @@ pub trait Originate: Send + Sync + 'static {
         std::future::ready(None).boxed()
     }
 
+    /// Ends a call that has reached a limit. By default like [`Self::hang_up`], which records another reason.
+    ///
+    /// # Errors
+    /// [`GatewayBusy`]; the call then continues.
+    fn cut_off(&self, call: &CallId, _reason: ReasonCode) -> Result<(), GatewayBusy> {
+        self.hang_up(call)
+    }
+
     /// Transfers the peer of a call, and resolves with the outcome.
     fn transfer(
         &self,

@@ -46,6 +46,8 @@ pub struct Sponsor {
     pub limits: UsageLimits,
     /// The destinations of the token or account. They never allow more than trunk and key do.
     pub narrowed: AllowedDestinations,
+    /// The ids of the trunks that key and token may use; empty for all, and for trunks inside the request.
+    pub trunks: Vec<String>,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.

@@ -68,6 +68,7 @@ fn sponsor(sponsor: &Sponsor) -> wire::Sponsor {
     let quota = sponsor.limits.quota;
     wire::Sponsor {
         key: sponsor.key.to_string(),
+        trunk_ids: sponsor.trunks.clone(),
         narrowed_destinations: sponsor.narrowed.to_texts(),
         allowed_destinations: sponsor.limits.destinations.to_texts(),
         calls_per_day: quota.calls_per_day,

@@ -2,7 +2,9 @@ use std::time::Duration;
 
 use tandem_model::CallId;
 
+use super::Sponsor;
 use crate::ControlPlane;
+use crate::usage::Denied;
 
 /// A request to transfer the peer of a call on this node (RFC 3515).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -17,6 +19,8 @@ pub struct TransferRequest {
     pub timeout: Duration,
     /// Plays a ringback tone to the peer in the meantime.
     pub play_dialtone: bool,
+    /// The requester's limits.
+    pub sponsor: Sponsor,
 }
 
 /// How a transfer succeeded.
@@ -59,6 +63,9 @@ pub enum TransferError {
     /// The transfer target did not answer in time.
     #[error("refer canceled")]
     TimedOut,
+    /// A limit forbids the transfer, and no REFER was sent.
+    #[error(transparent)]
+    Denied(Denied),
 }
 
 impl ControlPlane {

@@ -238,3 +238,15 @@ fn refused_refer() {
     );
     assert_eq!(Phone::new(&bench).ask("REFER", 1, TO, "").status(), 405);
 }
+
+#[test]
+fn refer_to_premium_number_is_refused() {
+    let scene = Scene::new();
+    for (cseq, to) in (2..).zip(["tel:+19005550123", "sip:09001234567@elsewhere.example"]) {
+        let refused = scene
+            .caller
+            .ask("REFER", cseq, &format!("Refer-To: <{to}>\r\n"), "");
+        assert_eq!(refused.status(), 403);
+        assert!(field(&refused, "Reason").contains("premium-destination"));
+    }
+}

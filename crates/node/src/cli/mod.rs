@@ -46,6 +46,7 @@ mod test_files;
 mod token;
 mod trace;
 mod trunk;
+mod usage;
 mod version;
 mod view;
 mod webhook;
@@ -102,6 +103,8 @@ pub enum ClientCommand {
     /// Check or show a configuration
     #[command(subcommand)]
     Config(ConfigCommand),
+    /// Show today's calls of trunks and API keys beside their limits
+    Usage(view::View),
     /// Show the workers of AI agents and their jobs
     #[command(subcommand)]
     Agent(agent::AgentCommand),
@@ -206,6 +209,7 @@ fn carry_out(command: ClientCommand, out: &mut dyn Write) -> Result<(), Fault> {
         ClientCommand::Version(args) => version::run(&args, out),
         ClientCommand::Completion { shell } => completion::run(shell, out),
         ClientCommand::Cluster(command) => cluster::run(command, out),
+        ClientCommand::Usage(view) => usage::run(&view, out),
         ClientCommand::Agent(command) => agent::run(&command, out),
         ClientCommand::Webhook(command) => webhook::run(&command, out),
         ClientCommand::Region(command) => region::run(&command, out),

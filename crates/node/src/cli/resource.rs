@@ -148,7 +148,10 @@ impl Resource {
                 target,
                 options,
                 write,
-            } => ("Update", self.update_request(&target, &options)?, write),
+            } => {
+                let request = self.update_request(&target, &options)?;
+                ("Update", self.with_stored_limits(request, &write)?, write)
+            }
             ResourceCommand::List { id, filter, view } => {
                 let mut request = json!(filter);
                 request[self.ids_key] = id.into();
@@ -167,6 +170,18 @@ impl Resource {
         };
         let object = write.client()?.call(&self.method(verb), &request)?;
         show(&write.common.output, &object, out, record)
+    }
+
+    /// The API replaces all limits of a trunk together, but an option for one of them must not lift the others.
+    fn with_stored_limits(&self, mut request: Value, write: &WriteArgs) -> Result<Value, Fault> {
+        let id = request[self.id_key].as_str().unwrap_or_default().to_owned();
+        if let Some(Value::Object(limits)) = request.pointer_mut("/update/limits") {
+            let stored = self.get(&write.client()?, &id)?;
+            for (name, value) in stored["limits"].as_object().into_iter().flatten() {
+                limits.entry(name).or_insert_with(|| value.clone());
+            }
+        }
+        Ok(request)
     }
 
     fn method(&self, verb: &str) -> String {

@@ -7,6 +7,7 @@ use clap::{Args, Subcommand};
 use jsonwebtoken::errors::Error;
 use jsonwebtoken::{EncodingKey, Header, encode, get_current_timestamp};
 use serde_json::{Value, json};
+use tandem_model::{AllowedDestinations, InvalidDestination};
 
 use super::age::{from_unix_seconds, parse_duration};
 use super::args::Common;
@@ -81,6 +82,12 @@ struct Grants {
     /// Place and transfer calls
     #[arg(long)]
     sip_call: bool,
+    /// Limit --sip-call to the trunks with these ids
+    #[arg(long, value_name = "IDS", value_delimiter = ',', requires = "sip_call")]
+    sip_trunks: Option<Vec<String>>,
+    /// Limit --sip-call to these countries and prefixes, such as DE,+1415
+    #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "sip_call", value_parser = destination)]
+    sip_destinations: Option<Vec<String>>,
 }
 
 pub(super) fn run(
@@ -118,11 +125,18 @@ impl CreateArgs {
                 "room": self.room, "roomJoin": joins, "roomAdmin": grants.admin,
                 "roomCreate": grants.create, "roomList": grants.list, "roomRecord": grants.record,
             },
-            "sip": {"read": grants.sip_read, "admin": grants.sip_admin, "call": grants.sip_call},
+            "sip": {
+                "read": grants.sip_read, "admin": grants.sip_admin, "call": grants.sip_call,
+                "trunks": grants.sip_trunks, "destinations": grants.sip_destinations,
+            },
         });
         remove_unset(&mut claims);
         Ok(claims)
     }
+}
+
+fn destination(text: &str) -> Result<String, InvalidDestination> {
+    AllowedDestinations::try_new(&[text]).map(|_| text.to_owned())
 }
 
 fn remove_unset(value: &mut Value) {

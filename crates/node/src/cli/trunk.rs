@@ -11,6 +11,7 @@ use super::Fault;
 use super::input::list;
 use super::resource::{Resource, ResourceCommand};
 use super::table::{Column, items};
+use super::usage::LimitOptions;
 use super::view::View;
 
 const INBOUND: Resource = Resource {
@@ -111,6 +112,9 @@ struct TrunkOptions {
     /// Any text, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,
+    #[command(flatten)]
+    #[serde(skip_serializing_if = "LimitOptions::is_unset")]
+    limits: LimitOptions,
 }
 
 /// Fields of an inbound trunk.

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use super::access::check_key_limits;
 use super::livekit::check_backend;
 use super::mistakes::{Mistake, Mistakes};
 use super::nat::check_networks;
@@ -17,6 +18,7 @@ pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
     check_calls(config, &mistakes);
     check_networks(&config.sip, &mistakes);
     check_webhooks(config, &mistakes);
+    check_key_limits(&config.api, &mistakes);
     check_backend(&config.rooms, &mistakes);
     check_cluster(config, &mistakes);
     check_certificates(config, &mistakes);
@@ -110,6 +112,12 @@ fn check_listeners(config: &Config, mistakes: &Mistakes<'_>) {
     let tcp = tcp.filter(|(_, listener)| listener.transport != Transport::Udp);
     let tcp = tcp
         .map(|(number, listener)| (format!("sip.listeners[{number}].address"), listener.address));
+    let tcp = tcp.chain(
+        config
+            .metrics
+            .listen
+            .map(|address| ("metrics.listen".to_owned(), address)),
+    );
     let grpc = ("grpc.listen".to_owned(), config.grpc.listen);
     let cluster = config.cluster.as_ref();
     let cluster = cluster.map(|cluster| ("cluster.listen".to_owned(), cluster.listen));

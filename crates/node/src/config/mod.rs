@@ -3,6 +3,7 @@
 //! [`load`] reads a file into a [`Config`]; [`sections`] documents every key and its default. This module opens no
 //! socket and no directory.
 
+mod access;
 mod check;
 mod livekit;
 mod mistakes;

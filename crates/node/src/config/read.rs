@@ -9,6 +9,7 @@ use tandem_model::Region;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+use super::access::{api, metrics};
 use super::livekit::livekit;
 use super::mistakes::{Mistake, Mistakes};
 use super::nat::{advertised_host, advertised_ip, peer_network};
@@ -19,9 +20,9 @@ use super::reader::{
 use super::recordings::recordings;
 use super::registrar::registrar;
 use super::sections::{
-    Api, Capture, Cluster, Config, Grpc, Http, Limits, Listener, MAX_CALL_DURATION,
-    MAX_MEDIA_TIMEOUT, Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage,
-    Telemetry, Tls, Transport,
+    Capture, Cluster, Config, Grpc, Http, Limits, Listener, MAX_CALL_DURATION, MAX_MEDIA_TIMEOUT,
+    Node, Rooms, Rtp, Secrets, Sip, SipCertificate, SipLimits, SipTls, Storage, Telemetry, Tls,
+    Transport,
 };
 use super::siprec::siprec;
 use super::strangers::strangers;
@@ -68,6 +69,7 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
         storage: storage(file.section("storage")),
         secrets: secrets(file.section("secrets")),
         telemetry: telemetry(file.section("telemetry")),
+        metrics: metrics(file.section("metrics")),
         webhooks: webhooks(file.section("webhooks")),
         api: api(file.section("api")),
     };
@@ -418,17 +420,6 @@ fn telemetry(mut section: Section<'_>) -> Telemetry {
     section.set("log_format", &mut telemetry.log_format, parse_text);
     section.finish();
     telemetry
-}
-
-fn api(mut section: Section<'_>) -> Api {
-    let mut api = Api::default();
-    section.set("reveal_secrets", &mut api.reveal_secrets, boolean);
-    let secret = |value: &DeValue<'_>| non_empty_text(value).map(|text| Secret::new(&text));
-    api.keys = section.pairs("keys", secret).into_iter().collect();
-    let pairs = section.pairs("videosdk_keys", secret);
-    api.videosdk_keys = pairs.into_iter().collect();
-    section.finish();
-    api
 }
 
 fn bytes(value: &DeValue<'_>) -> Result<usize, String> {

@@ -97,6 +97,18 @@ impl<'t> Section<'t> {
         parsed.collect()
     }
 
+    /// Takes the tables inside a table whose keys the operator chooses.
+    pub(super) fn named_sections(&mut self, key: &'static str) -> Vec<(String, Self)> {
+        let parent = self.section(key);
+        let entries = parent.table.into_iter().flat_map(|table| table.iter());
+        let sections = entries.map(|(name, value)| {
+            let path = parent.path_of(name.get_ref());
+            let table = self.as_table(&path, value);
+            (name.get_ref().to_string(), self.child(path, table))
+        });
+        sections.collect()
+    }
+
     /// Reports a mistake if the table lacks this key.
     pub(super) fn require(&self, key: &str) {
         if self.table.is_some_and(|table| !table.contains_key(key)) {

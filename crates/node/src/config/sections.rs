@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::Serialize;
 use tandem_control_plane::{CallsWithoutTrunk, calls};
 
+pub use super::access::{Api, Metrics};
 use super::livekit::{Backend, LiveKit};
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
@@ -60,6 +61,8 @@ pub struct Config {
     pub secrets: Secrets,
     /// Logging.
     pub telemetry: Telemetry,
+    /// Access to `/metrics`.
+    pub metrics: Metrics,
     /// Delivery of call events over HTTP.
     pub webhooks: Webhooks,
     /// Access to the API.
@@ -593,17 +596,6 @@ impl Default for Telemetry {
             log_format: LogFormat::Text,
         }
     }
-}
-
-/// Access to the API.
-#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize)]
-pub struct Api {
-    /// Shows stored passwords to clients with the admin grant.
-    pub reveal_secrets: bool,
-    /// Secrets by API key; without any, all requests are refused.
-    pub keys: BTreeMap<String, Secret>,
-    /// Secrets by API key for the VideoSDK API, which has its own keys.
-    pub videosdk_keys: BTreeMap<String, Secret>,
 }
 
 fn loopback(port: u16) -> SocketAddr {

@@ -28,6 +28,9 @@ pub(super) fn print(config: &Config, node: &Node) {
     if let Some(backend) = node.rooms.backend() {
         text.push_str(&format!("  rooms  {}\n", backend.url()));
     }
+    if let Some(address) = node.api.metrics {
+        text.push_str(&format!("  Stats  http://{address}/metrics\n"));
+    }
     if let Some(address) = node.api.webrtc {
         text.push_str(&format!("  WebRTC {address}\n"));
     }

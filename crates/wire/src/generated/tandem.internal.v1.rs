@@ -115,6 +115,9 @@ pub struct Sponsor {
     /// The destinations of the token or account. Empty for no further limit.
     #[prost(string, repeated, tag = "7")]
     pub narrowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The trunks that key and token may use. Empty for all.
+    #[prost(string, repeated, tag = "8")]
+    pub trunk_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PlacedWord {

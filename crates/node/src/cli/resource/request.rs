@@ -18,7 +18,7 @@ impl Resource {
             .map(|file| self.object(read(file)?))
             .transpose()?
             .unwrap_or_default();
-        object.extend(from_options(options, &self.info_message())?);
+        overlay(&mut object, from_options(options, &self.info_message())?);
         if object.is_empty() {
             return Err(Fault::Input(format!(
                 "the {} has no fields: name a file, or use options",
@@ -56,7 +56,7 @@ impl Resource {
             None => ("update", self.changes(options)?),
         };
         let mut fields = into_fields(request[action].take());
-        fields.extend(options);
+        overlay(&mut fields, options);
         if fields.is_empty() {
             return Err(Fault::Input(
                 "nothing to change: name a file, or use options".to_owned(),
@@ -148,6 +148,19 @@ impl Resource {
     fn update_message(&self) -> String {
         format!("livekit.{}Update", self.stem)
     }
+}
+
+/// Lets options override the fields of a file. An option for one limit keeps the file's other limits.
+fn overlay(fields: &mut Fields, mut options: Fields) {
+    if let Some(Value::Object(limits)) = fields.get_mut("limits") {
+        limits.extend(
+            options
+                .remove("limits")
+                .map(into_fields)
+                .unwrap_or_default(),
+        );
+    }
+    fields.extend(options);
 }
 
 fn has_key(file: &Document, key: &str) -> bool {

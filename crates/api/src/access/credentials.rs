@@ -1,0 +1,77 @@
+use axum::extract::Request;
+use ring::digest::{Digest, SHA256, digest};
+
+use crate::request::{access_token, header};
+use crate::{ApiConfig, Keys, VideoSdkKeys};
+
+/// The credentials of a request, before its method checks their grants.
+pub(super) enum Credentials {
+    /// A valid token of this API key. The key is empty for the token of `/metrics`.
+    Valid(String),
+    /// No token, or a genuine one that cannot be used, as after its expiry.
+    Missing,
+    /// A token that no key has signed.
+    Forged,
+}
+
+/// Checks the tokens of all APIs.
+pub(super) struct Verifier {
+    keys: Keys,
+    videosdk_keys: VideoSdkKeys,
+    /// Hashed, so that the time of a comparison reveals nothing about the token.
+    metrics_authorization: Option<Digest>,
+}
+
+impl Verifier {
+    pub(super) fn new(config: &ApiConfig) -> Self {
+        let token = config.access.metrics_token.as_ref();
+        Self {
+            keys: config.keys.clone(),
+            videosdk_keys: config.videosdk_keys.clone(),
+            metrics_authorization: token
+                .map(|token| digest(&SHA256, format!("Bearer {token}").as_bytes())),
+        }
+    }
+
+    /// Whether the request is for `/metrics`, and that needs a token.
+    pub(super) fn needs_metrics_token(&self, request: &Request) -> bool {
+        self.metrics_authorization.is_some() && request.uri().path() == "/metrics"
+    }
+
+    pub(super) fn credentials(&self, request: &Request) -> Credentials {
+        let authorization = header(request.headers(), "authorization");
+        let in_query = access_token(request.uri());
+        if authorization.is_empty() && in_query.is_empty() {
+            return Credentials::Missing;
+        }
+        if let Some(wanted) = self
+            .metrics_authorization
+            .filter(|_| self.needs_metrics_token(request))
+        {
+            return match wanted.as_ref() == digest(&SHA256, authorization.as_bytes()).as_ref() {
+                true => Credentials::Valid(String::new()),
+                false => Credentials::Forged,
+            };
+        }
+        let caller = if is_for_videosdk(request) {
+            let caller = self.videosdk_keys.caller(authorization);
+            caller.map_err(|_| self.videosdk_keys.has_signed(authorization))
+        } else {
+            let caller = self.keys.caller(authorization, &in_query);
+            caller.map_err(|_| self.keys.has_signed(authorization, &in_query))
+        };
+        match caller {
+            Ok(caller) if caller.is_known() => Credentials::Valid(caller.key().to_owned()),
+            Err(is_genuine) if !is_genuine => Credentials::Forged,
+            Ok(_) | Err(_) => Credentials::Missing,
+        }
+    }
+}
+
+pub(super) fn is_for_videosdk(request: &Request) -> bool {
+    request
+        .uri()
+        .path()
+        .trim_start_matches('/')
+        .starts_with("v2/")
+}

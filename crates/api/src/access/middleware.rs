@@ -1,0 +1,103 @@
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{Request, State};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
+use http::{Method, StatusCode};
+use tandem_model::IdSuffix;
+use tandem_tcp_io::Connection;
+use tandem_telemetry::instruments;
+use tokio::time::{sleep, timeout};
+
+use super::credentials::{Credentials, is_for_videosdk};
+use super::limiter::{Limited, Limiter};
+use crate::request::{ClientAddress, discard, header};
+use crate::{ApiError, Code, videosdk};
+
+/// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
+const REFUSAL_DELAY: Duration = Duration::from_millis(200);
+/// The time for a request without a valid token to send its body.
+const ANONYMOUS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Marks a request with a valid token, as its extension.
+#[derive(Clone, Copy)]
+pub(crate) struct Authenticated;
+
+/// Applies the limits to a request before its body is read.
+pub(crate) async fn limit(
+    State(limiter): State<Arc<Limiter>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let connection = request.extensions().get::<Connection>().cloned();
+    let connection = connection.expect("every listener adds the connection to its requests");
+    request
+        .extensions_mut()
+        .insert(ClientAddress(connection.peer().ip().to_canonical()));
+    let credentials = limiter.verifier.credentials(&request);
+    let is_valid = matches!(credentials, Credentials::Valid(_));
+    match limiter.admit(&credentials, &connection) {
+        Ok(Duration::ZERO) => {}
+        Ok(delay) => sleep(delay).await,
+        Err(limited) => {
+            let response = refusal(&request, limited);
+            discard(request.body_mut()).await;
+            if !is_valid {
+                sleep(REFUSAL_DELAY).await;
+            }
+            return response;
+        }
+    }
+    if is_valid {
+        request.extensions_mut().insert(Authenticated);
+        return next.run(request).await;
+    }
+    if limiter.verifier.needs_metrics_token(&request) {
+        let text = "send metrics.token as a bearer token";
+        return (
+            StatusCode::UNAUTHORIZED,
+            [(WWW_AUTHENTICATE, "Bearer")],
+            text,
+        )
+            .into_response();
+    }
+    serve_anonymous(request, next, &connection).await
+}
+
+async fn serve_anonymous(request: Request, next: Next, connection: &Connection) -> Response {
+    let is_download =
+        request.method() == Method::GET && request.uri().path().starts_with("/v1/recordings/");
+    let response = match is_download {
+        true => next.run(request).await,
+        false => timeout(ANONYMOUS_TIMEOUT, next.run(request))
+            .await
+            .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response()),
+    };
+    // Signed links and WebSockets have checked credentials of their own.
+    if response.status() == StatusCode::SWITCHING_PROTOCOLS
+        || (is_download && response.status().is_success())
+    {
+        connection.verify();
+    }
+    response
+}
+
+/// The error in the form of the request's protocol.
+fn refusal(request: &Request, limited: Limited) -> Response {
+    instruments::api_limited(limited.limit);
+    let error = ApiError::new(Code::ResourceExhausted, limited.text).with("limit", limited.limit);
+    let mut response = if header(request.headers(), "content-type").starts_with("application/grpc")
+    {
+        tonic::Status::from(error).into_http()
+    } else if is_for_videosdk(request) {
+        videosdk::failure(&error, IdSuffix::from_random(rand::random()).as_str())
+    } else {
+        error.into_response()
+    };
+    response
+        .headers_mut()
+        .insert(RETRY_AFTER, limited.retry_after.as_secs().max(1).into());
+    response
+}

@@ -1,0 +1,95 @@
+//! The usage of trunks and API keys, and the event for a new destination.
+
+use std::collections::BTreeMap;
+
+use serde_json::json;
+use tandem_control_plane::ControlPlane;
+use tandem_control_plane::usage::Payer;
+use tandem_model::UsageLimits;
+use tandem_telemetry::instruments;
+use tandem_wire::admin as wire;
+
+use crate::auth::Grant;
+use crate::context::Context;
+use crate::livekit::terms::shown_limits;
+use crate::webhooks::EventQueue;
+use crate::webhooks::event::Event;
+use crate::{Answer, Api, ApiConfig, ApiError, KeyLimits};
+
+impl Api {
+    pub(crate) async fn list_usage(
+        &self,
+        context: &Context,
+        _: wire::ListUsageRequest,
+    ) -> Result<Answer<wire::ListUsageResponse>, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let inbound = catalog
+            .inbound_trunks()
+            .map(|trunk| (&trunk.id, &trunk.spec.terms));
+        let outbound = catalog
+            .outbound_trunks()
+            .map(|trunk| (&trunk.id, &trunk.spec.terms));
+        let trunks = inbound.chain(outbound).filter_map(|(id, terms)| {
+            let limits = terms.as_ref()?.limits.if_set()?;
+            Some(self.usage_of(&Payer::Trunk(id.clone()), limits))
+        });
+        let keys = self
+            .key_limits
+            .iter()
+            .map(|(key, limits)| self.usage_of(&Payer::Key(key.as_str().into()), &limits.usage));
+        let items = keys.chain(trunks).collect();
+        Ok(Answer::at(
+            catalog.revision(),
+            wire::ListUsageResponse { items },
+        ))
+    }
+
+    fn usage_of(&self, payer: &Payer, limits: &UsageLimits) -> wire::Usage {
+        let usage = self.plane.usage();
+        let (kind, id, known_destinations) = match payer {
+            Payer::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
+            Payer::Key(key) => ("key", &**key, usage.destinations_of(key)),
+        };
+        let totals = usage.totals(payer);
+        let capped = |count| u32::try_from(count).unwrap_or(u32::MAX);
+        wire::Usage {
+            kind: kind.to_owned(),
+            id: id.to_owned(),
+            limits: shown_limits(limits),
+            calls_today: capped(totals.calls),
+            seconds_today: capped(totals.talk_ms / 1_000),
+            calls_now: capped(totals.live),
+            known_destinations,
+        }
+    }
+}
+
+impl ApiConfig {
+    /// The limits of every key of both APIs.
+    pub(crate) fn limits_by_key(&self) -> BTreeMap<String, KeyLimits> {
+        let keys = self.keys.names().chain(self.videosdk_keys.names());
+        keys.map(|key| {
+            (
+                key.clone(),
+                self.access.keys.get(key).cloned().unwrap_or_default(),
+            )
+        })
+        .collect()
+    }
+}
+
+/// Sends the webhook `new_destination` from now on.
+pub(crate) fn report_new_destinations(
+    config: &ApiConfig,
+    plane: &ControlPlane,
+    events: EventQueue,
+) {
+    for key in config.limits_by_key().keys() {
+        instruments::new_destination(key, 0);
+    }
+    plane.usage().observe(move |new| {
+        let fields = json!({"destination": {"apiKey": new.key, "name": new.destination, "callId": new.call.as_str()}});
+        events.send(Event::livekit("new_destination", None, fields).of_call(new.call));
+    });
+}

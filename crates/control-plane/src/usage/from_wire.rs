@@ -1,0 +1,33 @@
+use tandem_model::TrunkId;
+use tandem_wire::internal::{self as wire, usage_count};
+
+use super::Payer;
+use super::count::Count;
+use super::ledger::Report;
+
+/// Skips kinds of payers that only a later release knows.
+pub(super) fn report(report: wire::UsageReport) -> Report {
+    let counts = report.counts.into_iter().filter_map(|sent| {
+        let payer = match sent.payer? {
+            usage_count::Payer::TrunkId(id) => Payer::Trunk(TrunkId::try_new(id).ok()?),
+            usage_count::Payer::Key(key) => Payer::Key(key.into()),
+        };
+        let count = Count {
+            version: sent.version,
+            updated_at: 0,
+            day: sent.day,
+            calls: sent.calls,
+            talk_ms: sent.talk_ms,
+            live: sent.live,
+            recent: sent.recent.try_into().unwrap_or_default(),
+        };
+        Some((payer, sent.node, count))
+    });
+    let destinations = report.destinations.into_iter();
+    Report {
+        counts: counts.collect(),
+        destinations: destinations
+            .map(|known| (known.key, known.destination))
+            .collect(),
+    }
+}

@@ -1,0 +1,73 @@
+use std::fmt;
+
+use tandem_model::{Quota, ReasonCode, TrunkId, TrunkTerms};
+
+use crate::outbound::{NotTaken, Sponsor};
+
+/// A trunk or API key whose calls are counted.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum Payer {
+    /// An inbound or outbound trunk.
+    Trunk(TrunkId),
+    /// An API key, by its name.
+    Key(Box<str>),
+}
+
+impl fmt::Display for Payer {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Trunk(id) => write!(formatter, "trunk {id}"),
+            Self::Key(key) => write!(formatter, "API key {key:?}"),
+        }
+    }
+}
+
+/// A quota that a call counts for.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Budget {
+    /// The owner of the quota.
+    pub payer: Payer,
+    /// The limits at the time of the call.
+    pub quota: Quota,
+}
+
+impl Budget {
+    /// `None` if the trunk has no quota.
+    #[must_use]
+    pub fn of_trunk(id: &TrunkId, terms: Option<&TrunkTerms>) -> Option<Self> {
+        let quota = terms?.limits.quota;
+        (!quota.is_unlimited()).then(|| Self {
+            payer: Payer::Trunk(id.clone()),
+            quota,
+        })
+    }
+
+    /// `None` if the key has no quota.
+    #[must_use]
+    pub fn of_key(sponsor: &Sponsor) -> Option<Self> {
+        let quota = sponsor.limits.quota;
+        (!quota.is_unlimited()).then(|| Self {
+            payer: Payer::Key(sponsor.key.clone()),
+            quota,
+        })
+    }
+}
+
+/// A limit forbids a call.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{text}")]
+pub struct Denied {
+    /// The kind of limit.
+    pub reason: ReasonCode,
+    /// Names the limit and its owner. Has no phone number, so it may be logged.
+    pub text: String,
+}
+
+impl From<Denied> for NotTaken {
+    fn from(Denied { reason, text }: Denied) -> Self {
+        Self {
+            reason,
+            text: text.into(),
+        }
+    }
+}

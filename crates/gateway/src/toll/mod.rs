@@ -1,0 +1,266 @@
+//! Protection from toll fraud: allowed destinations and quotas, on every path that leads to a call.
+//!
+//! Every outbound INVITE passes [`Gateway::admit_outbound`]. Redirections and transfers make a peer call a number, and
+//! have their own checks.
+
+mod policy;
+
+use std::time::Instant;
+
+use tandem_call::Input;
+use tandem_control_plane::ControlPlane;
+use tandem_control_plane::outbound::{OutboundRequest, Sponsor, TransferRequest};
+use tandem_control_plane::usage::{Budget, Denied, NewDestination};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, PhoneNumber, ReasonCode};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{Endpoint, ReferRequest};
+use tandem_telemetry::instruments;
+
+use self::policy::{TollPolicy, check_trunk};
+use crate::gateway::Gateway;
+use crate::intake::Refused;
+use crate::live::{LiveCall, Side};
+use crate::next_hop::destination;
+use crate::{Services, headers, record};
+
+/// Checks a call of the API, and counts it at all nodes. A refusal is recorded.
+pub(crate) async fn reserve(plane: &ControlPlane, request: &OutboundRequest) -> Result<(), Denied> {
+    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let reserved = match check_request(&policy, request) {
+        Ok(_) => plane.reserve_usage(&request.call, &policy.budgets()).await,
+        Err(denied) => Err(denied),
+    };
+    reserved.inspect_err(|denied| record_refusal(plane, request, denied))
+}
+
+/// The SIP status for a request that a limit refuses.
+pub(crate) fn status_of(denied: &Denied) -> u16 {
+    let temporary = [
+        (ReasonCode::CallsAtOnce, 486),
+        (ReasonCode::CallsPerSecond, 503),
+    ];
+    temporary
+        .iter()
+        .find(|one| one.0 == denied.reason)
+        .map_or(403, |one| one.1)
+}
+
+impl Gateway {
+    /// Ends a call that has reached a limit.
+    pub(crate) fn cut_off(
+        &mut self,
+        call: &CallId,
+        reason: ReasonCode,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        if let Some(&slot) = self.slot_by_tag.get(headers::tag(call)) {
+            self.feed(slot, Input::HangupRequested(reason), endpoint, now);
+        }
+    }
+
+    /// Checks and counts an outbound call. A refusal is recorded. A second check does not count the call again.
+    pub(crate) fn admit_outbound(
+        &self,
+        request: &OutboundRequest,
+        refer: Option<&ReferRequest>,
+    ) -> Result<(), Denied> {
+        // An attended transfer between two calls of this node reaches no provider, unless a Route leads there.
+        let has_route = || {
+            request
+                .dial
+                .trunk
+                .headers
+                .literal
+                .keys()
+                .any(|name| name.eq_ignore_ascii_case("Route"))
+        };
+        if refer.is_some_and(|refer| self.replaces_own_call(refer)) && !has_route() {
+            return Ok(());
+        }
+        let plane = &self.services.plane;
+        let policy = TollPolicy::of_request(request, &plane.catalog());
+        let admitted = check_request(&policy, request).and_then(|destinations| {
+            plane.usage().admit(&request.call, &policy.budgets())?;
+            self.services
+                .note_destinations(&request.sponsor, &request.call, &destinations);
+            Ok(())
+        });
+        admitted.inspect_err(|denied| record_refusal(plane, request, denied))
+    }
+
+    /// Counts an inbound call for the quota of its trunk.
+    pub(crate) fn admit_inbound(
+        &self,
+        call: &CallId,
+        trunk: Option<&InboundTrunk>,
+    ) -> Result<(), Refused> {
+        let budget =
+            trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.terms.as_deref()));
+        self.services
+            .plane
+            .usage()
+            .admit(call, budget.as_slice())
+            .map_err(|denied| {
+                instruments::call_limited(denied.reason.code());
+                // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
+                Refused::new(status_of(&denied), denied.reason)
+            })
+    }
+}
+
+impl Services {
+    /// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
+    pub(crate) fn may_redirect(&self, request: &OutboundRequest, uri: &[u8]) -> bool {
+        let checked = TollPolicy::of_request(request, &self.plane.catalog()).check_address(uri);
+        self.note_outcome(&request.sponsor, &request.call, checked)
+            .is_ok()
+    }
+
+    /// Checks the target of a transfer, which the provider bills to the trunk, and counts it as one call. Its minutes
+    /// cannot be counted, because it does not pass this node.
+    pub(crate) fn admit_transfer(
+        &self,
+        call: &LiveCall,
+        transfer: &TransferRequest,
+    ) -> Result<(), Denied> {
+        let policy = self.toll_policy(call, &transfer.sponsor);
+        let checked = policy.check_trunk().and_then(|()| {
+            let destination = policy.check_address(transfer.to.as_bytes())?;
+            let mut budgets = policy.budgets();
+            for budget in &mut budgets {
+                // The new call takes the place of the transferred one.
+                budget.quota.calls_at_once = 0;
+            }
+            let (usage, id) = (self.plane.usage(), CallId::from_random(rand::random()));
+            usage.admit(&id, &budgets)?;
+            usage.end(&id);
+            Ok(destination)
+        });
+        self.note_outcome(&transfer.sponsor, &call.id, checked)
+    }
+
+    fn toll_policy<'a>(&self, call: &'a LiveCall, sponsor: &'a Sponsor) -> TollPolicy<'a> {
+        match &call.side {
+            Side::Outbound(outbound) => TollPolicy {
+                sponsor,
+                ..TollPolicy::of_request(&outbound.request, &self.plane.catalog())
+            },
+            Side::Inbound(inbound) => TollPolicy {
+                trunk: inbound.trunk.as_ref().map(|trunk| &trunk.id),
+                terms: call.terms(),
+                sponsor,
+                home: PhoneNumber::new(&call.facts.called).country(),
+                caller_country: None,
+            },
+        }
+    }
+
+    fn note_outcome(
+        &self,
+        sponsor: &Sponsor,
+        call: &CallId,
+        checked: Result<Option<String>, Denied>,
+    ) -> Result<(), Denied> {
+        let destination = checked.inspect_err(|denied| {
+            report(call, sponsor, denied);
+            self.plane
+                .calls()
+                .update(call, |record| record.notice(denied.reason));
+        })?;
+        self.note_destinations(sponsor, call, destination.as_slice());
+        Ok(())
+    }
+
+    fn note_destinations(&self, sponsor: &Sponsor, call: &CallId, destinations: &[String]) {
+        let key = &*sponsor.key;
+        for destination in destinations {
+            self.plane.usage().note_destination(NewDestination {
+                key,
+                destination,
+                call,
+            });
+        }
+    }
+}
+
+impl LiveCall {
+    /// The sponsor of calls that the peer requests by REFER. Otherwise the holder of a limited key could call an
+    /// accomplice, who refers the call anywhere.
+    pub(crate) fn sponsor(&self) -> Sponsor {
+        match &self.side {
+            Side::Outbound(outbound) => outbound.request.sponsor.clone(),
+            Side::Inbound(_) => Sponsor {
+                narrowed: self
+                    .terms()
+                    .map(|terms| terms.limits.destinations.clone())
+                    .unwrap_or_default(),
+                ..Sponsor::default()
+            },
+        }
+    }
+}
+
+/// Checks every field that a provider may route by, and returns the destinations.
+fn check_request(
+    policy: &TollPolicy<'_>,
+    request: &OutboundRequest,
+) -> Result<Vec<String>, Denied> {
+    let (dial, own) = (&request.dial, &request.dial.own);
+    if dial.phones.is_some() {
+        // Registered phones cost nothing, whatever their numbers.
+        return check_trunk(policy.sponsor, Some(ACCOUNTS_TRUNK)).map(|()| Vec::new());
+    }
+    policy.check_trunk()?;
+    check_host(request)?;
+    let numbers = [Some(dial.number.as_str()), own.to_user.as_deref()]
+        .into_iter()
+        .flatten();
+    let headers = dial.trunk.headers.literal.iter();
+    let custom_to = headers
+        .filter(|(name, _)| name.eq_ignore_ascii_case("To"))
+        .map(|(_, value)| value);
+    let addresses = own.request_uri.iter().chain(&own.to).chain(custom_to);
+    numbers
+        .map(|number| policy.check_number(number))
+        .chain(addresses.map(|address| policy.check_address(address.as_bytes())))
+        .filter_map(Result::transpose)
+        .collect()
+}
+
+/// Keeps a sponsor that is limited to some trunks from reaching another provider by the Request-URI.
+fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
+    let Some(uri) = request
+        .dial
+        .own
+        .request_uri
+        .as_deref()
+        .filter(|_| !request.sponsor.trunks.is_empty())
+    else {
+        return Ok(());
+    };
+    let trunk = destination(&request.dial.trunk);
+    if Destination::of_uri(uri)
+        .is_ok_and(|hop| hop.host.eq_ignore_ascii_case(&trunk.host) && hop.port == trunk.port)
+    {
+        return Ok(());
+    }
+    Err(Denied {
+        reason: ReasonCode::TrunkNotAllowed,
+        text: "the API key or token is limited to trunks: write the trunk's address in the Request-URI".to_owned(),
+    })
+}
+
+fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
+    report(&request.call, &request.sponsor, denied);
+    plane.calls().refuse(
+        record::unplaced(request),
+        tandem_control_plane::now(),
+        |record| record.reason = Some(denied.reason),
+    );
+}
+
+fn report(call: &CallId, sponsor: &Sponsor, denied: &Denied) {
+    instruments::call_limited(denied.reason.code());
+    tracing::info!(%call, key = &*sponsor.key, reason = %denied.reason, why = %denied, "a limit stopped a call");
+}

@@ -1,0 +1,167 @@
+use tandem_control_plane::outbound::{OutboundRequest, Sponsor};
+use tandem_control_plane::usage::{Budget, Denied};
+use tandem_model::{
+    AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId, TrunkTerms,
+    international, international_prefix,
+};
+use tandem_provisioning::Catalog;
+use tandem_sip_proto::NameAddr;
+
+/// The limits of a trunk and a sponsor together.
+pub(crate) struct TollPolicy<'a> {
+    /// `None` for a trunk inside the request, and for a call without a trunk.
+    pub(super) trunk: Option<&'a TrunkId>,
+    pub(super) terms: Option<&'a TrunkTerms>,
+    pub(super) sponsor: &'a Sponsor,
+    /// The country of national numbers.
+    pub(super) home: Option<CountryCode>,
+    /// The country of the calling number. Some providers read national numbers by it.
+    pub(super) caller_country: Option<CountryCode>,
+}
+
+impl<'a> TollPolicy<'a> {
+    pub(crate) fn of_request(request: &'a OutboundRequest, catalog: &Catalog) -> Self {
+        let dial = &request.dial;
+        // The request can change the country in its copy of the trunk.
+        let stored = dial
+            .trunk_id
+            .as_ref()
+            .and_then(|id| catalog.outbound_trunk(id));
+        let home = stored
+            .map_or(&dial.trunk, |trunk| &trunk.spec)
+            .home_country();
+        let caller_country = dial.from_number.country();
+        Self {
+            trunk: dial.trunk_id.as_ref(),
+            terms: dial.trunk.terms.as_deref(),
+            sponsor: &request.sponsor,
+            home: home.or(caller_country),
+            caller_country,
+        }
+    }
+
+    pub(crate) fn budgets(&self) -> Vec<Budget> {
+        let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.terms));
+        of_trunk
+            .into_iter()
+            .chain(Budget::of_key(self.sponsor))
+            .collect()
+    }
+
+    /// Checks that the sponsor may use the trunk.
+    pub(super) fn check_trunk(&self) -> Result<(), Denied> {
+        check_trunk(self.sponsor, self.trunk.map(TrunkId::as_str))
+    }
+
+    /// Checks a number against every list, and returns its destination if it has one.
+    pub(super) fn check_number(&self, number: &str) -> Result<Option<String>, Denied> {
+        let number = international(number, international_prefix(self.terms));
+        let dialled = DialledNumber::new(&number, self.home);
+        self.check_lists(&dialled)?;
+        if self
+            .caller_country
+            .is_some_and(|country| Some(country) != self.home)
+            && let Err(denied) = self.check_lists(&DialledNumber::new(&number, self.caller_country))
+            && denied.reason == ReasonCode::PremiumDestination
+        {
+            return Err(denied);
+        }
+        Ok(dialled.destination())
+    }
+
+    /// Like [`Self::check_number`], for a URI or the value of a header such as To.
+    pub(super) fn check_address(&self, address: &[u8]) -> Result<Option<String>, Denied> {
+        let named = NameAddr::parse(address)
+            .ok()
+            .filter(|_| address.contains(&b'<'));
+        let uri = String::from_utf8_lossy(named.map_or(address, |named| named.uri().raw()));
+        number_of(&uri).map_or(Ok(None), |number| self.check_number(number))
+    }
+
+    fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
+        let (default, of_key) = (
+            AllowedDestinations::default(),
+            &self.sponsor.limits.destinations,
+        );
+        let of_trunk = self
+            .terms
+            .map_or(&default, |terms| &terms.limits.destinations);
+        let lists = [
+            // Without a stored trunk, only the key can allow premium-rate numbers.
+            ("trunk", of_trunk, self.trunk.is_some()),
+            ("API key", of_key, self.trunk.is_none()),
+            ("token or caller", &self.sponsor.narrowed, false),
+        ];
+        for (owner, list, applies_if_empty) in lists {
+            if (applies_if_empty || !list.is_empty())
+                && let Err(reason) = list.check(dialled)
+            {
+                let destination = dialled
+                    .destination()
+                    .unwrap_or_else(|| "extensions".to_owned());
+                let text = format!(
+                    "the allowed destinations of the {owner} do not include this number ({destination})"
+                );
+                return Err(Denied { reason, text });
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Checks that a sponsor may use the trunk with this id.
+pub(super) fn check_trunk(sponsor: &Sponsor, id: Option<&str>) -> Result<(), Denied> {
+    let allowed = &sponsor.trunks;
+    if allowed.is_empty() || allowed.iter().any(|one| Some(one.as_str()) == id) {
+        return Ok(());
+    }
+    Err(Denied {
+        reason: ReasonCode::TrunkNotAllowed,
+        text: format!(
+            "the API key or token may only use the trunks {}",
+            allowed.join(", ")
+        ),
+    })
+}
+
+/// The part of a URI that a peer may dial, with its parameters; `None` if the URI only names a host.
+fn number_of(uri: &str) -> Option<&str> {
+    let (scheme, rest) = uri.split_once(':').unwrap_or(("", uri));
+    if let Some((user, _)) = rest.rsplit_once('@') {
+        return Some(user);
+    }
+    if !["sip", "sips"]
+        .iter()
+        .any(|sip| scheme.eq_ignore_ascii_case(sip))
+    {
+        return Some(rest);
+    }
+    // Some exchanges dial a host that consists of digits.
+    let host = rest
+        .split([';', ':', '?'])
+        .next()
+        .filter(|host| !host.starts_with('['))?;
+    PhoneNumber::new(host)
+        .normalized()
+        .starts_with('+')
+        .then_some(host)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_in_uris() {
+        for (uri, number) in [
+            ("sip:+1555;npdi@host;user=phone", Some("+1555;npdi")),
+            ("tel:555;phone-context=+1", Some("555;phone-context=+1")),
+            ("SIP:15550100;user=phone", Some("15550100")),
+            ("sip:192.0.2.1:5060", None),
+            ("sip:[2001:db8::1]", None),
+            ("sips:example.com", None),
+        ] {
+            assert_eq!(number_of(uri), number, "{uri}");
+        }
+    }
+}
