@@ -145,3 +145,26 @@ fn sdks_accept_all_events_across_restarts() {
         String::from_utf8_lossy(&ran.stderr)
     );
 }
+
+#[test]
+fn replayed_webhook_fails_sample_verifier() {
+    if !tool("node") {
+        return;
+    }
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), "7740-7759", &[]);
+    let script = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../tests/interop/webhook_replay.mjs"
+    );
+    let caller = crate::toll_fraud::bearer("secret", &json!({"call": true}));
+    let ran = Command::new("node")
+        .args([
+            script,
+            &format!("http://{}", node.http),
+            &manager(),
+            &caller,
+        ])
+        .status();
+    assert!(ran.expect("it runs").success());
+}
