@@ -5,7 +5,7 @@ use tandem_model::{ReasonCode, WaitPolicy};
 
 use crate::pin_entry::{Dialled, PinEntry};
 use crate::wait::Wait;
-use crate::{CallStatus, Input, Output, PinCheck, PinPrompt};
+use crate::{CallStatus, Input, Output, PinCheck, PinPrompt, RingOutcome};
 
 /// An admitted inbound call. Its room is known, or the caller must dial a PIN first.
 ///
@@ -22,6 +22,18 @@ pub struct InboundCall {
     ///
     /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
     wait: Option<Box<Wait>>,
+    callees: Callees,
+}
+
+/// The phones that are called for the caller.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Callees {
+    /// The rule names none, or they have stopped ringing.
+    None,
+    /// They ring once the caller is in the room.
+    Due,
+    /// Until their outcome, other participants of the room do not answer the call.
+    Ringing { is_heard: bool },
 }
 
 /// Answer policy and timeouts of an inbound call.
@@ -101,6 +113,7 @@ impl InboundCall {
             ends_at: now + config.max_duration,
             acked: false,
             wait: None,
+            callees: Callees::None,
         };
         if config.asks_pin {
             call.outputs.push_back(Output::Answer);
@@ -123,6 +136,11 @@ impl InboundCall {
             *gives_up_at += policy.timeout.unwrap_or_default();
         }
         self.wait = Some(Box::new(Wait::new(policy)));
+    }
+
+    /// Lets phones ring for the caller. Call it for [`Output::Enter`].
+    pub fn expect_callees(&mut self) {
+        self.callees = Callees::Due;
     }
 
     /// Handles an event. Does nothing once the call is over.
@@ -150,9 +168,10 @@ impl InboundCall {
             Input::MediaTimedOut => self.end(480, ReasonCode::MediaTimeout),
             Input::HangupRequested(reason) => self.end(486, reason),
             Input::Transferred => self.end(480, ReasonCode::Transferred),
+            Input::Rung(outcome) => self.on_rung(outcome),
             // Only outbound calls receive these.
             Input::Ringing | Input::EarlyMedia | Input::Answered | Input::UnusableAnswer(_) => {}
-            Input::Refused(_) | Input::DtmfSent => {}
+            Input::Refused(_) | Input::DtmfSent | Input::Connect => {}
         }
     }
 
@@ -229,15 +248,34 @@ impl InboundCall {
         } else if self.wait.as_mut().is_some_and(|wait| wait.begin(now)) {
             self.outputs.push_back(Output::BeginWait);
         }
+        if self.callees == Callees::Due {
+            self.callees = Callees::Ringing { is_heard: heard };
+            self.outputs.push_back(Output::RingCallees);
+        }
         match self.state {
-            State::Ringing { .. }
-                if heard || has_sound || self.config.answer == AnswerPolicy::AtOnce =>
-            {
-                self.answer()
-            }
+            State::Ringing { .. } if has_sound || self.may_answer(heard) => self.answer(),
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
             State::Active => self.outputs.push_back(Output::Status(CallStatus::Active)),
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Closing(_) | State::Over => {}
+        }
+    }
+
+    fn may_answer(&self, is_heard: bool) -> bool {
+        self.callees == Callees::None && (is_heard || self.config.answer == AnswerPolicy::AtOnce)
+    }
+
+    fn on_rung(&mut self, outcome: RingOutcome) {
+        let callees = std::mem::replace(&mut self.callees, Callees::None);
+        let is_heard = callees == Callees::Ringing { is_heard: true };
+        match outcome {
+            RingOutcome::Answered => self.on_heard(),
+            RingOutcome::FellBack if !self.is_answered() && self.may_answer(is_heard) => {
+                self.answer()
+            }
+            RingOutcome::FellBack => {}
+            // The caller has waited with music, and talks to an agent or a person by now.
+            RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.is_some() => {}
+            RingOutcome::Failed(status, reason) => self.end(status, reason),
         }
     }
 
@@ -268,7 +306,9 @@ impl InboundCall {
 
     fn on_heard(&mut self) {
         self.end_wait();
-        if matches!(self.state, State::Ringing { .. }) {
+        if let Callees::Ringing { is_heard } = &mut self.callees {
+            *is_heard = true;
+        } else if matches!(self.state, State::Ringing { .. }) {
             self.answer();
         }
     }

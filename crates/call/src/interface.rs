@@ -52,6 +52,21 @@ pub enum Input {
     DtmfSent,
     /// The peer was transferred.
     Transferred,
+    /// This outbound call was answered before the other branches.
+    Connect,
+    /// The outcome of [`Output::RingCallees`].
+    Rung(RingOutcome),
+}
+
+/// The result of ringing the callees of an inbound call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RingOutcome {
+    /// A callee has answered, and is in the room.
+    Answered,
+    /// No callee has answered, and the caller waits for other participants.
+    FellBack,
+    /// No callee has answered, and the call ends with this status.
+    Failed(u16, ReasonCode),
 }
 
 /// The result of a PIN check.
@@ -104,10 +119,14 @@ pub enum Output {
     EndWait,
     /// Try the fallback of the wait policy: another agent, a number or a room. The wait goes on.
     FallBack,
+    /// Call the phones that the rule names, then pass in [`Input::Rung`].
+    RingCallees,
+    /// Report the answer or the refusal of a branch to its requester, which then settles it.
+    ReportOutcome,
     /// Send INVITE, then pass in its outcome.
     Invite,
     /// Send CANCEL.
-    Cancel,
+    Cancel(ReasonCode),
     /// Play early media into the room.
     StartEarly,
     /// Start the media of an answered call.

@@ -1,9 +1,12 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_model::ReasonCode;
+use tandem_model::{BranchRole, ReasonCode};
 
 use crate::{CallStatus, Input, Output};
+
+/// How long an answered standby branch waits to be settled. Its requester may have died.
+const SETTLEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An outbound call. The callee joins the room before the INVITE is sent, so that the room hears early media.
 ///
@@ -15,6 +18,7 @@ pub struct OutboundCall {
     outputs: VecDeque<Output>,
     /// When the call reaches its maximum duration, ringing included.
     ends_at: Instant,
+    role: Option<BranchRole>,
 }
 
 /// Timeouts of an outbound call, and whether it sends DTMF.
@@ -37,6 +41,15 @@ enum State {
         status: CallStatus,
         gives_up_at: Instant,
     },
+    /// A refused lead branch, which stays in the room for the others.
+    Refused {
+        reason: ReasonCode,
+        gives_up_at: Instant,
+    },
+    /// An answered standby branch that is not settled yet.
+    Unsettled { gives_up_at: Instant },
+    /// A connected standby branch that joins the room.
+    Connecting,
     /// Answered, and DTMF digits are being sent.
     SendingDtmf,
     /// Answered, and in the room.
@@ -54,7 +67,19 @@ impl OutboundCall {
             state: State::Entering,
             outputs: VecDeque::from([Output::Enter]),
             ends_at: now + config.max_duration,
+            role: None,
         }
+    }
+
+    /// Makes a new call one of several that ring for one answer. `None` leaves it independent.
+    #[must_use]
+    pub fn with_role(mut self, role: Option<BranchRole>, now: Instant) -> Self {
+        self.role = role;
+        if role == Some(BranchRole::Standby) {
+            self.outputs.clear();
+            self.on_entered(now);
+        }
+        self
     }
 
     /// Handles an event. Does nothing once the call is over.
@@ -71,9 +96,10 @@ impl OutboundCall {
             Input::NotEntered(reason) | Input::HangupRequested(reason) => self.end(reason),
             Input::Ringing => self.on_ringing(),
             Input::EarlyMedia => self.on_early_media(),
-            Input::Answered => self.on_answered(),
+            Input::Answered => self.on_answered(now),
+            Input::Connect => self.on_connect(),
             Input::UnusableAnswer(reason) => self.on_unusable_answer(reason),
-            Input::Refused(reason) => self.release(reason),
+            Input::Refused(reason) => self.on_refused(reason),
             Input::DtmfSent => self.on_dtmf_sent(),
             Input::Bye => self.on_bye(),
             Input::MediaTimedOut => self.end(ReasonCode::MediaTimeout),
@@ -83,7 +109,7 @@ impl OutboundCall {
             // Only inbound calls receive these.
             Input::Heard | Input::Unattended | Input::Cancelled | Input::Acked => {}
             Input::TransportFailed | Input::Digit(_) => {}
-            Input::PromptPlayed(_) | Input::PinChecked(_) => {}
+            Input::PromptPlayed(_) | Input::PinChecked(_) | Input::Rung(_) => {}
         }
     }
 
@@ -95,10 +121,11 @@ impl OutboundCall {
         if now >= self.ends_at {
             self.end(ReasonCode::MaxDuration);
         }
-        if let State::Calling { gives_up_at, .. } = self.state
-            && now >= gives_up_at
-        {
-            self.end(ReasonCode::NoAnswer);
+        if self.poll_timeout().is_some_and(|at| now >= at) {
+            self.end(match self.is_answered() {
+                true => ReasonCode::AskerGone,
+                false => ReasonCode::NoAnswer,
+            });
         }
     }
 
@@ -106,8 +133,12 @@ impl OutboundCall {
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
         match self.state {
-            State::Calling { gives_up_at, .. } => Some(gives_up_at.min(self.ends_at)),
-            State::Entering | State::SendingDtmf | State::Active => Some(self.ends_at),
+            State::Calling { gives_up_at, .. }
+            | State::Refused { gives_up_at, .. }
+            | State::Unsettled { gives_up_at } => Some(gives_up_at.min(self.ends_at)),
+            State::Entering | State::Connecting | State::SendingDtmf | State::Active => {
+                Some(self.ends_at)
+            }
             State::Over => None,
         }
     }
@@ -121,7 +152,8 @@ impl OutboundCall {
     #[must_use]
     pub fn is_answered(&self) -> bool {
         match self.state {
-            State::Entering | State::Calling { .. } => false,
+            State::Entering | State::Calling { .. } | State::Refused { .. } => false,
+            State::Unsettled { .. } | State::Connecting => true,
             State::SendingDtmf | State::Active | State::Over => true,
         }
     }
@@ -142,7 +174,8 @@ impl OutboundCall {
             State::Calling { status, .. } => status,
             State::SendingDtmf => CallStatus::Automation,
             State::Active => CallStatus::Active,
-            State::Over => return,
+            State::Connecting => return self.start(),
+            State::Refused { .. } | State::Unsettled { .. } | State::Over => return,
         };
         self.outputs.push_back(Output::Status(status));
     }
@@ -157,15 +190,44 @@ impl OutboundCall {
     }
 
     fn on_early_media(&mut self) {
-        if matches!(self.state, State::Calling { .. }) {
+        if matches!(self.state, State::Calling { .. }) && self.role != Some(BranchRole::Standby) {
             self.outputs.push_back(Output::StartEarly);
         }
     }
 
-    fn on_answered(&mut self) {
+    fn on_refused(&mut self, reason: ReasonCode) {
+        let (State::Calling { gives_up_at, .. }, Some(BranchRole::Lead)) = (self.state, self.role)
+        else {
+            return self.release(reason);
+        };
+        self.state = State::Refused {
+            reason,
+            gives_up_at,
+        };
+        self.outputs.push_back(Output::ReportOutcome);
+    }
+
+    fn on_answered(&mut self, now: Instant) {
         if !matches!(self.state, State::Calling { .. }) {
             return;
         }
+        if self.role != Some(BranchRole::Standby) {
+            return self.start();
+        }
+        self.state = State::Unsettled {
+            gives_up_at: now + SETTLEMENT_TIMEOUT,
+        };
+        self.outputs.push_back(Output::ReportOutcome);
+    }
+
+    fn on_connect(&mut self) {
+        if matches!(self.state, State::Unsettled { .. }) {
+            self.state = State::Connecting;
+            self.outputs.push_back(Output::Enter);
+        }
+    }
+
+    fn start(&mut self) {
         self.outputs.push_back(Output::Start);
         if !self.config.sends_dtmf {
             return self.activate();
@@ -205,11 +267,20 @@ impl OutboundCall {
 
     /// Ends the call: with CANCEL before the answer, with BYE after it.
     fn end(&mut self, reason: ReasonCode) {
+        // The branch that wins takes the identity of the lead.
+        let has_lost =
+            reason == ReasonCode::DuplicateIdentity && self.role.is_some() && !self.is_answered();
+        let reason = if has_lost {
+            ReasonCode::AnsweredElsewhere
+        } else {
+            reason
+        };
         match self.state {
             State::Over => return,
             State::Entering => {}
-            State::Calling { .. } => self.outputs.push_back(Output::Cancel),
-            State::SendingDtmf | State::Active => {
+            State::Refused { reason, .. } => return self.release(reason),
+            State::Calling { .. } => self.outputs.push_back(Output::Cancel(reason)),
+            State::Unsettled { .. } | State::Connecting | State::SendingDtmf | State::Active => {
                 self.outputs.push_back(Output::Status(CallStatus::Hangup));
                 self.outputs.push_back(Output::Hangup(reason));
             }

@@ -18,7 +18,7 @@ use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, dec
 use tokio::time::timeout;
 
 use crate::nodes::Nodes;
-use crate::outbound::{Originate, PendingCalls};
+use crate::outbound::{Originate, PendingCalls, RingTasks};
 use crate::phones::Locations;
 use crate::trunks::TrunkStates;
 use crate::usage::{Usage, UsageOwner};
@@ -62,6 +62,7 @@ pub(crate) struct Inner {
     usage: Arc<Usage>,
     nodes: Nodes,
     pending_calls: PendingCalls,
+    pub(crate) rings: Arc<RingTasks>,
     trunks: TrunkStates,
 }
 
@@ -70,6 +71,7 @@ pub(crate) struct Inner {
 pub struct ControlPlaneOwner {
     consensus: ConsensusOwner,
     usage: UsageOwner,
+    rings: Arc<RingTasks>,
 }
 
 /// A command with its author and its conditions.
@@ -182,6 +184,7 @@ impl ControlPlane {
             None => Arc::new(NoPeers),
         };
         let (consensus, owner) = Consensus::open(log, Arc::clone(&view) as _, peers).await?;
+        let rings = Arc::new(RingTasks::new());
         let inner = Inner {
             node_id: config.node_id,
             cluster,
@@ -193,6 +196,7 @@ impl ControlPlane {
             usage,
             nodes: Nodes::default(),
             pending_calls: PendingCalls::default(),
+            rings: Arc::clone(&rings),
             trunks: TrunkStates::default(),
         };
         let plane = Self {
@@ -204,6 +208,7 @@ impl ControlPlane {
             ControlPlaneOwner {
                 consensus: owner,
                 usage,
+                rings,
             },
         ))
     }
@@ -405,6 +410,7 @@ impl ControlPlaneOwner {
     /// Closes the log. Later commands fail with the cause "stopped".
     pub async fn shutdown(self) {
         self.usage.shutdown().await;
+        self.rings.shutdown().await;
         self.consensus.shutdown().await;
     }
 }

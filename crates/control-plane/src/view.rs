@@ -117,6 +117,7 @@ impl Observer for View {
         for (revision, envelope) in envelopes {
             matcher.apply(*revision, &envelope.events);
         }
+        matcher.share_accounts(catalog);
         self.publish(matcher, catalog);
     }
 

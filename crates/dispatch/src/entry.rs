@@ -1,7 +1,7 @@
 use sha2::{Digest as _, Sha256};
 use tandem_model::{
-    Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName, MediaConfig,
-    RECORDING_ATTRIBUTE, RoomName, RuleKind,
+    Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
+    MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind,
 };
 
 use crate::Attempt;
@@ -19,6 +19,42 @@ pub struct Entry {
     pub metadata: Box<str>,
     /// The rule's attributes, overlaid by `sip.*`.
     pub attributes: Attributes,
+}
+
+impl Entry {
+    /// Gives the caller the identity, name, metadata and attributes of its account, unless its number is hidden.
+    pub fn present_account(
+        &mut self,
+        account: &Account,
+        rule: &DispatchRule,
+        attempt: &Attempt<'_>,
+    ) {
+        if hides(rule, attempt) {
+            return;
+        }
+        let options = account.spec.options();
+        for (field, value) in [
+            (&mut self.identity, &options.identity),
+            (&mut self.name, &account.spec.name),
+            (&mut self.metadata, &options.metadata),
+        ] {
+            if !value.is_empty() {
+                field.clone_from(value);
+            }
+        }
+        for (name, value) in account_attributes(account) {
+            self.attributes.entry(name).or_insert(value);
+        }
+    }
+}
+
+/// The attributes of a participant whose phone belongs to this account.
+#[must_use]
+pub fn account_attributes(account: &Account) -> Attributes {
+    let mut attributes = account.spec.options().attributes.clone();
+    attributes.insert("sip.accountID".into(), account.id.as_str().into());
+    attributes.insert("sip.accountUser".into(), account.spec.user.clone());
+    attributes
 }
 
 /// Makes the participant of a call that a rule took.

@@ -9,6 +9,7 @@
 
 mod attempt;
 mod bucket;
+mod built_in;
 mod candidate;
 mod considered;
 mod entry;
@@ -33,8 +34,11 @@ mod trunk_index;
 mod trunkless;
 
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
+pub use built_in::BuiltInRule;
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
-pub use entry::{Entry, entry, has_unique_room, hashed, merged_media, room_name};
+pub use entry::{
+    Entry, account_attributes, entry, has_unique_room, hashed, merged_media, room_name,
+};
 pub use headers::{header_attributes, header_rules};
 pub use matcher::Matcher;
 pub use privacy::{CALLER_IDENTITY_ATTRIBUTES, asks_for_privacy};

@@ -3,11 +3,13 @@
 //! Both are looked up by hashes of the caller and the called number, once for each *shape*: each combination of exact
 //! number and wildcard.
 
+mod dial_plan;
+
 use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_model::{DispatchRule, InboundTrunk, Revision, RuleScope, TrunkId};
-use tandem_provisioning::{Catalog, Event};
+use tandem_provisioning::{Accounts, Catalog, Event};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
@@ -40,6 +42,7 @@ pub struct Matcher {
     prefixes: Prefixes,
     listed: ListedNetworks,
     rules: Rules,
+    accounts: Accounts,
     calls_without_trunk: CallsWithoutTrunk,
 }
 
@@ -63,6 +66,7 @@ impl Matcher {
             prefixes: Prefixes::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
+            accounts: Accounts::default(),
             calls_without_trunk: CallsWithoutTrunk::default(),
         }
     }
@@ -91,11 +95,13 @@ impl Matcher {
         for trunk in catalog.inbound_trunks() {
             matcher.put_trunk(trunk);
         }
+        matcher.share_accounts(catalog);
         matcher.revision = catalog.revision();
         matcher
     }
 
-    /// Updates the index with the events of one envelope, and takes over its revision.
+    /// Updates the index with the events of one envelope, and takes over its revision. [`Self::share_accounts`] must
+    /// follow.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
             match event {
@@ -167,6 +173,9 @@ impl Matcher {
         let plain = NormalizedNumbers::new(attempt.caller, attempt.called);
         let numbers = self.expand_prefix(plain, attempt.source);
         let (call, caller) = self.keys(&numbers, attempt.source);
+        if let Some(account) = attempt.account {
+            return self.decide_for_account(account, attempt, (call, caller), recorder);
+        }
         let (verdict, trunk) = match self.find_trunk(call, caller, recorder) {
             Err(refusal) => (Verdict::Refuse(refusal), None),
             Ok(Some(trunk)) if trunk.needs_credentials(attempt.authenticated) => {
@@ -185,7 +194,8 @@ impl Matcher {
             }
             Ok(trunk) => {
                 let rule = self.find_rule(trunk, call, (caller, attempt.pin), recorder);
-                (verdict(rule, trunk.is_some(), attempt.pin), trunk)
+                let verdict = verdict(rule, trunk.is_some(), attempt.pin);
+                (self.or_direct_inward(verdict, &numbers.called), trunk)
             }
         };
         Decision {

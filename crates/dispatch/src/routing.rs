@@ -50,6 +50,7 @@ impl Routing {
             catalog.revision(),
             &self.catalog.inbound_changes_to(&catalog),
         );
+        matcher.share_accounts(&catalog);
         Self::new(catalog, Arc::new(matcher))
     }
 

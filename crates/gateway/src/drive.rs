@@ -8,6 +8,7 @@ use tandem_call::{CallStatus, Input, Output, PinPrompt};
 use tandem_sip_trace::MediaFact;
 
 use tandem_control_plane::calls::{CallEvent, CallState};
+use tandem_control_plane::phones::DialogState;
 use tandem_model::ReasonCode;
 use tandem_rooms::{Departure, Entering, Join, ParticipantKind};
 use tandem_rtp_io::{LegConfig, LegId, LegReport, Media};
@@ -101,7 +102,9 @@ impl Gateway {
             Output::EndWait => self.end_wait(slot, endpoint, now),
             Output::FallBack => self.fall_back(slot),
             Output::Invite => self.invite(slot, endpoint, now),
-            Output::Cancel => self.cancel(slot, endpoint, now),
+            Output::Cancel(reason) => self.cancel(slot, reason, endpoint, now),
+            Output::RingCallees => return self.ring_callees(slot),
+            Output::ReportOutcome => self.report_outcome(slot),
             Output::StartEarly => self.start_early(slot),
             Output::Start => self.start_answered(slot, now),
             Output::SendDtmf => return self.send_dtmf(slot),
@@ -118,6 +121,7 @@ impl Gateway {
             return Some(Input::NotEntered(ReasonCode::Internal));
         };
         call.apply_wait_policy();
+        call.apply_ring_policy();
         let from_headers = std::mem::take(&mut call.facts.from_headers);
         let call = &*call;
         if let Some(leg) = call.media.leg.filter(|_| call.suppresses_noise()) {
@@ -254,6 +258,7 @@ impl Gateway {
     fn release(&mut self, slot: Slot, reason: ReasonCode, endpoint: &mut Endpoint, now: Instant) {
         self.end_siprec(slot, endpoint, now);
         self.end_fallback_call(slot, reason, endpoint, now);
+        self.end_ringing(slot);
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
@@ -411,6 +416,7 @@ impl crate::Services {
     pub(crate) fn remember_answer(&self, call: &mut LiveCall, now: Instant) {
         call.spans.answered();
         self.plane.usage().answer(&call.id);
+        self.report_dialog(call, DialogState::Confirmed);
         instruments::call_answered(now.elapsed() + (now - call.began));
         self.plane.calls().update(&call.id, |record| {
             record.state = CallState::Active;

@@ -74,6 +74,7 @@ impl Gateway {
                 targets,
                 resolver,
                 requester,
+                contacts: Vec::new(),
                 referral: None,
             });
             if command_sender

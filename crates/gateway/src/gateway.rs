@@ -36,6 +36,7 @@ use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
 use crate::refer::Referred;
 use crate::relocate::MoveOrder;
+use crate::ringing::{RingCommand, Ringing};
 use crate::shared::Shared;
 use crate::siprec::RecordingSessions;
 use crate::take_over::has_replaces;
@@ -63,6 +64,7 @@ pub struct Gateway {
     pub(crate) phones: Phones,
     pub(crate) byes: PendingByes,
     pub(crate) fallback_calls: FallbackCalls,
+    pub(crate) ringing: Ringing,
     pub(crate) siprec: RecordingSessions,
     /// Looks up hosts that peers name. Absent until [`GatewayCommand::Resolver`] arrives.
     pub(crate) resolver: Option<Resolver>,
@@ -99,6 +101,8 @@ pub enum GatewayCommand {
     Originate(Box<CallOrder>),
     /// Place the call to the fallback number of a waiting caller.
     FallbackCall(u64, Box<CallOrder>),
+    /// A step of ringing the phones of accounts.
+    Ring(Box<RingCommand>),
     /// The looked-up addresses of the SIPREC recorder, for this call.
     Recorder(CallId, LookupResult),
     /// The looked-up targets of a redirected call.
@@ -162,6 +166,7 @@ impl Gateway {
             edge,
             byes: PendingByes::default(),
             fallback_calls: FallbackCalls::default(),
+            ringing: Ringing::default(),
             siprec: RecordingSessions::default(),
             resolver: None,
             is_draining: false,
@@ -399,6 +404,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
             GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
             GatewayCommand::CutOff(call, reason) => self.cut_off(&call, reason, endpoint, now),
+            GatewayCommand::Ring(command) => self.handle_ring_command(*command, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
             GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),

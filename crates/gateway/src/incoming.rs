@@ -160,6 +160,7 @@ impl Gateway {
             record.verdict = Some(VerdictRecord {
                 pin,
                 is_private: attempt.is_private,
+                account: attempt.account.cloned(),
                 ..record::verdict_record(&decision)
             });
         });
@@ -255,5 +256,9 @@ pub(crate) fn inbound_entry(
         &call.id,
         suffix,
     );
-    made.ok()
+    let mut made = made.ok()?;
+    if let Some(account) = &call.facts.account {
+        made.present_account(account, &inbound.rule, &attempt);
+    }
+    Some(made)
 }

@@ -21,6 +21,7 @@ use crate::gateway::Gateway;
 use crate::live::{CallMedia, Facts, Inbound, LiveCall, Side};
 use crate::offer::{RefusedOffer, accept_offer, session};
 use crate::outgoing::owner;
+use crate::ringing::account_media;
 use crate::session::Session;
 use crate::take_over::has_replaces;
 use crate::{headers, record};
@@ -84,13 +85,13 @@ pub(crate) struct Intake<'a> {
     pub(crate) invite: &'a Message,
     pub(crate) flow: Flow,
     id: CallId,
-    facts: Facts,
+    pub(crate) facts: Facts,
     began: Instant,
-    spans: CallSpans,
+    pub(crate) spans: CallSpans,
 }
 
 impl Intake<'_> {
-    fn attempt<'a>(&'a self, authenticated: Option<&'a TrunkId>) -> Attempt<'a> {
+    pub(crate) fn attempt<'a>(&'a self, authenticated: Option<&'a TrunkId>) -> Attempt<'a> {
         Attempt {
             called: &self.facts.called,
             caller: &self.facts.caller,
@@ -98,7 +99,7 @@ impl Intake<'_> {
             source: self.flow.peer.ip(),
             pin: PinInput::NotAsked,
             authenticated,
-            account: None,
+            account: self.facts.account_id(),
         }
     }
 }
@@ -148,6 +149,9 @@ impl Gateway {
             return self.refuse(&intake, None, &refused, endpoint, now);
         }
         let decision = self.decide(&intake.attempt(None), intake.spans.call());
+        if self.needs_account(&intake, &decision) {
+            return self.handle_account_invite(intake, &decision, endpoint, now);
+        }
         match decision
             .trunk
             .clone()
@@ -213,7 +217,7 @@ impl Gateway {
     }
 
     /// Carries out the matcher's verdict.
-    fn admit(
+    pub(crate) fn admit(
         &mut self,
         intake: Intake<'_>,
         decision: &Decision,
@@ -224,7 +228,7 @@ impl Gateway {
             Verdict::Enter(rule) => (rule, false),
             Verdict::AskPin(rule) => (rule, true),
             Verdict::Refuse(refusal) => {
-                let status = if self.config.hide_unmatched {
+                let status = if self.config.hide_unmatched && intake.facts.account.is_none() {
                     Refused::NO_RESPONSE
                 } else {
                     refusal.status()
@@ -266,6 +270,7 @@ impl Gateway {
     ) -> Result<Prepared, Refused> {
         let session_timer = self.session_timer(intake)?;
         let media = merged_media(trunk.map(|trunk| &**trunk), rule);
+        let media = account_media(media, intake.facts.account.as_deref());
         let mut session = session(&media, intake.flow.transport);
         let stream = match intake.invite.session_description() {
             None => None,
@@ -384,6 +389,7 @@ impl Gateway {
         };
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.begin_share(slot, standing, now);
+        self.services.report_begun(&self.calls[slot]);
         self.slot_by_tag.insert(tag, slot);
         self.shared.add_call();
         self.slot_by_invite.insert(intake.tx, slot);
@@ -411,7 +417,7 @@ impl Gateway {
     }
 
     /// Records and counts a refused INVITE, although it becomes no call.
-    fn remember_refused(
+    pub(crate) fn remember_refused(
         &mut self,
         intake: &Intake<'_>,
         decision: Option<&Decision>,
@@ -494,6 +500,6 @@ fn facts(invite: &Message) -> Facts {
         called: user(invite.to()),
         caller_host: host.unwrap_or_default().into(),
         is_private: headers::asks_for_privacy(invite),
-        from_headers: Vec::new(),
+        ..Facts::default()
     }
 }

@@ -36,6 +36,7 @@ mod record;
 mod redirect;
 mod refer;
 mod relocate;
+mod ringing;
 mod room_events;
 mod room_suffix;
 mod sender;

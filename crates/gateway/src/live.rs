@@ -4,10 +4,12 @@ use std::time::Instant;
 
 use slotmap::{Key as _, KeyData, new_key_type};
 use tandem_call::{Call, Liveness};
+use tandem_control_plane::ControlPlane;
+use tandem_control_plane::outbound::OutboundRequest;
 use tandem_dispatch::{Attempt, PinInput, merged_media};
 use tandem_model::{
-    Attributes, CallId, DispatchRule, HeaderRules, InboundTrunk, MediaConfig, OutboundTrunkSpec,
-    ReasonCode, TrunkTerms,
+    Account, AccountId, Attributes, BRIDGE_ATTRIBUTE, CallId, DispatchRule, HeaderRules,
+    InboundTrunk, MediaConfig, OutboundTrunkSpec, ParticipantSid, ReasonCode, TrunkTerms,
 };
 use tandem_rooms::{ParticipantHandle, RelayedAudio, RemoteParticipant};
 use tandem_rtp_io::{LegId, Reservation};
@@ -23,6 +25,7 @@ use crate::dtmf::DtmfFilter;
 use crate::media_peer::MediaHost;
 use crate::outgoing::Outbound;
 use crate::refer::LiveReferral;
+use crate::ringing::account_media;
 use crate::session::Session;
 use crate::transfer::LiveTransfer;
 
@@ -88,6 +91,7 @@ pub(crate) enum RoomParticipant {
 }
 
 /// Information from the INVITE.
+#[derive(Default)]
 pub(crate) struct Facts {
     pub(crate) caller: Box<str>,
     pub(crate) called: Box<str>,
@@ -96,6 +100,37 @@ pub(crate) struct Facts {
     pub(crate) is_private: bool,
     /// Attributes made from header fields. Taken when the call enters its room.
     pub(crate) from_headers: Vec<(Box<str>, Box<str>)>,
+    /// The account of the peer, as it was when the call began.
+    pub(crate) account: Option<Arc<Account>>,
+    /// The bridge of a call that ends together with another one.
+    pub(crate) bridge: Option<Box<str>>,
+}
+
+impl Facts {
+    pub(crate) fn account_id(&self) -> Option<&AccountId> {
+        self.account.as_ref().map(|account| &account.id)
+    }
+
+    pub(crate) fn of_outbound(request: &OutboundRequest, plane: &ControlPlane) -> Self {
+        let phones = request.dial.phones.as_ref();
+        Self {
+            caller: request.dial.from_number.as_str().into(),
+            called: request.dial.number.as_str().into(),
+            account: phones.and_then(|phones| {
+                plane
+                    .catalog()
+                    .accounts()
+                    .by_id(phones.account.as_str())
+                    .cloned()
+            }),
+            bridge: request
+                .participant
+                .attributes
+                .get(BRIDGE_ATTRIBUTE)
+                .cloned(),
+            ..Self::default()
+        }
+    }
 }
 
 /// The audio of a call.
@@ -126,7 +161,16 @@ impl LiveCall {
             pin,
             authenticated: inbound.trunk.as_ref().map(|trunk| &trunk.id),
             is_private: self.facts.is_private,
-            account: None,
+            account: self.facts.account_id(),
+        }
+    }
+
+    /// The id of its participant, once that is in a room.
+    pub(crate) fn participant_id(&self) -> Option<ParticipantSid> {
+        match self.participant.as_ref()? {
+            RoomParticipant::Local(handle) => Some(handle.participant.clone()),
+            RoomParticipant::Remote(handle) => handle.participant().cloned(),
+            RoomParticipant::Removed(_) => None,
         }
     }
 
@@ -258,7 +302,10 @@ impl LiveCall {
     /// The media options.
     pub(crate) fn media_options(&self) -> MediaConfig {
         match &self.side {
-            Side::Inbound(inbound) => merged_media(inbound.trunk.as_deref(), &inbound.rule),
+            Side::Inbound(inbound) => account_media(
+                merged_media(inbound.trunk.as_deref(), &inbound.rule),
+                self.facts.account.as_deref(),
+            ),
             Side::Outbound(outbound) => outbound_media(&outbound.request.dial.trunk),
         }
     }

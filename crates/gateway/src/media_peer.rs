@@ -169,13 +169,13 @@ fn confirmed_trust(call: &LiveCall) -> Trust {
     }
 }
 
-/// Whether a trunk has admitted the caller by its password or address.
+/// Whether the caller has an account, or a trunk has admitted it by password or address.
 pub(crate) fn is_admitted(call: &LiveCall) -> bool {
     let trunk = match &call.side {
         Side::Inbound(inbound) => inbound.trunk.as_deref(),
         Side::Outbound(_) => None,
     };
-    trunk.is_some_and(|trunk| admits(trunk, call.flow.peer.ip()))
+    call.facts.account.is_some() || trunk.is_some_and(|trunk| admits(trunk, call.flow.peer.ip()))
 }
 
 /// Whether a trunk admits a caller by password or address. A trunk that is open to every address does not count.

@@ -4,19 +4,20 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_control_plane::outbound::{
     Begun, CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest,
-    PlacedCall, TransferError, TransferRequest, Transferred,
+    PlacedCall, Settlement, TransferError, TransferRequest, Transferred,
 };
 use tandem_control_plane::{ControlPlane, WeakControlPlane};
-use tandem_model::{CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, LookupError, Resolver};
-use tandem_sip_proto::Flow;
+use tandem_sip_proto::{Flow, ForkTarget};
 use tokio::sync::oneshot;
 use tracing::Span;
 
 use crate::next_hop::{MAX_TARGETS, next_hop};
 use crate::refer::ReferTarget;
 use crate::relocate::MoveOrder;
+use crate::ringing::{RingCommand, fork_targets};
 use crate::{GatewayCommand, toll};
 
 /// An outbound call for the SIP thread to place.
@@ -25,6 +26,8 @@ pub struct CallOrder {
     pub(crate) request: OutboundRequest,
     /// At least one.
     pub(crate) targets: Vec<Flow>,
+    /// The registered phones that ring together; empty for a call over a trunk.
+    pub(crate) contacts: Vec<ForkTarget>,
     /// Looks up the targets of redirections.
     pub(crate) resolver: Resolver,
     pub(crate) requester: Requester,
@@ -132,6 +135,17 @@ impl Originate for Originator {
         .boxed()
     }
 
+    fn settle(
+        &self,
+        call: &CallId,
+        settlement: Settlement,
+    ) -> BoxFuture<'static, Option<PlacedCall>> {
+        let (requester, connected) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        RingCommand::Settle(call.clone(), settlement, requester).post(&sender);
+        connected.map(Result::ok).boxed()
+    }
+
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
         let posted = self
             .command_sender
@@ -218,7 +232,7 @@ impl Originator {
             request.call.clone(),
         );
         toll::reserve(&plane, &request).await?;
-        self.begin(request, span)
+        self.begin(&plane, request, span)
             .await
             .inspect_err(|_| plane.usage().cancel(&call))
     }
@@ -232,8 +246,24 @@ impl Originator {
         found.unwrap_or_else(|| ParticipantSid::from_random(rand::random()))
     }
 
-    async fn begin(self, request: OutboundRequest, span: Span) -> Result<Begun, NotTaken> {
-        let targets = self.targets(&request).await?;
+    async fn begin(
+        self,
+        plane: &ControlPlane,
+        mut request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let contacts = fork_targets(&mut request.dial, plane, &self.resolver).await;
+        let targets = match request.dial.phones {
+            None => self.targets(&request).await?,
+            Some(_) if contacts.is_empty() => {
+                return Err(refused(
+                    ReasonCode::NotRegistered,
+                    ReasonCode::NotRegistered.cause(),
+                ));
+            }
+            Some(_) => contacts.iter().map(|contact| contact.flow).collect(),
+        };
+        let is_standby = request.role == Some(BranchRole::Standby);
         let (begun, has_begun) = oneshot::channel();
         let (answer, answered) = oneshot::channel();
         let (room, identity) = (
@@ -244,6 +274,7 @@ impl Originator {
         let order = CallOrder {
             request,
             targets,
+            contacts,
             resolver: self.resolver.clone(),
             requester: Requester {
                 begun: Some(begun),
@@ -262,6 +293,8 @@ impl Originator {
         let placed = has_begun.await.map_err(stopped)??;
         let participant = match placed.participant {
             Some(participant) => participant,
+            // The real id follows when the branch is connected.
+            None if is_standby => ParticipantSid::from_random(rand::random()),
             None => self.look_up_participant(&room, &identity).await,
         };
         Ok(Begun {

@@ -15,7 +15,7 @@ use tandem_rtp_proto::sdp::{NotAgreed, Session as Description};
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::{
-    Answered, Dialog, DialogClient, Endpoint, Flow, Message, Uac, UacEvent, UacPolicy,
+    Answered, Dialog, DialogClient, Endpoint, Flow, ForkingUac, Message, Uac, UacEvent, UacPolicy,
 };
 use tandem_telemetry::instruments;
 use tracing::Span;
@@ -25,7 +25,7 @@ use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
 use crate::invitation;
-use crate::live::{CallMedia, Facts, LiveCall, RoomParticipant, Side, Slot, outbound_media};
+use crate::live::{CallMedia, Facts, LiveCall, Side, Slot, outbound_media};
 use crate::login::outbound_login;
 use crate::offer::{reason_of, session};
 use crate::originate::{CallOrder, Placed, Requester};
@@ -51,15 +51,15 @@ pub(crate) struct Outbound {
     /// callee may answer, and continues with the earlier session.
     updated: Option<(Box<[u8]>, Box<Description>)>,
     /// Why the INVITE failed.
-    failure: Option<CallFailed>,
+    pub(crate) failure: Option<CallFailed>,
 }
 
 /// The progress of the INVITE.
 enum Stage {
     /// The callee's participant enters the room first.
-    Waiting(Box<Uac>, Vec<Flow>),
+    Waiting(Box<ForkingUac>, Vec<Flow>),
     /// The INVITE was sent.
-    Calling(Box<Uac>),
+    Calling(Box<ForkingUac>),
     /// The INVITE was answered.
     Talking(Box<Dialog>),
     Over,
@@ -77,7 +77,7 @@ impl Outbound {
         }
     }
 
-    pub(crate) fn invite(&mut self) -> Option<&mut Uac> {
+    pub(crate) fn invite(&mut self) -> Option<&mut ForkingUac> {
         match &mut self.stage {
             Stage::Calling(uac) => Some(uac),
             Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
@@ -172,6 +172,7 @@ impl Gateway {
         let CallOrder {
             request,
             mut targets,
+            contacts,
             resolver,
             mut requester,
             referral,
@@ -208,7 +209,7 @@ impl Gateway {
                         .map(|flow| flow.peer.ip().to_canonical())
                         .collect(),
                     sip_call_id: sip_call_id.into_bytes().into(),
-                    stage: Stage::Waiting(Box::new(uac), targets),
+                    stage: Stage::Waiting(Box::new(ForkingUac::new(uac, &contacts)), targets),
                     updated: None,
                     failure: None,
                 };
@@ -289,13 +290,8 @@ impl Gateway {
                 .min(self.config.max_duration),
             sends_dtmf: !request.dial.dtmf.is_empty(),
         };
-        let facts = Facts {
-            caller: request.dial.from_number.as_str().into(),
-            called: request.dial.number.as_str().into(),
-            caller_host: "".into(),
-            is_private: false,
-            from_headers: Vec::new(),
-        };
+        let facts = Facts::of_outbound(request, &self.services.plane);
+        let state_machine = OutboundCall::new(config, now).with_role(request.role, now);
         let sip_call_id = headers::text(&outbound.sip_call_id);
         let entry = record::outbound(request, &sip_call_id, flow);
         self.services.plane.calls().begin(entry);
@@ -306,7 +302,7 @@ impl Gateway {
         let new_call = |slot| LiveCall {
             spans: CallSpans::new(&id, "outbound", &requester),
             id,
-            state_machine: Call::Outbound(OutboundCall::new(config, now)),
+            state_machine: Call::Outbound(state_machine),
             side: Side::Outbound(Box::new(outbound)),
             requests: DialogClient::new(owner(slot), None, rand::random()),
             flow,
@@ -326,6 +322,7 @@ impl Gateway {
         };
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.services.capture_begun(&self.calls[slot]);
+        self.services.report_begun(&self.calls[slot]);
         self.slot_by_tag.insert(tag, slot);
         self.shared.add_call();
         slot
@@ -374,9 +371,11 @@ impl Gateway {
 
     /// Sends the INVITE, and reports to the requester that the call has begun.
     pub(crate) fn invite(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+        self.open_leg(slot);
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
+        let participant = call.participant_id();
         let Side::Outbound(outbound) = &mut call.side else {
             return;
         };
@@ -393,25 +392,28 @@ impl Gateway {
             let ringback = Some(Signal::Ringback);
             self.services.media.signal(leg, Toward::Room, ringback);
         }
-        uac.set_owner(owner(slot));
-        uac.place(targets, endpoint, now);
+        uac.place(owner(slot), targets, endpoint, now);
         outbound.stage = Stage::Calling(uac);
-        let participant = match &call.participant {
-            Some(RoomParticipant::Local(handle)) => Some(handle.participant.clone()),
-            Some(RoomParticipant::Remote(handle)) => handle.participant().cloned(),
-            Some(RoomParticipant::Removed(_)) | None => None,
-        };
         outbound.requester.report_begun(Placed {
             participant,
             sip_call_id: headers::text(&outbound.sip_call_id),
         });
     }
 
-    pub(crate) fn cancel(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+    pub(crate) fn cancel(
+        &mut self,
+        slot: Slot,
+        reason: ReasonCode,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
         if let Some(call) = self.calls.get_mut(slot)
             && let Side::Outbound(outbound) = &mut call.side
             && let Some(uac) = outbound.invite()
         {
+            if reason == ReasonCode::AnsweredElsewhere {
+                uac.mark_completed_elsewhere(endpoint);
+            }
             uac.cancel(endpoint, now);
             outbound.stage = Stage::Over;
             call.final_status = 487;
@@ -447,6 +449,7 @@ impl Gateway {
         if let Some(call) = self.calls.get_mut(slot) {
             self.services.remember_answer(call, now);
         }
+        self.report_connected(slot);
     }
 
     /// Passes a response or failure to the INVITE of a call.
@@ -455,7 +458,7 @@ impl Gateway {
         owner: u64,
         endpoint: &mut Endpoint,
         now: Instant,
-        does: impl FnOnce(&mut Uac, &mut Endpoint),
+        does: impl FnOnce(&mut ForkingUac, &mut Endpoint),
     ) {
         let Some(slot) = slot_of(owner) else { return };
         if let Some(call) = self.calls.get_mut(slot)
@@ -479,7 +482,7 @@ impl Gateway {
             return None;
         };
         let referrer = outbound.referrer;
-        let event = outbound.invite()?.poll_event()?;
+        let event = outbound.invite()?.poll_event(endpoint, now)?;
         let mut reported = None;
         let inputs = match event {
             UacEvent::Progress(message) => {
@@ -498,7 +501,10 @@ impl Gateway {
             UacEvent::Refused(refused) => {
                 let encryption = outbound_media(&outbound.request.dial.trunk).encryption;
                 let requires_encryption = encryption == Some(MediaEncryption::Require);
-                let why = failed(&refused, requires_encryption);
+                let mut why = failed(&refused, requires_encryption);
+                if why.reason == ReasonCode::TrunkSilent && call.facts.account.is_some() {
+                    why = CallFailed::unavailable(ReasonCode::PhoneSilent);
+                }
                 let reason = why.reason;
                 call.final_status = refused.status;
                 let said = refused.message.as_ref().and_then(headers::peer_reason);
@@ -582,6 +588,10 @@ impl crate::Services {
     }
 
     fn add_attributes(&self, call: &mut LiveCall, made: &tandem_model::Attributes) {
+        if call.participant.is_none() {
+            // A standby branch enters its room after the answer.
+            call.facts.from_headers = made.clone().into_iter().collect();
+        }
         let made: Vec<(&str, &str)> = made
             .iter()
             .map(|(name, value)| (&**name, &**value))

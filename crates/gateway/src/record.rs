@@ -27,6 +27,7 @@ pub(crate) fn record(
         sip_call_id: String::from_utf8_lossy(sip_call_id).into(),
         verdict: decision.map(|decision| VerdictRecord {
             is_private: facts.is_private,
+            account: facts.account_id().cloned(),
             ..verdict_record(decision)
         }),
         ..begun(id, Direction::Inbound, parties)
@@ -58,7 +59,11 @@ pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
             revision: request.revision,
             pin: PinInput::NotAsked,
             is_private: false,
-            account: None,
+            account: request
+                .dial
+                .phones
+                .as_ref()
+                .map(|phones| phones.account.clone()),
         }),
         ..begun(&request.call, Direction::Outbound, parties)
     }

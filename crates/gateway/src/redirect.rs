@@ -5,7 +5,7 @@ use std::time::Instant;
 use tandem_model::{OutboundTrunkSpec, SipTransport};
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Contacts, Endpoint, Flow, Message, Transport};
+use tandem_sip_proto::{Contacts, Endpoint, Flow, ForkingUac, Message, Transport};
 
 use crate::config::RedirectPolicy;
 use crate::gateway::{Gateway, GatewayCommand};
@@ -112,7 +112,9 @@ impl Gateway {
             }
             None => {
                 let open = outbound.redirects.open.take();
-                if let (Some((message, _)), Some(uac)) = (open, outbound.invite()) {
+                if let (Some((message, _)), Some(uac)) =
+                    (open, outbound.invite().and_then(ForkingUac::redirected))
+                {
                     uac.give_up(message);
                 }
             }
@@ -136,7 +138,9 @@ impl Gateway {
         let Side::Outbound(outbound) = &mut call.side else {
             return;
         };
-        let Some(uac) = outbound.invite() else { return };
+        let Some(uac) = outbound.invite().and_then(ForkingUac::redirected) else {
+            return;
+        };
         let is_called = !targets.is_empty() && uac.redirect(uri, targets, endpoint, now).is_ok();
         match is_called {
             true => outbound.redirects.open = None,

@@ -5,15 +5,15 @@ use std::time::Instant;
 
 use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
-use tandem_control_plane::calls::{CallEvent, TransferStep};
+use tandem_control_plane::calls::{CallEvent, CallRecord, TransferStep};
 use tandem_control_plane::outbound::{
     Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, Sponsor,
 };
 use tandem_dispatch::hashed;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
-    Attributes, CallId, OutboundTrunk, PhoneNumber, ReasonCode, Revision, RoomName, TrunkId,
-    international_prefix,
+    Attributes, BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, ReasonCode, Revision,
+    RoomName, TrunkId, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_sip_io::{LookupError, LookupResult, Resolver};
@@ -96,6 +96,13 @@ impl ReferTarget {
 type Refusal = (u16, ReasonCode);
 
 impl LiveCall {
+    /// Whether a REFER of the peer has no outcome yet.
+    pub(crate) fn is_referring(&self) -> bool {
+        self.referral
+            .as_ref()
+            .is_some_and(|referral| !referral.state_machine.is_over())
+    }
+
     /// The outbound trunk for calls that the peer requests by REFER.
     fn refer_trunk(&self) -> Option<&TrunkId> {
         let terms = match &self.side {
@@ -148,6 +155,9 @@ impl Gateway {
             id: sequence.filter(|_| had_referral),
         }));
         self.notify_referrer(slot, 100, endpoint, now);
+        if request.role.is_some() {
+            return self.ring_referred(slot, request, endpoint, now);
+        }
         let referral = ReferTarget {
             referrer: slot,
             refer_request,
@@ -164,37 +174,47 @@ impl Gateway {
         let refused = (603, ReasonCode::ReferRefused);
         let catalog = self.services.plane.catalog();
         let room = |call: &LiveCall| self.services.plane.calls().get(&call.id)?.room;
-        let call = self
-            .calls
-            .get_mut(slot)
-            .ok_or((481, ReasonCode::NoDialog))?;
+        let call = self.calls.get(slot).ok_or((481, ReasonCode::NoDialog))?;
         let trunk = call.refer_trunk().and_then(|id| catalog.outbound_trunk(id));
-        let trunk = trunk.filter(|_| call.state_machine.is_answered());
-        let trunk = trunk.ok_or(refused)?;
-        if !self.services.may_call(&catalog, trunk) {
-            return Err((603, ReasonCode::NoGateway));
+        if !call.state_machine.is_answered() || (trunk.is_none() && call.facts.account.is_none()) {
+            return Err(refused);
         }
         let resolver = self.resolver.clone().ok_or(refused)?;
-        let running = call.referral.as_ref();
-        if running.is_some_and(|running| !running.state_machine.is_over()) {
+        if call.is_referring() {
             return Err((491, ReasonCode::RequestPending));
         }
         if self.is_draining {
             return Err((503, ReasonCode::Draining));
         }
         let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
+        if let Some(request) = self.referred_by_phone(slot, &refer_request) {
+            return Ok((refer_request, request, resolver));
+        }
+        // An account's transfers stay within its own trunk and destinations.
+        let trunk = trunk
+            .filter(|_| call.facts.account.is_none())
+            .ok_or((404, ReasonCode::NoRule))?;
+        if !self.services.may_call(&catalog, trunk) {
+            return Err((603, ReasonCode::NoGateway));
+        }
         let room = room(call).ok_or(refused)?;
         let (hides_number, sponsor) = (call.hides_number(), call.sponsor());
         let here = self.own_uri_if_replacing(slot, &refer_request);
         let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
-        let request = request_into_room(
+        let mut request = request_into_room(
             self.new_call_id(),
             dial,
             room,
             hides_number,
             catalog.revision(),
         );
+        let bridge = call
+            .facts
+            .bridge
+            .clone()
+            .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+        request.participant.attributes.extend(bridge);
         let request = OutboundRequest { sponsor, ..request };
         self.admit_outbound(&request, Some(&refer_request))
             .map_err(|denied| (toll::status_of(&denied), denied.reason))?;
@@ -219,15 +239,16 @@ impl Gateway {
 
     /// Asks the call records, because the call may belong to another SIP thread. That thread checks the peer's tag when
     /// it receives the INVITE.
-    pub(crate) fn replaces_own_call(&self, refer_request: &ReferRequest) -> bool {
-        refer_request.to.replaces.as_ref().is_some_and(|replaces| {
-            let id = CallId::try_new(headers::text(&replaces.to_tag)).ok();
-            let record = id.and_then(|id| self.services.plane.calls().get(&id));
-            record.is_some_and(|record| {
-                record.times.ended.is_none()
-                    && record.sip_call_id == headers::text(&replaces.call_id)
-            })
+    pub(crate) fn replaced_call(&self, refer_request: &ReferRequest) -> Option<CallRecord> {
+        let replaces = refer_request.to.replaces.as_ref()?;
+        let id = CallId::try_new(headers::text(&replaces.to_tag)).ok()?;
+        self.services.plane.calls().get(&id).filter(|record| {
+            record.times.ended.is_none() && record.sip_call_id == headers::text(&replaces.call_id)
         })
+    }
+
+    pub(crate) fn replaces_own_call(&self, refer_request: &ReferRequest) -> bool {
+        self.replaced_call(refer_request).is_some()
     }
 
     fn look_up_referred(
@@ -297,6 +318,7 @@ impl Gateway {
             targets,
             resolver,
             requester: Requester::none(span),
+            contacts: Vec::new(),
             referral: Some(referral),
         };
         self.begin_outbound(order, endpoint, now);

@@ -51,6 +51,7 @@ fn reason_of(why: RemovalReason) -> ReasonCode {
     match why {
         RemovalReason::DuplicateIdentity => ReasonCode::DuplicateIdentity,
         RemovalReason::ParticipantRemoved => ReasonCode::Removed,
+        RemovalReason::BridgeEnded => ReasonCode::OtherPartyHangup,
         RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
     }
 }

@@ -78,6 +78,9 @@ impl Gateway {
         if self.services.knows(call, request, source) {
             return true;
         }
+        if let Some(account) = call.facts.account.clone() {
+            return self.verify_account_or_refuse(&account, request, (tx, flow), endpoint, now);
+        }
         let account = call
             .account()
             .map(|(auth, trunk)| (auth.clone(), trunk.cloned()));

@@ -123,7 +123,10 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return false;
         };
-        if call.flow.peer.ip() == intake.flow.peer.ip() {
+        // This node calls itself for the attended transfer of a phone.
+        let is_transfer =
+            call.facts.account.is_some() && intake.flow.peer.ip() == intake.flow.local.ip();
+        if is_transfer || call.flow.peer.ip() == intake.flow.peer.ip() {
             return true;
         }
         let facts = &call.facts;
@@ -222,6 +225,7 @@ impl Gateway {
         };
         self.services.capture.end(call.sip_call_id());
         self.services.end_transfer(call);
+        self.services.release_account(call);
         let was_answered = call.state_machine.is_answered();
         call.requests = DialogClient::new(owner(slot), None, rand::random());
         call.referral = None;

@@ -94,6 +94,9 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        let Some(order) = self.take_account_transfer(order) else {
+            return;
+        };
         let TransferOrder { request, requester } = order;
         let slot = self.slot_by_tag.get(request.call.as_str()).copied();
         let Some((slot, call)) = slot.and_then(|slot| Some((slot, self.calls.get_mut(slot)?)))

@@ -15,7 +15,7 @@ use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 
 impl LiveCall {
-    fn wait_policy(&self) -> Option<WaitPolicy> {
+    pub(crate) fn wait_policy(&self) -> Option<WaitPolicy> {
         match &self.side {
             // Only a rule that an earlier release has stored can be invalid.
             Side::Inbound(inbound) => WaitPolicy::of(&inbound.rule.spec.attributes).ok()?,
@@ -53,6 +53,7 @@ impl Gateway {
 
     pub(crate) fn end_wait(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
         self.with_leg(slot, |media, leg| media.set_music(leg, None));
+        self.stop_wait_fallback(slot);
         self.settle_fallback_call(slot, endpoint, now);
     }
 
@@ -71,7 +72,7 @@ impl Gateway {
             Fallback::Number(number, trunk) => {
                 ("number", self.order_fallback_call(slot, &number, &trunk))
             }
-            Fallback::Account(_) => ("account", None),
+            Fallback::Account(name) => ("account", self.ring_wait_fallback(slot, &name)),
             Fallback::Room(room) => ("room", self.move_to_fallback(slot, room)),
         };
         instruments::wait_fallback(kind);
@@ -95,7 +96,7 @@ impl Gateway {
         Some(())
     }
 
-    fn move_to_fallback(&mut self, slot: Slot, room: RoomName) -> Option<()> {
+    pub(crate) fn move_to_fallback(&mut self, slot: Slot, room: RoomName) -> Option<()> {
         let call = self.calls.get(slot)?;
         let Side::Inbound(inbound) = &call.side else {
             return None;

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use serde_json::Value;
-use tandem_model::{AgentDispatch, Attributes, CallStatus, ParticipantSid};
+use tandem_model::{AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, CallStatus, ParticipantSid};
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RemovalReason, RoomEvent};
 use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
 use tandem_telemetry::instruments;
@@ -210,6 +210,11 @@ impl Caller {
             ..first
         }));
         self.has_new_agents = true;
+    }
+
+    /// The bridge of a call that ends together with another one.
+    pub(crate) fn bridge(&self) -> Option<Box<str>> {
+        self.link.attributes().get(BRIDGE_ATTRIBUTE).cloned()
     }
 
     /// The agents of the rule, or of its fallback.

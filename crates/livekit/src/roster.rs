@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, CallStatus, ParticipantSid, WaitPolicy};
+use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, CallStatus, ParticipantSid, WaitPolicy};
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
 use wire::participant_info::{Kind, State};
@@ -26,6 +26,8 @@ struct Member {
     is_listener: bool,
     /// Whether its audio ends the wait of a caller. A phone that rings or waits itself does not.
     may_attend: bool,
+    /// Its last bridge. Kept, because a call clears the attribute just before it leaves.
+    bridge: Option<Box<str>>,
 }
 
 struct Track {
@@ -73,7 +75,13 @@ impl Roster {
         let can_subscribe = info.permission.as_ref().is_none_or(|one| one.can_subscribe);
         let attributes = from_wire::attributes(info.attributes.clone());
         let is_active = CallStatus::of(&attributes) == Some(CallStatus::Active);
+        let bridge = attributes
+            .get(BRIDGE_ATTRIBUTE)
+            .filter(|_| info.kind() == Kind::Sip);
         let member = Member {
+            bridge: bridge
+                .or_else(|| self.members.get(sid)?.bridge.as_ref())
+                .cloned(),
             may_attend: info.kind() != Kind::Sip || (is_active && !has_wait_policy(&attributes)),
             identity: info.identity.clone(),
             version: info.version,
@@ -103,6 +111,13 @@ impl Roster {
             (is_complete || is_replaced) && infos.iter().all(|one| one.sid != sid.as_str())
         });
         gone.map(|(sid, _)| sid.clone()).collect()
+    }
+
+    /// Whether another call is in this bridge.
+    pub(crate) fn has_bridge(&self, bridge: &str) -> bool {
+        self.members
+            .values()
+            .any(|member| member.bridge.as_deref() == Some(bridge))
     }
 
     pub(crate) fn has_listener(&self) -> bool {

@@ -205,6 +205,7 @@ impl<'a> Session<'a> {
         ) {
             self.remove_participant(&sid, false, now);
         }
+        let had_other_party = self.has_other_party();
         let has_lost_agent = infos
             .iter()
             .any(|info| info.state() == State::Disconnected && info.kind() == Kind::Agent);
@@ -226,12 +227,21 @@ impl<'a> Session<'a> {
                 }
             }
         }
-        if self.has_company() {
+        if had_other_party && !self.has_other_party() {
+            self.caller
+                .report(RoomEvent::Removed(RemovalReason::BridgeEnded));
+        } else if self.has_company() {
             self.caller.set_heard(true);
         } else if self.needs_attendant && has_lost_agent {
             self.caller.set_heard(false);
         }
         self.subscribe();
+    }
+
+    fn has_other_party(&self) -> bool {
+        self.caller
+            .bridge()
+            .is_some_and(|bridge| self.roster.has_bridge(&bridge))
     }
 
     fn has_company(&self) -> bool {

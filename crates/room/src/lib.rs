@@ -5,6 +5,7 @@
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
 
 mod audience;
+mod bridge;
 mod dispatch;
 mod info;
 mod lifecycle;

@@ -93,6 +93,8 @@ pub enum RemovalReason {
     ParticipantRemoved,
     /// An API client deleted the room.
     RoomDeleted,
+    /// The other party of a call between two phones has hung up.
+    BridgeEnded,
 }
 
 /// Actions that the adapter has not yet taken.

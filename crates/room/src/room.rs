@@ -144,6 +144,8 @@ impl Room {
             let participant = self.take(index);
             self.show_left(&participant, reason);
             self.report_left(&participant, reason);
+            // Other calls have left their bridge already, or keep it in another room.
+            self.end_bridge_if_alone(participant.bridge().filter(|_| reason == Departure::Lost));
             self.handle_timeout(now);
         }
     }
@@ -158,7 +160,9 @@ impl Room {
             return Err(UnknownParticipant);
         }
         while let Some(found) = index {
+            let bridge = self.participants[found].bridge().map(str::to_owned);
             self.remove_at(found, RemovalReason::ParticipantRemoved);
+            self.end_bridge_if_alone(bridge.as_deref());
             index = self.position_by_identity(identity);
         }
         self.handle_timeout(now);
@@ -189,6 +193,7 @@ impl Room {
     ) -> Result<(), UnknownParticipant> {
         let index = self.position(participant).ok_or(UnknownParticipant)?;
         let participant = &mut self.participants[index];
+        let bridge = participant.bridge().map(str::to_owned);
         let attributes = &mut participant.profile.attributes;
         for (name, value) in changes {
             if value.is_empty() {
@@ -200,7 +205,9 @@ impl Room {
             }
         }
         participant.version += 1;
+        let left = bridge.filter(|bridge| participant.bridge() != Some(bridge));
         self.announce_change(index);
+        self.end_bridge_if_alone(left.as_deref());
         Ok(())
     }
 
@@ -409,7 +416,7 @@ impl Room {
         }
     }
 
-    fn remove_at(&mut self, index: usize, reason: RemovalReason) {
+    pub(crate) fn remove_at(&mut self, index: usize, reason: RemovalReason) {
         let participant = self.take(index);
         if reason != RemovalReason::DuplicateIdentity {
             self.show_left(&participant, Departure::Removed(reason));

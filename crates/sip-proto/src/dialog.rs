@@ -176,6 +176,12 @@ impl Dialog {
         self.is_caller
     }
 
+    /// The peer's From or To, with its display name.
+    #[must_use]
+    pub fn remote_address(&self) -> Option<NameAddr<'_>> {
+        NameAddr::parse(self.names.remote()).ok()
+    }
+
     /// The peer's tag; empty for RFC 2543 clients.
     #[must_use]
     pub fn remote_tag(&self) -> &[u8] {

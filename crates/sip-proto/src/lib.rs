@@ -79,6 +79,6 @@ pub use reliable::{Reliable, ReliableDue};
 pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
 pub use transaction::Timing;
-pub use uac::{Answered, Refused, RefusedBy, Uac, UacEvent, UacPolicy};
+pub use uac::{Answered, ForkTarget, ForkingUac, Refused, RefusedBy, Uac, UacEvent, UacPolicy};
 pub use uri::Uri;
 pub use via::{Rport, Via};

@@ -62,6 +62,20 @@ impl RefusedNetworks {
         Self { own, ..self }
     }
 
+    /// The address of a UDP or TCP listener of this node, for a request to itself. `ip` is an address of this host.
+    #[must_use]
+    pub fn own_listener(&self, ip: IpAddr) -> Option<(Transport, SocketAddr)> {
+        let listeners = self.own.iter().filter_map(|own| {
+            let transport = own
+                .transport
+                .filter(|one| matches!(one, Transport::Udp | Transport::Tcp))?;
+            Some((transport, SocketAddr::new(ip, own.address.port())))
+        });
+        listeners
+            .filter(|(transport, address)| self.is_own(*transport, *address, ip))
+            .min_by_key(|(transport, _)| transport.is_reliable())
+    }
+
     /// Whether an address is in a refused network. IPv4-mapped IPv6 counts as IPv4.
     #[must_use]
     pub fn contains(&self, ip: IpAddr) -> bool {

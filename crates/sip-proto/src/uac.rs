@@ -4,11 +4,13 @@
 //! that they can be routed back here.
 
 mod event;
+mod forking;
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 pub use event::{Answered, Refused, RefusedBy, UacEvent};
+pub use forking::{ForkTarget, ForkingUac};
 
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
 use crate::session_timer::{self, SessionExpires};

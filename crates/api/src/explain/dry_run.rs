@@ -4,7 +4,7 @@ use tandem_dispatch::{
     Attempt, CALLER_IDENTITY_ATTRIBUTES, Routed, Routing, asks_for_privacy, entry,
     header_attributes, header_rules,
 };
-use tandem_model::{CallId, IdSuffix, Revision};
+use tandem_model::{Account, CallId, IdSuffix, Revision};
 use tandem_wire::admin as wire;
 
 use super::{from_wire, to_wire};
@@ -41,21 +41,35 @@ impl Api {
         routing: &Routing,
         request: &wire::ExplainRequest,
     ) -> Result<wire::ExplainResponse, ApiError> {
+        let account = account(routing, &request.account)?;
         let call = Attempt {
             called: &request.to,
-            caller: &request.from,
+            caller: account.map_or(&request.from, |account| account.spec.caller_id()),
             source: from_wire::source("source", &request.source)?,
             pin: from_wire::pin(self.plane.vault(), request.pin.as_deref()),
             authenticated: None,
             is_private: asks_for_privacy(fields(request)),
-            account: None,
+            account: account.map(|account| &account.id),
         };
         from_wire::number("to", call.called)?;
         from_wire::number("from", call.caller)?;
         let routed = routing.route(&call, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
-        add_participant(&mut answer, &routed, &call, request);
+        answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
+        add_participant(&mut answer, &routed, &call, account, request);
         Ok(answer)
+    }
+}
+
+fn account<'a>(routing: &'a Routing, name: &str) -> Result<Option<&'a Account>, ApiError> {
+    match routing.catalog().accounts().named(name) {
+        Some(account) => Ok(Some(account)),
+        None if name.is_empty() => Ok(None),
+        None => {
+            let text =
+                format!("account is {name:?}: write the id, user or number of a SIP account");
+            Err(ApiError::invalid(text).with("field", "account"))
+        }
     }
 }
 
@@ -68,6 +82,7 @@ fn add_participant(
     answer: &mut wire::ExplainResponse,
     routed: &Routed,
     call: &Attempt<'_>,
+    account: Option<&Account>,
     request: &wire::ExplainRequest,
 ) {
     let id = CallId::from_random(rand::random());
@@ -75,9 +90,12 @@ fn add_participant(
     let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
         return;
     };
-    let Ok(entry) = entry(rule, routed.trunk(), call, "", &id, suffix) else {
+    let Ok(mut entry) = entry(rule, routed.trunk(), call, "", &id, suffix) else {
         return;
     };
+    if let Some(account) = account {
+        entry.present_account(account, rule, call);
+    }
     let rules = header_rules(routed.trunk(), rule);
     let mut from_headers = header_attributes(|| fields(request), rules.as_deref());
     from_headers

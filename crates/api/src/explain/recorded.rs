@@ -131,6 +131,7 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         remedy: call.remedy,
         trunk_id: call.trunk_id,
         rule_id: call.rule_id,
+        sip_account_id: call.sip_account_id,
         room_name: call.room_name,
         participant_identity: call.participant_identity,
         considered: call.considered,

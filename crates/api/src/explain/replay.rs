@@ -21,7 +21,7 @@ pub(super) fn attempt(record: &CallRecord) -> Attempt<'_> {
         pin: verdict.map_or(PinInput::NotAsked, |verdict| verdict.pin),
         authenticated: None,
         is_private: verdict.is_some_and(|verdict| verdict.is_private),
-        account: None,
+        account: verdict.and_then(|verdict| verdict.account.as_ref()),
     }
 }
 

@@ -1,5 +1,6 @@
 //! CreateSIPParticipant: converts a request to an outbound call.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
@@ -8,8 +9,9 @@ use tandem_control_plane::outbound::{
 };
 use tandem_dispatch::hashed;
 use tandem_model::{
-    CallId, CountryCode, DispatchRuleId, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId, international_prefix,
+    ACCOUNTS_TRUNK, Account, CallId, CountryCode, DispatchRuleId, IncludeHeaders, MediaConfig,
+    MediaEncryption, OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId,
+    international_prefix,
 };
 use tandem_provisioning::{check_call, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
@@ -25,6 +27,8 @@ use crate::{Answer, Api, ApiError, Code};
 const MAX_DTMF: usize = 128;
 /// The longest ringing while the client waits, if the request sets no ringing timeout.
 const LONGEST_RINGING: Duration = Duration::from_secs(180);
+/// The user in From of a call to an account, if the request has no `sip_number`.
+const DEFAULT_CALLER: &str = "tandem";
 
 type Fault = ApiError;
 
@@ -45,6 +49,9 @@ impl Api {
         rule: Option<DispatchRuleId>,
     ) -> Result<Answer<wire::SipParticipantInfo>, ApiError> {
         context.caller.check(Grant::SipCall)?;
+        if let Some(account) = self.called_account(&request)? {
+            return self.call_account(context, request, &account).await;
+        }
         check(&request)?;
         let revision = self.plane.catalog().revision();
         let (trunk_id, trunk) = self.trunk_of(&request)?;
@@ -58,6 +65,58 @@ impl Api {
         };
         let call = self.plane.place_call(placed).await?;
         message.participant_id = call.participant.to_string();
+        Ok(Answer::at(revision, message))
+    }
+
+    /// The account that a request calls: by its id in place of a trunk's, or by its user or number without a trunk.
+    fn called_account(
+        &self,
+        request: &wire::CreateSipParticipantRequest,
+    ) -> Result<Option<Arc<Account>>, Fault> {
+        let (catalog, called) = (self.plane.catalog(), &request.sip_call_to);
+        let unknown = || {
+            let text =
+                format!("sip_call_to is {called:?}: write the user or the number of a SIP account");
+            ApiError::new(Code::NotFound, text).with("field", "sip_call_to")
+        };
+        let account = match request.sip_trunk_id.as_str() {
+            ACCOUNTS_TRUNK => Some(catalog.accounts().named(called).ok_or_else(unknown)?),
+            "" if request.trunk.is_none() => catalog.accounts().named(called),
+            id => catalog.accounts().by_id(id),
+        };
+        Ok(account.cloned())
+    }
+
+    async fn call_account(
+        &self,
+        context: &Context,
+        mut request: wire::CreateSipParticipantRequest,
+        account: &Account,
+    ) -> Result<Answer<wire::SipParticipantInfo>, ApiError> {
+        ACCOUNTS_TRUNK.clone_into(&mut request.sip_trunk_id);
+        // The id stands in, because a user need not pass the checks of a number.
+        request.sip_call_to = account.id.to_string();
+        check(&request)?;
+        let mut trunk = OutboundTrunkSpec {
+            address: ACCOUNTS_TRUNK.into(),
+            numbers: vec![PhoneNumber::new(DEFAULT_CALLER)],
+            ..OutboundTrunkSpec::default()
+        };
+        merge(&mut trunk, &request)?;
+        let (revision, has_identity) = (
+            self.plane.catalog().revision(),
+            !request.participant_identity.is_empty(),
+        );
+        let placed = outbound_request(self, context, request, (None, trunk), revision)?;
+        let placed = placed.to_account(account, has_identity);
+        let participant = placed.participant.clone();
+        let branch = self.plane.call_phones(placed).await?;
+        let message = wire::SipParticipantInfo {
+            participant_id: branch.call.participant.to_string(),
+            participant_identity: participant.identity.into(),
+            room_name: participant.room.to_string(),
+            sip_call_id: branch.id.to_string(),
+        };
         Ok(Answer::at(revision, message))
     }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tandem_control_plane::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_dispatch::placement::Unplaced;
-use tandem_model::{IdSuffix, PhoneNumber};
+use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_provisioning::check_call;
 use tandem_wire::livekit as wire;
 
@@ -50,7 +50,10 @@ impl Api {
         context.caller.check(Grant::SipCall)?;
         context.caller.check(Grant::RoomAdmin(&request.room_name))?;
         let room = room_name("room_name", &request.room_name)?;
-        let to = target(&request.transfer_to)?;
+        let to = match self.plane.catalog().accounts().named(&request.transfer_to) {
+            Some(account) => format!("<sip:{}@{ACCOUNTS_TRUNK}>", account.spec.user),
+            None => target(&request.transfer_to)?,
+        };
         let headers = map(request.headers.clone());
         check_call(&headers, None)?;
         let transfer = TransferRequest {

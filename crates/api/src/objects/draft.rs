@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use tandem_control_plane::{Vault, now};
-use tandem_model::{AccountId, DispatchRuleId, TrunkId};
+use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId};
 use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin as wire;
@@ -249,6 +249,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
                 false => Section::INBOUND_TRUNKS,
             };
             let ids = rule.trunk_ids.iter_mut().enumerate();
+            let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
             (
                 child("attributes", WAIT_TRUNK),

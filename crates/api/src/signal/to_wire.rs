@@ -121,6 +121,7 @@ pub(super) fn disconnect_reason(reason: RemovalReason) -> DisconnectReason {
     match reason {
         RemovalReason::DuplicateIdentity => DisconnectReason::DuplicateIdentity,
         RemovalReason::ParticipantRemoved => DisconnectReason::ParticipantRemoved,
+        RemovalReason::BridgeEnded => DisconnectReason::ClientInitiated,
         RemovalReason::RoomDeleted => DisconnectReason::RoomDeleted,
     }
 }

@@ -75,7 +75,14 @@ fn hangup_in_each_state() {
     let (_, asked) = after(false, std::slice::from_ref(&gone));
     assert_eq!(asked, std::slice::from_ref(&over));
     let (_, asked) = after(false, &[ENTERED, gone.clone()]);
-    assert_eq!(asked, [Output::Invite, Output::Cancel, over.clone()]);
+    assert_eq!(
+        asked,
+        [
+            Output::Invite,
+            Output::Cancel(ReasonCode::Removed),
+            over.clone()
+        ]
+    );
     let (_, asked) = after(false, &[ENTERED, Input::Answered, gone]);
     let expected = [
         Output::Status(CallStatus::Hangup),
@@ -113,7 +120,7 @@ fn no_answer_and_max_duration() {
     let reason = ReasonCode::NoAnswer;
     assert_eq!(
         outputs(&mut call),
-        [Output::Cancel, Output::Release(reason)]
+        [Output::Cancel(reason), Output::Release(reason)]
     );
 
     let (mut call, _) = after(false, &[ENTERED, Input::Answered]);
@@ -129,4 +136,29 @@ fn status_is_repeated_after_move() {
     let (_, asked) = after(false, &[ENTERED, Input::Ringing, ENTERED]);
     let ringing = Output::Status(CallStatus::Ringing);
     assert_eq!(asked, [Output::Invite, ringing.clone(), ringing]);
+}
+
+#[test]
+fn unsettled_standby_is_hung_up() {
+    let now = Instant::now();
+    let mut call = OutboundCall::new(config(false), now).with_role(Some(BranchRole::Standby), now);
+    call.handle_input(Input::EarlyMedia, now);
+    call.handle_input(Input::Answered, now);
+    assert_eq!(outputs(&mut call), [Output::Invite, Output::ReportOutcome]);
+    call.handle_timeout(now + SETTLEMENT_TIMEOUT);
+    assert!(outputs(&mut call).contains(&Output::Hangup(ReasonCode::AskerGone)));
+}
+
+#[test]
+fn refused_lead_stays_until_settled() {
+    let now = Instant::now();
+    let mut call = OutboundCall::new(config(false), now).with_role(Some(BranchRole::Lead), now);
+    call.handle_input(ENTERED, now);
+    call.handle_input(Input::Refused(ReasonCode::Busy), now);
+    assert_eq!(
+        outputs(&mut call),
+        [Output::Enter, Output::Invite, Output::ReportOutcome]
+    );
+    call.handle_input(Input::HangupRequested(ReasonCode::AnsweredElsewhere), now);
+    assert_eq!(outputs(&mut call), [Output::Release(ReasonCode::Busy)]);
 }

@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use futures::FutureExt as _;
 use tandem_consensus::NodeId;
 use tandem_model::ReasonCode;
 use tandem_wire::internal as wire;
@@ -16,7 +17,8 @@ use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, from_wire, to_wire};
+use super::place::RingingCall;
+use super::{NotTaken, OutboundRequest, PlaceError, from_wire, to_wire};
 use crate::ControlPlane;
 
 /// The timeout for a gateway's `ready`; then another gateway is tried.
@@ -28,18 +30,6 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(24 * 3_600);
 /// Messages to a gateway for one call: the request and `go`.
 const MESSAGES: usize = 2;
 
-/// The result of handing a call over.
-pub(super) enum HandedOver {
-    /// The gateway did not take the call, and sent no INVITE.
-    NotTaken(NotTaken),
-    /// The call is placed; answered, if the request waits for the answer.
-    Placed(PlacedCall),
-    /// The call ended before the answer.
-    Failed(CallFailed),
-    /// The connection to the gateway was lost after `go`.
-    Lost,
-}
-
 /// A stream to a gateway that is ready for the call.
 struct GatewayStream {
     sender: mpsc::Sender<wire::PlaceWord>,
@@ -47,12 +37,17 @@ struct GatewayStream {
 }
 
 impl ControlPlane {
-    pub(super) async fn hand_over(&self, node: NodeId, request: &OutboundRequest) -> HandedOver {
+    /// Lets another node place a call. The inner error is that of a gateway that did not take it.
+    pub(super) async fn hand_over(
+        &self,
+        node: NodeId,
+        request: &OutboundRequest,
+    ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
         let ready = timeout(READY_TIMEOUT, self.offer_to(node, request)).await;
         let timed_out = || gateway_unreachable("it did not answer in time");
         match ready.unwrap_or_else(|_| Err(timed_out())) {
-            Err(why) => HandedOver::NotTaken(why),
-            Ok(stream) => stream.go(request.wait_until_answered).await,
+            Err(why) => Ok(Err(why)),
+            Ok(stream) => stream.go(node).await,
         }
     }
 
@@ -90,35 +85,33 @@ impl ControlPlane {
 }
 
 impl GatewayStream {
-    async fn go(mut self, wait_for_answer: bool) -> HandedOver {
+    async fn go(mut self, node: NodeId) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
         let go = wire::PlaceWord {
             word: Some(ToGateway::Go(wire::Go {})),
         };
         if self.sender.send(go).await.is_err() {
             // The stream was closed before `go` was sent.
-            return HandedOver::NotTaken(gateway_unreachable("the connection was lost"));
+            return Ok(Err(gateway_unreachable("the connection was lost")));
         }
-        let placed = match self.next(PLACED_TIMEOUT).await {
-            Some(FromGateway::Placed(placed)) => placed,
-            Some(FromGateway::NotTaken(why)) => {
-                return HandedOver::NotTaken(from_wire::not_taken(&why));
-            }
-            Some(FromGateway::Failed(why)) => return HandedOver::Failed(from_wire::failed(why)),
-            Some(FromGateway::Ready(_) | FromGateway::Answered(_)) | None => {
-                return HandedOver::Lost;
-            }
+        let call = match self.next(PLACED_TIMEOUT).await {
+            Some(FromGateway::Placed(placed)) => from_wire::placed(placed),
+            Some(FromGateway::NotTaken(why)) => return Ok(Err(from_wire::not_taken(&why))),
+            Some(FromGateway::Failed(why)) => return Err(from_wire::failed(why).into()),
+            Some(FromGateway::Ready(_) | FromGateway::Answered(_)) | None => None,
         };
-        let Some(call) = from_wire::placed(placed) else {
-            return HandedOver::Lost;
-        };
-        if !wait_for_answer {
-            return HandedOver::Placed(call);
-        }
+        Ok(Ok(RingingCall {
+            node,
+            call: call.ok_or(PlaceError::Unknown { node })?,
+            answer: self.answer(node).boxed(),
+        }))
+    }
+
+    async fn answer(mut self, node: NodeId) -> Result<(), PlaceError> {
         match self.next(ANSWER_TIMEOUT).await {
-            Some(FromGateway::Answered(_)) => HandedOver::Placed(call),
-            Some(FromGateway::Failed(why)) => HandedOver::Failed(from_wire::failed(why)),
+            Some(FromGateway::Answered(_)) => Ok(()),
+            Some(FromGateway::Failed(why)) => Err(from_wire::failed(why).into()),
             Some(FromGateway::Ready(_) | FromGateway::NotTaken(_) | FromGateway::Placed(_))
-            | None => HandedOver::Lost,
+            | None => Err(PlaceError::Unknown { node }),
         }
     }
 

@@ -14,9 +14,12 @@ mod from_wire;
 mod hand_over;
 mod hang_up;
 mod pending_calls;
+mod phones;
 mod place;
 mod relocate;
 mod request;
+mod ring;
+mod ring_tasks;
 mod service;
 mod settle;
 mod to_wire;
@@ -31,6 +34,9 @@ pub use request::{
     CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
     Phones, PlacedCall, Sponsor,
 };
+pub use ring::{Branch, RingSteps};
+pub use ring_tasks::RingHandle;
+pub(crate) use ring_tasks::RingTasks;
 pub use service::CallsService;
 pub use settle::Settlement;
 pub use transfer::{TransferError, TransferRequest, Transferred};

@@ -18,7 +18,6 @@ use tandem_wire::internal::calls_client::CallsClient;
 use tokio::time::timeout;
 use tracing::Instrument as _;
 
-use super::hand_over::HandedOver;
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall};
 use crate::{CallPlaced, ControlPlane};
 
@@ -55,6 +54,26 @@ pub enum PlaceError {
     },
 }
 
+impl PlaceError {
+    /// The reason code.
+    #[must_use]
+    pub fn reason(&self) -> ReasonCode {
+        match self {
+            Self::Unplaced(unplaced) => unplaced.reason,
+            Self::Failed(failed) => failed.reason,
+            Self::Unknown { .. } => ReasonCode::GatewaysAway,
+        }
+    }
+}
+
+/// A call whose INVITE was sent.
+pub(super) struct RingingCall {
+    pub(super) node: NodeId,
+    pub(super) call: PlacedCall,
+    /// Must only be awaited if the request waits for the answer.
+    pub(super) answer: BoxFuture<'static, Result<(), PlaceError>>,
+}
+
 impl PlacesCalls for ControlPlane {
     fn place_call(
         &self,
@@ -86,16 +105,31 @@ impl ControlPlane {
     }
 
     async fn place_outbound(&self, request: OutboundRequest) -> Result<PlacedCall, PlaceError> {
+        let ringing = self.begin_call(&request, None).await?;
+        if request.wait_until_answered {
+            ringing.answer.await?;
+        }
+        Ok(ringing.call)
+    }
+
+    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
+    pub(super) async fn begin_call(
+        &self,
+        request: &OutboundRequest,
+        preferred: Option<NodeId>,
+    ) -> Result<RingingCall, PlaceError> {
         if request.may_be_repeat
             && let Some(node) = self.find_placed(&request.call).await
         {
-            return match self.offer(node, &request).await? {
+            return match self.offer(node, request).await? {
                 Ok(call) => Ok(call),
                 Err(_) => Err(PlaceError::Unknown { node }),
             };
         }
         let mut metric = CallPlaced::Nowhere;
-        let placed = self.offer_to_gateways(&request, &mut metric).await;
+        let placed = self
+            .offer_to_gateways(request, preferred, &mut metric)
+            .await;
         self.metrics().placed(metric);
         placed
     }
@@ -105,8 +139,9 @@ impl ControlPlane {
     async fn offer_to_gateways(
         &self,
         request: &OutboundRequest,
+        mut preferred: Option<NodeId>,
         metric: &mut CallPlaced,
-    ) -> Result<PlacedCall, PlaceError> {
+    ) -> Result<RingingCall, PlaceError> {
         let mut tried = BTreeMap::new();
         let wanted = PlacementRequest {
             country: request.country(),
@@ -116,7 +151,10 @@ impl ControlPlane {
         loop {
             let placed = self.decide_placement(&wanted, &tried);
             *metric = CallPlaced::of(&placed);
-            let node = placed.outcome?.node;
+            let node = match preferred.take() {
+                Some(node) => node,
+                None => placed.outcome?.node,
+            };
             let not_taken = match self.offer(node, request).await? {
                 Ok(call) => return Ok(call),
                 Err(not_taken) => not_taken,
@@ -146,15 +184,10 @@ impl ControlPlane {
         &self,
         node: NodeId,
         request: &OutboundRequest,
-    ) -> Result<Result<PlacedCall, NotTaken>, PlaceError> {
+    ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
         if node != self.node_id() {
             let handed_over = self.hand_over(node, request);
-            return match handed_over.instrument(spans::call_offer(node)).await {
-                HandedOver::NotTaken(why) => Ok(Err(why)),
-                HandedOver::Placed(call) => Ok(Ok(call)),
-                HandedOver::Failed(why) => Err(why.into()),
-                HandedOver::Lost => Err(PlaceError::Unknown { node }),
-            };
+            return handed_over.instrument(spans::call_offer(node)).await;
         }
         if let Err(why) = self.takes_call(&request.call) {
             return Ok(Err(why));
@@ -164,10 +197,8 @@ impl ControlPlane {
             Err(why) => return Ok(Err(why)),
         };
         let call = shared.call.clone();
-        if request.wait_until_answered {
-            shared.wait().await?;
-        }
-        Ok(Ok(call))
+        let answer = async { Ok(shared.wait().await?) }.boxed();
+        Ok(Ok(RingingCall { node, call, answer }))
     }
 
     /// Whether this node's gateway accepts a call now. Repeated requests for a placed call are always accepted.

@@ -156,6 +156,18 @@ pub struct NotTaken {
     pub text: Box<str>,
 }
 
+impl CallFailed {
+    /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 §16.5).
+    #[must_use]
+    pub fn unavailable(reason: ReasonCode) -> Self {
+        Self {
+            sip_status: Some(480),
+            sip_phrase: "Temporarily Unavailable".into(),
+            reason,
+        }
+    }
+}
+
 impl OutboundRequest {
     /// The destination country, if the request or the trunk names it.
     #[must_use]

@@ -2,7 +2,7 @@ use tandem_model::DispatchRule;
 
 use super::predicate::{Comparison, FailedPredicate};
 use super::subject::Subject;
-use crate::Routed;
+use crate::{BuiltInRule, Routed};
 
 /// A trunk or rule, and why it takes a call or does not.
 #[derive(Clone, PartialEq, Eq)]
@@ -64,7 +64,9 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
     let wildcards =
         |one: Subject<'_>| u8::from(one.numbers().is_empty()) + u8::from(one.callers().is_empty());
     let priority = |rule: &DispatchRule| rule.spec.terms.as_ref().map_or(0, |terms| terms.priority);
-    if chosen.trunk_ids().is_empty() != other.trunk_ids().is_empty() {
+    if BuiltInRule::of(chosen.id()).is_some() {
+        "comes before rules that do not name the called number"
+    } else if chosen.trunk_ids().is_empty() != other.trunk_ids().is_empty() {
         "names the trunk"
     } else if wildcards(chosen) != wildcards(other) {
         names_numbers

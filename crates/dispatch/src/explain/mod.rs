@@ -3,6 +3,7 @@
 //! The matcher's index only finds objects that have the numbers of a call. Most rejected calls miss these numbers, so
 //! an explanation also compares the call with the other objects of the catalog. The verdict is always the matcher's.
 
+mod account;
 mod candidate;
 mod predicate;
 mod remedy;
@@ -16,7 +17,7 @@ pub use text::{label, list, quoted};
 
 use search::Search;
 
-use crate::{Attempt, Refusal, Routed, Routing, Verdict};
+use crate::{Attempt, BuiltInRule, Refusal, Routed, Routing, Verdict};
 
 /// A decision in words. The texts contain phone numbers, and must not be logged.
 #[derive(Clone, PartialEq, Eq, Default)]
@@ -38,10 +39,15 @@ impl Routing {
         let search = Search::new(self, call, routed);
         let compared = search.trunks.iter().chain(&search.rules);
         let candidates: Vec<_> = compared.map(|one| Candidate::new(one, routed)).collect();
+        let (cause, remedy) =
+            account::refusal(&search).unwrap_or_else(|| (cause(&search), remedy::remedy(&search)));
+        let stored = candidates
+            .iter()
+            .filter(|one| BuiltInRule::of(&one.id).is_none());
         Explanation {
-            cause: cause(&search),
-            remedy: remedy::remedy(&search),
-            left_out: self.catalog().inbound_object_count() - candidates.len(),
+            cause,
+            remedy,
+            left_out: self.catalog().inbound_object_count() - stored.count(),
             candidates,
         }
     }
@@ -56,13 +62,15 @@ fn cause(search: &Search<'_>) -> String {
         ),
         None => "The call needs no trunk (sip.calls_without_trunk)".to_owned(),
     };
+    let admitted = account::admission(search).unwrap_or(admitted);
     let rule = routed
         .rule()
         .map(|rule| label(rule.id.as_str(), &rule.spec.name));
     let rule = rule.unwrap_or_default();
     match (&routed.decision.verdict, &routed.room) {
         (Verdict::Enter(_), Some(room)) => {
-            format!("{admitted}, and rule {rule} sends it to room {room:?}.")
+            let callees = account::callees(search).unwrap_or_default();
+            format!("{admitted}, and rule {rule} sends it to room {room:?}.{callees}")
         }
         (Verdict::Enter(_), None) => format!(
             "{admitted}, but rule {rule} makes no valid room name from its prefix and the number."

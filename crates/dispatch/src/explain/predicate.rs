@@ -3,7 +3,9 @@
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use tandem_model::{AllowedAddress, CallerPattern, PhoneNumber, RuleDirection, TrunkId, normalize};
+use tandem_model::{
+    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, PhoneNumber, RuleDirection, TrunkId, normalize,
+};
 use tandem_provisioning::Catalog;
 
 use super::subject::Subject;
@@ -111,7 +113,9 @@ impl<'a> Comparison<'a> {
                 rule.direction() == RuleDirection::Outbound,
             );
             let ids = subject.trunk_ids();
+            let is_for_accounts = ids.iter().any(|id| id.as_str() == ACCOUNTS_TRUNK);
             match values.trunk {
+                _ if is_for_accounts && values.call.account.is_some() => {}
                 Some(trunk) => note(Mismatch::Trunk, !ids.is_empty() && !ids.contains(trunk)),
                 None => note(Mismatch::NoTrunk, !ids.is_empty() || !values.reaches_rules),
             }
@@ -190,7 +194,9 @@ impl<'a> Comparison<'a> {
     /// An id in `trunk_ids` that no inbound trunk has.
     fn missing_trunk(&self) -> Option<&'a TrunkId> {
         let mut ids = self.subject.trunk_ids().iter();
-        ids.find(|id| self.values.catalog.inbound_trunk(id).is_none())
+        ids.find(|id| {
+            id.as_str() != ACCOUNTS_TRUNK && self.values.catalog.inbound_trunk(id).is_none()
+        })
     }
 
     pub(super) fn failed(&self) -> impl Iterator<Item = FailedPredicate> {

@@ -39,8 +39,8 @@ impl<'a> Search<'a> {
                 routed.decision.verdict,
                 Verdict::Refuse(Refusal::SourceNotAllowed | Refusal::CallerNotAllowed)
             );
-        let needs_no_trunk =
-            matcher.calls_without_trunk().admits(call.source) && !is_refused_by_trunk;
+        let needs_no_trunk = call.account.is_some()
+            || (matcher.calls_without_trunk().admits(call.source) && !is_refused_by_trunk);
         let plain = NormalizedNumbers::new(call.caller, call.called);
         let values = Rc::new(CallValues {
             catalog: routing.catalog(),

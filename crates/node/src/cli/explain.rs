@@ -12,7 +12,8 @@ use super::table::{items, plain, record, rows};
 use super::{Client, Fault, show};
 
 /// The options that describe the call of a dry run.
-const DRY_RUN: [&str; 8] = [
+const DRY_RUN: [&str; 9] = [
+    "account",
     "from",
     "to",
     "source",
@@ -30,8 +31,11 @@ pub struct ExplainArgs {
     #[arg(long, value_name = "ID", conflicts_with_all = DRY_RUN)]
     call: Option<String>,
     /// Calling number: the user part of From
-    #[arg(long, value_name = "NUMBER", required_unless_present = "call")]
+    #[arg(long, value_name = "NUMBER", required_unless_present_any = ["call", "account"])]
     from: Option<String>,
+    /// SIP account that calls, in place of --from
+    #[arg(long, value_name = "USER", conflicts_with = "from")]
+    account: Option<String>,
     /// Called number: the user part of To
     #[arg(long, value_name = "NUMBER", required_unless_present = "call")]
     to: Option<String>,
@@ -60,6 +64,7 @@ pub(super) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> 
     let mut request = json!({
         "call_id": args.call,
         "from": args.from,
+        "account": args.account,
         "to": args.to,
         "source": args.source,
         "headers": headers(&args.header)?,

@@ -9,7 +9,7 @@ use tandem_model::{Timestamp, TrunkId};
 use super::{stamps, webhook};
 use crate::validate::{
     check_account, check_auth, check_inbound, check_outbound, check_route, check_rule,
-    check_rule_claims, check_rule_headers, check_trunk_claims, wait_policy,
+    check_rule_claims, check_rule_headers, check_trunk_claims, fallbacks,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -116,7 +116,7 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         }
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
-            wait_policy(&rule.spec.attributes)?;
+            fallbacks(&rule.spec.attributes)?;
             if let Some(terms) = &rule.spec.terms {
                 check_rule_headers(&terms.headers)?;
             }

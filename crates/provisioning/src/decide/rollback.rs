@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use tandem_model::{Fallback, PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
 use super::{follow, routing, stamps};
-use crate::validate::wait_policy;
+use crate::validate::fallbacks;
 use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
 
 /// The most numbers that a refusal lists.
@@ -175,10 +175,11 @@ fn fallback_trunk(object: &Object) -> Option<TrunkId> {
     let Object::DispatchRule(rule) = object else {
         return None;
     };
-    match wait_policy(&rule.spec.attributes).ok()??.fallback? {
+    let all = fallbacks(&rule.spec.attributes).ok()?;
+    all.into_iter().find_map(|(_, fallback)| match fallback? {
         Fallback::Number(_, trunk) => Some(trunk),
         Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
-    }
+    })
 }
 
 fn conflict(other: &ObjectId, text: String) -> Refusal {

@@ -26,7 +26,7 @@ pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub(crate) use numbers::check as check_numbers;
 pub(crate) use route::check as check_route;
-pub(crate) use wait::{check as check_wait, policy as wait_policy};
+pub(crate) use wait::{check as check_wait, fallbacks};
 pub(crate) use webhook::check as check_webhook;
 
 /// The longest prefix of a room name, in bytes. The caller's number and the random suffix must also fit into

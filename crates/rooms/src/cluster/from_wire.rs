@@ -91,6 +91,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
 
 fn removal_reason(removed: wire::Removed) -> RemovalReason {
     match removed.why {
+        1 => RemovalReason::BridgeEnded,
         2 => RemovalReason::DuplicateIdentity,
         5 => RemovalReason::RoomDeleted,
         _ => RemovalReason::ParticipantRemoved,

@@ -63,6 +63,7 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
 
 pub(crate) fn removed(why: RemovalReason) -> wire::Removed {
     let why = match why {
+        RemovalReason::BridgeEnded => 1,
         RemovalReason::DuplicateIdentity => 2,
         RemovalReason::ParticipantRemoved => 4,
         RemovalReason::RoomDeleted => 5,

@@ -69,6 +69,8 @@ pub(super) struct InviteState {
     /// The credentials of the call; set when the user releases the INVITE.
     pub(super) digest: Option<DigestClient>,
     is_cancel_wanted: bool,
+    /// The `Reason` of the CANCEL (RFC 3326).
+    pub(super) cancel_reason: Option<&'static str>,
     forks: Vec<Fork>,
 }
 
@@ -156,6 +158,7 @@ impl Endpoint {
                 request: kept,
                 digest: None,
                 is_cancel_wanted: false,
+                cancel_reason: None,
                 forks: Vec::new(),
             };
             let state_machine = ClientInvite::new(plan.bytes.clone(), is_reliable, timing, now);
@@ -290,9 +293,13 @@ impl Endpoint {
         state_machine.cancelled(&timing, now);
         invite.is_cancel_wanted = false;
         let (flow, branch) = (client.flow, client.branch.clone());
-        let bytes = invite
-            .request
-            .write_for_invite(Method::Cancel, &branch, flow, None);
+        let bytes = invite.request.write_for_invite(
+            Method::Cancel,
+            &branch,
+            flow,
+            None,
+            invite.cancel_reason,
+        );
         self.update_client(id);
         let key = self.keys.client(branch.as_bytes(), b"CANCEL");
         if self.client_by_key.contains_key(&key) {
@@ -380,6 +387,7 @@ impl Endpoint {
                     &client.branch,
                     client.flow,
                     Some(&message),
+                    None,
                 );
                 state_machine.completed(ack.clone(), &self.config.timing, now);
                 self.transmits.push_back(Transmit {

@@ -119,6 +119,7 @@ impl OutgoingRequest {
         branch: &str,
         flow: Flow,
         refusal: Option<&Message>,
+        reason: Option<&str>,
     ) -> Bytes {
         let mut builder = Builder::request(method, &self.uri);
         builder.header("Via", self.via(branch, flow));
@@ -137,6 +138,9 @@ impl OutgoingRequest {
         }
         builder.header("Call-ID", self.header("Call-ID"));
         builder.header("CSeq", format!("{} {method}", self.sequence()));
+        if let Some(reason) = reason {
+            builder.header("Reason", reason);
+        }
         builder.finish(None)
     }
 

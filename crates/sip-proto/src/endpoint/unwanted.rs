@@ -10,6 +10,9 @@ use crate::{Dialog, Flow, Message, Method};
 /// The `Reason` (RFC 3326) of the BYE.
 const UNWANTED_ANSWER: &str = "SIP;cause=200;text=\"unwanted-answer\"";
 
+/// The `Reason` of a CANCEL after which phones list no missed call (RFC 3326 §3.1).
+const COMPLETED_ELSEWHERE: &str = "SIP;cause=200;text=\"Call completed elsewhere\"";
+
 /// An unwanted dialog, kept until its BYE is answered.
 pub(super) struct UnwantedDialog {
     dialog: Dialog,
@@ -17,6 +20,15 @@ pub(super) struct UnwantedDialog {
 }
 
 impl Endpoint {
+    /// Lets a later CANCEL of this INVITE say that another phone has answered.
+    pub(crate) fn mark_completed_elsewhere(&mut self, tx: ClientTx) {
+        if let Some(client) = self.clients.get_mut(&tx.0)
+            && let StateMachine::Invite(_, invite) = &mut client.state_machine
+        {
+            invite.cancel_reason = Some(COMPLETED_ELSEWHERE);
+        }
+    }
+
     /// Releases an INVITE like [`Self::release`]. `digest` answers a challenge of the BYE that ends an unwanted dialog.
     pub(crate) fn release_call(
         &mut self,

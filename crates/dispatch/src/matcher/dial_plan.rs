@@ -1,0 +1,113 @@
+//! Decides calls from accounts, and calls to the numbers of accounts.
+
+use std::sync::Arc;
+
+use tandem_model::{ACCOUNTS_TRUNK, Account, AccountId, DispatchRule, normalize};
+use tandem_provisioning::{Accounts, Catalog};
+
+use super::{Matcher, verdict};
+use crate::considered::Recorder;
+use crate::key::Numbers;
+use crate::rule_set::best_admitting;
+use crate::terms::Caller;
+use crate::trunk_entry::TrunkMatch;
+use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict};
+
+/// Shorter numbers are taken for extensions, which a rule for all numbers may take.
+const MIN_OUTSIDE_DIGITS: usize = 7;
+
+impl Matcher {
+    /// Takes over the accounts of a catalog. They are indexed already, so this copies none of them.
+    pub fn share_accounts(&mut self, catalog: &Catalog) {
+        self.accounts = catalog.accounts().clone();
+    }
+
+    /// The accounts at the revision of the index.
+    #[must_use]
+    pub fn accounts(&self) -> &Accounts {
+        &self.accounts
+    }
+
+    /// Decides the call of an account. Its credentials admit it, so it needs no trunk. They do not replace the
+    /// credentials of a trunk.
+    pub(super) fn decide_for_account<R: Recorder>(
+        &self,
+        account: &AccountId,
+        attempt: &Attempt<'_>,
+        (call, caller): (Numbers, Caller<'_>),
+        recorder: &mut R,
+    ) -> Match<'_> {
+        let decision = |verdict, trunk| Decision {
+            verdict,
+            trunk,
+            revision: self.revision,
+        };
+        let account = self.accounts.by_id(account.as_str());
+        let Some(account) = account.filter(|account| !account.spec.options().is_disabled) else {
+            return decision(Verdict::Refuse(Refusal::CallerNotAllowed), None);
+        };
+        // Only the gateway knows its region, and checks it with the credentials.
+        if !account.admits(attempt.source, account.spec.options().region.as_ref()) {
+            return decision(Verdict::Refuse(Refusal::SourceNotAllowed), None);
+        }
+        let (verdict, trunk) = self.stored_rule(call, (caller, attempt.pin), recorder);
+        let trunk = trunk.map(TrunkMatch::trunk);
+        let rule = match verdict {
+            Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule),
+            Verdict::Challenge | Verdict::Refuse(_) => None,
+        };
+        if attempt.pin != PinInput::NotAsked
+            || rule.is_some_and(|rule| !rule.spec.scope.numbers.is_empty())
+        {
+            return decision(verdict, trunk);
+        }
+        let is_own_number = trunk.is_some_and(|trunk| !trunk.spec.numbers.is_empty());
+        if self.accounts.dialled(attempt.called).is_some() {
+            decision(Verdict::Enter(BuiltInRule::Account.rule()), None)
+        } else if !is_own_number && dials_out(account, attempt.called, rule.is_some()) {
+            decision(Verdict::Enter(BuiltInRule::DialOut.rule()), None)
+        } else {
+            decision(verdict, trunk)
+        }
+    }
+
+    /// The best rule for an account's call: one for [`ACCOUNTS_TRUNK`], else as for other calls.
+    fn stored_rule<R: Recorder>(
+        &self,
+        call: Numbers,
+        (caller, pin): (Caller<'_>, PinInput),
+        recorder: &mut R,
+    ) -> (Verdict<&Arc<DispatchRule>>, Option<TrunkMatch<'_>>) {
+        let of_accounts = self.rules.of_call(self.hasher.id(ACCOUNTS_TRUNK), call);
+        if let Some(found) = best_admitting(of_accounts, call, (caller, pin), &mut None) {
+            return (verdict(Ok(Some(found)), true, pin), None);
+        }
+        let trunk = self.find_trunk(call, caller, recorder).ok().flatten();
+        let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
+        let rule = self.find_rule(trunk, call, (caller, pin), recorder);
+        (verdict(rule, true, pin), trunk)
+    }
+
+    /// Rings the account with the called number, if a trunk admits the call and no rule takes it. Users cannot be
+    /// dialled this way, or outside callers could try out names.
+    pub(super) fn or_direct_inward<'m>(
+        &self,
+        verdict: Verdict<&'m Arc<DispatchRule>>,
+        called: &str,
+    ) -> Verdict<&'m Arc<DispatchRule>> {
+        let lacks_rule = matches!(verdict, Verdict::Refuse(Refusal::NoRule));
+        match lacks_rule && self.accounts.by_number(called).is_some() {
+            true => Verdict::Enter(BuiltInRule::Account.rule()),
+            false => verdict,
+        }
+    }
+}
+
+/// Whether a call leaves over the account's outbound trunk. `has_rule` if a rule for all numbers would take it.
+fn dials_out(account: &Account, called: &str, has_rule: bool) -> bool {
+    let number = normalize(called);
+    let digits = number.strip_prefix('+').unwrap_or_default();
+    account.spec.options().outbound_trunk.is_some()
+        && digits.bytes().all(|octet| octet.is_ascii_digit())
+        && digits.len() >= if has_rule { MIN_OUTSIDE_DIGITS } else { 1 }
+}

@@ -1,0 +1,209 @@
+//! Builds the outbound calls that ring for a caller.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_control_plane::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{
+    Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
+    RoomName, TrunkId, international, international_prefix,
+};
+use tandem_provisioning::Catalog;
+
+use crate::gateway::Gateway;
+use crate::live::{LiveCall, Side, Slot};
+use crate::refer::request_into_room;
+
+/// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
+const MAX_NAME: usize = 64;
+
+/// Builds calls on behalf of one call.
+pub(super) struct Callees<'a> {
+    gateway: &'a Gateway,
+    call: &'a LiveCall,
+    pub(super) catalog: Arc<Catalog>,
+    /// The identity of the call's participant.
+    identity: Box<str>,
+    /// The room and the bridge of the callees; those of the call by default.
+    pub(super) room: RoomName,
+    pub(super) bridge: Option<Box<str>>,
+    /// How long each callee rings; the gateway's ringing timeout by default.
+    pub(super) timeout: Option<Duration>,
+}
+
+impl Gateway {
+    /// `None` unless the call is in a room.
+    pub(super) fn callees(&self, slot: Slot) -> Option<Callees<'_>> {
+        let call = self.calls.get(slot)?;
+        let record = self.services.plane.calls().get(&call.id)?;
+        Some(Callees {
+            gateway: self,
+            call,
+            catalog: self.services.plane.catalog(),
+            identity: record.identity?,
+            room: record.room?,
+            bridge: call.facts.bridge.clone(),
+            timeout: None,
+        })
+    }
+}
+
+impl Callees<'_> {
+    /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
+    pub(super) fn of_rule(self) -> Option<RingSteps> {
+        let called = &self.call.facts.called;
+        let request = match self.call.built_in_rule() {
+            Some(BuiltInRule::Account) => {
+                let accounts = self.catalog.accounts();
+                let spelled = international(called, international_prefix(self.call.terms()));
+                self.account(
+                    accounts
+                        .dialled(called)
+                        .or_else(|| accounts.by_number(&spelled))?,
+                )
+            }
+            Some(BuiltInRule::DialOut) => self.outside(called)?,
+            None => {
+                return self
+                    .call
+                    .ring_policy()
+                    .map(|policy| self.of_policy(&policy));
+            }
+        };
+        Some(vec![vec![request]])
+    }
+
+    fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
+        let fallback = match &policy.fallback {
+            Some(Fallback::Account(name)) => self.named(name),
+            Some(Fallback::Number(number, trunk)) => self.number(number, trunk),
+            Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
+        };
+        self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
+        // A member that calls its own group does not ring.
+        let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
+        let accounts = policy
+            .accounts
+            .iter()
+            .filter_map(|name| self.catalog.accounts().named(name));
+        let accounts = accounts.filter(|account| seen.insert(&account.id));
+        let mut steps: RingSteps = match policy.strategy {
+            RingStrategy::All => vec![accounts.map(|account| self.account(account)).collect()],
+            RingStrategy::InOrder => accounts
+                .map(|account| vec![self.account(account)])
+                .collect(),
+            RingStrategy::One => {
+                let best = accounts.min_by_key(|account| {
+                    let presence = self.gateway.services.plane.presence(&account.id);
+                    (!presence.is_registered(), presence.is_busy())
+                });
+                vec![
+                    best.map(|account| self.account(account))
+                        .into_iter()
+                        .collect(),
+                ]
+            }
+        };
+        steps.extend(fallback.map(|request| vec![request]));
+        steps
+    }
+
+    /// The call to the account with this id, user or number.
+    pub(super) fn named(&self, name: &str) -> Option<OutboundRequest> {
+        Some(self.account(self.catalog.accounts().named(name)?))
+    }
+
+    pub(super) fn account(&self, account: &Account) -> OutboundRequest {
+        let request = self.request(PhoneNumber::new(account.spec.caller_id()));
+        self.with_own_identity(request.to_account(account, false))
+    }
+
+    /// The call to a number over the trunk of the peer's account, within the account's destinations.
+    pub(super) fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = &self.call.facts.account.as_ref()?.id;
+        let spec = &self.catalog.accounts().by_id(account.as_str())?.spec;
+        let options = Some(spec.options()).filter(|options| !options.is_disabled)?;
+        let number = PhoneNumber::new(dialled);
+        number.check().ok()?;
+        let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
+        request.sponsor.narrowed = options.allowed_destinations.clone();
+        let dial = &mut request.dial;
+        // An extension means nothing outside.
+        let is_public =
+            |own: &&PhoneNumber| own.as_str().starts_with('+') || dial.trunk.numbers.contains(own);
+        if let Some(own) = spec.number.as_ref().filter(is_public)
+            && !self.call.hides_number()
+        {
+            dial.from_number = own.clone();
+        }
+        Some(request)
+    }
+
+    fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
+        let trunk = self.catalog.outbound_trunk(trunk)?;
+        let prefix = international_prefix(trunk.spec.terms.as_deref());
+        let mut request = self.request(number.without_prefix(prefix));
+        request.dial.from_number = trunk.spec.numbers.first()?.clone();
+        request.dial.trunk_id = Some(trunk.id.clone());
+        request.dial.trunk = trunk.spec.clone();
+        Some(self.with_own_identity(request))
+    }
+
+    /// A call without a destination, which shows the peer as the caller.
+    pub(super) fn request(&self, number: PhoneNumber) -> OutboundRequest {
+        let (from_number, display_name) = caller_id(self.call);
+        let dial = Dial {
+            trunk_id: None,
+            trunk: OutboundTrunkSpec::default(),
+            number,
+            own: OwnAddresses::default(),
+            from_number: PhoneNumber::new(from_number),
+            display_name: display_name.filter(|name| !name.is_empty()),
+            dtmf: "".into(),
+            phones: None,
+        };
+        let id = self.gateway.new_call_id();
+        let mut request =
+            request_into_room(id, dial, self.room.clone(), false, self.catalog.revision());
+        request.limits.ringing_timeout = self.timeout;
+        request.ends_with_asker = true;
+        request.participant.play_dialtone = false;
+        let bridge = self
+            .bridge
+            .clone()
+            .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+        request.participant.attributes.extend(bridge);
+        request
+    }
+
+    /// A callee with the caller's identity would replace the caller in the room.
+    pub(super) fn with_own_identity(&self, mut request: OutboundRequest) -> OutboundRequest {
+        if request.participant.identity == self.identity {
+            request.participant.identity = format!("{}_{}", self.identity, request.call).into();
+        }
+        request
+    }
+}
+
+/// The number and the display name of a call's peer.
+fn caller_id(call: &LiveCall) -> (&str, Option<Box<str>>) {
+    if call.hides_number() || call.facts.caller.is_empty() {
+        return ("anonymous", Some("Anonymous".into()));
+    }
+    match (&call.facts.account, &call.side) {
+        (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),
+        (None, Side::Outbound(_)) => (&call.facts.called, None),
+        (None, Side::Inbound(inbound)) => {
+            let name = inbound.dialog.remote_address().map(|from| {
+                let name = from.display_text();
+                name.chars()
+                    .filter(|letter| !letter.is_control())
+                    .take(MAX_NAME)
+                    .collect()
+            });
+            (&call.facts.caller, name)
+        }
+    }
+}

@@ -1,0 +1,202 @@
+use std::time::{Duration, Instant};
+
+use smallvec::{SmallVec, smallvec};
+
+use super::{Refused, Uac, UacEvent, UacPolicy};
+use crate::{ClientTx, Dialog, Endpoint, Failure, Flow, Message};
+
+/// How long a contact may take for its first response: three retransmissions. With 64·T1, an unplugged phone would delay
+/// the refusal of a busy one for half a minute.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// An outgoing call that may ring at several contacts at once. The first answer wins, and the other contacts get CANCEL,
+/// as from a forking proxy (RFC 3261 §16.7). Its methods are used like those of [`Uac`].
+pub struct ForkingUac {
+    branches: SmallVec<[Branch; 1]>,
+    /// The best refusal so far.
+    refusal: Option<Refused>,
+}
+
+/// A registered contact.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ForkTarget {
+    /// The Request-URI.
+    pub uri: Box<str>,
+    /// The value of Route (RFC 3327 §5.4); may be empty.
+    pub path: Box<str>,
+    /// The flow to the contact, or to the first proxy of the path.
+    pub flow: Flow,
+}
+
+struct Branch {
+    uac: Uac,
+    /// `None` for a call without contacts.
+    flow: Option<Flow>,
+}
+
+impl ForkingUac {
+    /// Copies a call that is not placed yet for each contact. Without contacts, the call stays as it is.
+    #[must_use]
+    pub fn new(uac: Uac, contacts: &[ForkTarget]) -> Self {
+        let branches = match contacts {
+            [] => smallvec![Branch { uac, flow: None }],
+            _ => contacts
+                .iter()
+                .filter_map(|contact| Branch::to(contact, &uac))
+                .collect(),
+        };
+        Self {
+            branches,
+            refusal: None,
+        }
+    }
+
+    /// Sends the INVITE to each contact, or else to the first of `targets`.
+    pub fn place(
+        &mut self,
+        owner: u64,
+        mut targets: Vec<Flow>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        for Branch { uac, flow } in &mut self.branches {
+            uac.set_owner(owner);
+            let targets = flow.map_or_else(|| std::mem::take(&mut targets), |flow| vec![flow]);
+            uac.place(targets, endpoint, now);
+            if let Some(attempt) = uac.attempt.as_mut().filter(|_| flow.is_some()) {
+                attempt.until = Some(now + RESPONSE_TIMEOUT);
+            }
+        }
+    }
+
+    /// The call that has reported [`UacEvent::Redirected`]. Contacts cannot redirect a call.
+    pub fn redirected(&mut self) -> Option<&mut Uac> {
+        self.uacs().next()
+    }
+
+    /// Lets later CANCELs say that another phone has answered.
+    pub fn mark_completed_elsewhere(&mut self, endpoint: &mut Endpoint) {
+        for attempt in self.uacs().filter_map(|uac| uac.attempt.as_ref()) {
+            endpoint.mark_completed_elsewhere(attempt.tx);
+        }
+    }
+
+    /// Cancels all branches.
+    pub fn cancel(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        self.uacs().for_each(|uac| uac.cancel(endpoint, now));
+    }
+
+    /// The early dialog with this remote tag.
+    pub fn early(&mut self, remote_tag: &[u8]) -> Option<&mut Dialog> {
+        self.uacs().find_map(|uac| uac.early(remote_tag))
+    }
+
+    /// Whether there is an early dialog with this remote tag.
+    #[must_use]
+    pub fn has_early(&self, remote_tag: &[u8]) -> bool {
+        self.branches
+            .iter()
+            .any(|branch| branch.uac.has_early(remote_tag))
+    }
+
+    /// The next event. A refusal is reported when the last branch has failed, or at once if it is a 6xx.
+    pub fn poll_event(&mut self, endpoint: &mut Endpoint, now: Instant) -> Option<UacEvent> {
+        loop {
+            let next = |(index, uac): (usize, &mut Uac)| Some((index, uac.poll_event()?));
+            let (index, event) = self.uacs().enumerate().find_map(next)?;
+            match event {
+                UacEvent::Progress(_) | UacEvent::Redirected { .. } => return Some(event),
+                UacEvent::Answered(_) => {
+                    self.branches.remove(index);
+                    self.mark_completed_elsewhere(endpoint);
+                    self.cancel(endpoint, now);
+                    self.branches.clear();
+                    return Some(event);
+                }
+                UacEvent::Refused(refused) => {
+                    self.branches.remove(index);
+                    if refused.status >= 600 {
+                        self.cancel(endpoint, now);
+                    }
+                    let both = self.refusal.take().into_iter().chain([refused]);
+                    self.refusal = both.max_by_key(|one| {
+                        (one.status >= 600, one.status == 486, one.message.is_some())
+                    });
+                    if self.branches.is_empty() {
+                        return self.refusal.take().map(UacEvent::Refused);
+                    }
+                }
+            }
+        }
+    }
+
+    /// When to call [`Self::handle_timeout`] next.
+    #[must_use]
+    pub fn poll_timeout(&self) -> Option<Instant> {
+        self.branches
+            .iter()
+            .filter_map(|branch| branch.uac.poll_timeout())
+            .min()
+    }
+
+    /// Handles the expired timers of all branches.
+    pub fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        self.uacs()
+            .for_each(|uac| uac.handle_timeout(endpoint, now));
+    }
+
+    /// Handles the failure of one of its requests.
+    pub fn handle_failure(
+        &mut self,
+        tx: ClientTx,
+        failure: Failure,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.uacs()
+            .for_each(|uac| uac.handle_failure(tx, failure, endpoint, now));
+    }
+
+    /// Handles a response to one of its requests.
+    pub fn handle_response(
+        &mut self,
+        tx: ClientTx,
+        message: Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        if let Some(uac) = self.uacs().find(|uac| uac.is_current_attempt(tx)) {
+            uac.handle_response(tx, message, flow, endpoint, now);
+        }
+    }
+
+    fn uacs(&mut self) -> impl Iterator<Item = &mut Uac> {
+        self.branches.iter_mut().map(|branch| &mut branch.uac)
+    }
+}
+
+impl Branch {
+    /// `None` if the contact or its path cannot be written into an INVITE.
+    fn to(contact: &ForkTarget, call: &Uac) -> Option<Self> {
+        let mut invitation = call.invitation.clone();
+        invitation.uri = contact.uri.as_bytes().to_vec();
+        invitation
+            .headers
+            .retain(|(name, _)| !name.eq_ignore_ascii_case("Route"));
+        if !contact.path.is_empty() {
+            invitation
+                .headers
+                .push(("Route".to_owned(), contact.path.as_bytes().to_vec()));
+        }
+        let policy = UacPolicy {
+            redirections: 0,
+            ..call.policy.clone()
+        };
+        let uac = Uac::new(invitation, policy, call.owner, call.seed).ok()?;
+        Some(Self {
+            uac,
+            flow: Some(contact.flow),
+        })
+    }
+}
