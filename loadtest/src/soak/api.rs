@@ -3,6 +3,7 @@ use std::net::SocketAddr;
 use anyhow::ensure;
 use serde_json::{Value, json};
 
+use super::account::{PASSWORD, users};
 use crate::cluster::client::Client;
 use crate::cluster::store::bearer;
 
@@ -25,8 +26,13 @@ impl Api {
         Client::new(self.http, None)
     }
 
-    /// Creates the trunk and the rule for inbound calls, with a room for each called number.
-    pub(super) async fn set_up(self) -> anyhow::Result<()> {
+    /// Creates the trunk and the rule for inbound calls, with a room for each called number, and the phones' accounts.
+    pub(super) async fn set_up(self, phones: usize) -> anyhow::Result<()> {
+        for user in (0..phones).flat_map(users) {
+            let account = json!({"account": {"user": user, "password": PASSWORD}});
+            self.post("tandem.admin.v1.Admin/CreateSIPAccount", "", &account)
+                .await?;
+        }
         let trunk = json!({"trunk": {"name": "soak", "allowed_addresses": ["127.0.0.0/8"]}});
         let rule = json!({"dispatch_rule": {"name": "soak",
             "rule": {"dispatchRuleCallee": {"roomPrefix": "soak", "randomize": false}}}});

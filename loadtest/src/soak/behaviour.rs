@@ -16,6 +16,8 @@ use super::sdp::Direction;
 
 /// The content type of a NOTIFY about a transfer (RFC 3515 §2.4.5).
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
+/// The duration of registrations, in seconds.
+const EXPIRES_S: u32 = 60;
 
 /// Behaviour of a phone in a call. Only the calls of phones that vanish may be ended by the node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Debug)]
@@ -36,6 +38,8 @@ pub enum Behaviour {
     ReOffer,
     /// Stops without a BYE.
     Vanish,
+    /// Registers, and calls another registered phone, whose call the node must end with the caller's.
+    Registered,
 }
 
 /// One call of a phone.
@@ -45,6 +49,8 @@ pub(super) struct Call<'a> {
     pub(super) room: String,
     /// The called number. Two phones share a number and a room.
     pub(super) number: String,
+    /// The accounts of caller and callee.
+    pub(super) users: [String; 2],
     pub(super) ends_at: Instant,
     pub(super) random: &'a mut StdRng,
 }
@@ -62,7 +68,7 @@ impl Call<'_> {
         let api = Api::new(self.plan.http);
         if matches!(behaviour, Behaviour::Challenge | Behaviour::Transfer) {
             try_join!(api.call(phone.address(), &self.room), phone.answer())?;
-        } else {
+        } else if behaviour != Behaviour::Registered {
             phone.call(&self.number).await?;
         }
         phone.stay(self.talk_time()).await?;
@@ -80,9 +86,24 @@ impl Call<'_> {
                 phone.policy.expects_bye = true;
                 return try_join!(api.transfer(&self.room), follow(&mut phone)).map(drop);
             }
+            Behaviour::Registered => return self.call_account(phone).await,
             Behaviour::Vanish => return Ok(()),
         }
         phone.hang_up().await
+    }
+
+    async fn call_account(&mut self, mut caller: Phone) -> anyhow::Result<()> {
+        let mut callee = Phone::new(self.plan.sip, PhonePolicy::default()).await?;
+        let (time, [from, to]) = (self.talk_time(), &self.users);
+        try_join!(
+            caller.register(from, EXPIRES_S),
+            callee.register(to, EXPIRES_S)
+        )?;
+        try_join!(caller.call(to), callee.answer())?;
+        try_join!(caller.stay(time), callee.stay(time))?;
+        callee.policy.expects_bye = true;
+        try_join!(caller.hang_up(), callee.ended())?;
+        try_join!(caller.register(from, 0), callee.register(to, 0)).map(drop)
     }
 
     async fn hold(&mut self, phone: &mut Phone) -> anyhow::Result<()> {

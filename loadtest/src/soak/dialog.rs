@@ -8,6 +8,7 @@ use crate::text::Incoming;
 pub(super) struct Response {
     pub(super) status: u16,
     pub(super) body: String,
+    pub(super) challenge: String,
     /// Number and method of the request.
     cseq: String,
     to: String,
@@ -20,6 +21,7 @@ impl Response {
         Self {
             status,
             body: message.body().to_owned(),
+            challenge: field("WWW-Authenticate", ""),
             cseq: field("CSeq", "CSeq"),
             to: field("To", "t"),
             contact: message.contact().map(str::to_owned),
@@ -69,6 +71,15 @@ impl Dialog {
         self.call_id = format!("{:x}@{own}", rand::random::<u64>());
         self.from = format!("<sip:+1555{:05}@{own}>;tag={}", own.port(), Self::TAG);
         self.to = format!("<{}>", self.target);
+    }
+
+    /// Names an account in From.
+    pub(super) fn set_user(&mut self, user: &str) {
+        self.from = format!("<sip:{user}@{}>;tag={}", self.own, Self::TAG);
+    }
+
+    pub(super) fn target(&self) -> &str {
+        &self.target
     }
 
     /// Begins with an INVITE from the node, which is being answered with 200.
@@ -195,6 +206,7 @@ mod tests {
         let mut response = Response {
             status: 200,
             body: String::new(),
+            challenge: String::new(),
             cseq: "1 INVITE".to_owned(),
             to: "<sip:+1900@127.0.0.1:5060>;tag=n".to_owned(),
             contact: Some("sip:n@127.0.0.1".to_owned()),

@@ -1,6 +1,7 @@
-//! The soak test. Phones that hold, mute, refuse refreshes, challenge, transfer, re-offer and vanish make calls for the
+//! The soak test. Phones that register, hold, mute, refuse refreshes, challenge, transfer, re-offer and vanish make calls for the
 //! time of a [`Plan`]. [`run`] finds calls that the node ends without cause, and resources that it does not release.
 
+mod account;
 mod api;
 mod behaviour;
 mod dialog;
@@ -60,7 +61,7 @@ pub struct Plan {
 /// If the node cannot be set up, or its usage cannot be read.
 pub async fn run(plan: Plan) -> anyhow::Result<Report> {
     let api = Api::new(plan.http);
-    api.set_up().await?;
+    api.set_up(plan.phones).await?;
     let (mut client, meter) = (api.client(), Meter::new(plan.pid));
     // This first reading opens the connection for later ones, and the pause lets those of the set-up close.
     Usage::read(&mut client, &meter).await?;
@@ -102,6 +103,7 @@ async fn keep_calling(plan: Arc<Plan>, index: usize, ends_at: Instant) -> Totals
             plan: &plan,
             room: format!("soak-{index}-{count}"),
             number: format!("+1900{:05}", index / 2),
+            users: account::users(index),
             ends_at,
             random: &mut random,
         };

@@ -6,6 +6,7 @@ use anyhow::{Context as _, bail, ensure};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
+use super::account::authorization;
 use super::dialog::{Dialog, Response};
 use super::media::{MediaMode, MediaSockets};
 use super::policy::PhonePolicy;
@@ -48,6 +49,8 @@ pub(super) struct Phone {
     responses: VecDeque<(String, String)>,
     /// Whether the call has ended, by a BYE from either side.
     is_over: bool,
+    /// The user of its account.
+    user: Option<String>,
 }
 
 impl Phone {
@@ -63,6 +66,7 @@ impl Phone {
             policy,
             responses: VecDeque::new(),
             is_over: false,
+            user: None,
         })
     }
 
@@ -71,9 +75,27 @@ impl Phone {
         self.address
     }
 
+    /// Registers between calls. An expiry of 0 removes the binding.
+    pub(super) async fn register(&mut self, user: &str, expires_s: u32) -> anyhow::Result<()> {
+        self.user = Some(user.to_owned());
+        self.begin_dialog(user);
+        let lines = format!("Expires: {expires_s}\r\n");
+        let response = self.request("REGISTER", &lines, "", "").await?;
+        ensure!(response.status == 200, "REGISTER got {}", response.status);
+        self.dialog = Dialog::new(self.address);
+        Ok(())
+    }
+
+    fn begin_dialog(&mut self, to: &str) {
+        self.dialog.call(to, self.node);
+        if let Some(user) = &self.user {
+            self.dialog.set_user(user);
+        }
+    }
+
     /// Calls a number of the node, and waits for the answer.
     pub(super) async fn call(&mut self, number: &str) -> anyhow::Result<()> {
-        self.dialog.call(number, self.node);
+        self.begin_dialog(number);
         self.offer("INVITE", Direction::Both).await?;
         self.sends(MediaMode::Voice);
         Ok(())
@@ -159,8 +181,24 @@ impl Phone {
         self.media.start(sends);
     }
 
-    /// Sends a request, repeats it until the final response, and acknowledges that of an INVITE.
+    /// Sends a request, and again with the credentials of the phone's account if it is challenged.
     pub(super) async fn request(
+        &mut self,
+        method: &str,
+        lines: &str,
+        content_type: &str,
+        body: &str,
+    ) -> anyhow::Result<Response> {
+        let response = self.transact(method, lines, content_type, body).await?;
+        let Some(user) = self.user.as_ref().filter(|_| response.status == 401) else {
+            return Ok(response);
+        };
+        let lines = authorization(&response.challenge, user, method, self.dialog.target())? + lines;
+        self.transact(method, &lines, content_type, body).await
+    }
+
+    /// Sends a request, repeats it until the final response, and acknowledges that of an INVITE.
+    async fn transact(
         &mut self,
         method: &str,
         lines: &str,

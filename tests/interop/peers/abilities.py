@@ -16,7 +16,7 @@ LOOPBACK = ["127.0.0.0/8", "::1/128"]
 # Frequencies that telephone codecs carry, and of which none is a multiple of another.
 TONES = 440, 700, 1000
 # The reasons in the records of calls that ended as expected.
-EXPECTED_REASONS = {"caller-hangup", "callee-hangup", "removed", "room-deleted", "transferred"}
+EXPECTED_REASONS = {"caller-hangup", "callee-hangup", "removed", "room-deleted", "transferred", "other-party-hangup"}
 
 
 class Bench:
@@ -34,10 +34,19 @@ class Bench:
         for phone in self.phones:
             phone.close()
 
-    def phone(self, kind=None, **options):
+    def phone(self, kind=None, port=None, **options):
         hertz = TONES[len(self.phones)]
-        phone = (kind or self.kind)(self.folder, next(self.ports), hertz, transport=self.options.transport, **options)
+        phone = (kind or self.kind)(self.folder, port or next(self.ports), hertz, transport=self.options.transport, **options)
         self.phones.append(phone)
+        return phone
+
+    def registered_phone(self):
+        """Creates an account, and returns its phone once that has registered."""
+        port = next(self.ports)
+        account = {"user": phones.number_of(port), "password": phones.PASSWORD}
+        self.node.api("CreateSIPAccount", {"account": account}, "tandem.admin.v1.Admin")
+        phone = self.phone(port=port, registrar=self.node.sip["udp" if self.kind is phones.PyVoip else self.options.transport])
+        phone.expect("registered")
         return phone
 
     def number(self, **trunk):
@@ -152,7 +161,17 @@ def be_transferred(bench):
     phone.expect_tone(phone.hertz)
 
 
-ABILITIES = {"call": call, "be called": be_called, "hold": hold, "PIN": dial_pin, "PIN by INFO": dial_pin_by_info,
+def register(bench):
+    """Two phones register. One calls the other, they talk, and the callee's hang-up ends both calls."""
+    caller, callee = bench.registered_phone(), bench.registered_phone()
+    bench.call_node(caller, callee.number)
+    callee.expect("established")
+    bench.expect_conversation(caller, callee)
+    callee.command("hangup")
+    caller.expect("ended")
+
+
+ABILITIES = {"register": register, "call": call, "be called": be_called, "hold": hold, "PIN": dial_pin, "PIN by INFO": dial_pin_by_info,
              "transfer": transfer, "be transferred": be_transferred}
 
 
@@ -160,7 +179,7 @@ def check(node, kind, folder, ports, options):
     """Returns the result of each ability: `pass`, `FAIL`, or `-` if the phone lacks it."""
     results = {}
     for name, ability in ABILITIES.items():
-        if name in kind.lacks:
+        if name in kind.lacks or (kind.needs_account and ability is not register) or options.only not in (None, name):
             results[name] = "-"
             continue
         begin = time.monotonic()
@@ -202,6 +221,7 @@ def main():
     parser = argparse.ArgumentParser(prog="tests/long/run", description=__doc__)
     parser.add_argument("phones", nargs="*", help=f"phones to check: {', '.join(phones.ALL)}; all by default")
     parser.add_argument("--hold", type=float, default=120, metavar="SECONDS", help="how long calls are held; 120 by default")
+    parser.add_argument("--only", choices=ABILITIES, help="check one ability")
     parser.add_argument("--transport", choices=["udp", "tcp"], default="udp")
     parser.add_argument("--port", type=int, default=27000, help="the first of 3,000 ports that are used; 27000 by default")
     options = parser.parse_args()

@@ -24,6 +24,11 @@ MAX_GAP_SECONDS = 0.2
 PORTS = 20
 RTP_PORTS = 16
 BARESIP_MODULES = Path("/usr/lib/baresip/modules")
+PASSWORD = "correct-horse-battery"
+
+
+def number_of(port):
+    return f"+4930{port}"
 
 
 class PhoneError(Exception):
@@ -37,17 +42,21 @@ class Phone:
     status."""
 
     commands = {name: name + " {}" for name in ("call", "digits", "info-digits", "transfer")}
-    events = {"ready": r"^ready", "established": r"^established", "ended": r"^ended (\d*)", "error": r"^error (.*)"}
+    events = {"ready": r"^ready", "established": r"^established", "ended": r"^ended (\d*)", "error": r"^error (.*)",
+              "registered": r"^registered"}
     # Whether the program still records after a hold.
     records_after_hold = True
     # Abilities of abilities.py that the program does not have.
     lacks = frozenset()
+    # Whether the program is only checked with a registrar.
+    needs_account = False
 
-    def __init__(self, folder, port, hertz, host="127.0.0.1", transport="udp", sends_info=False):
-        """The phone occupies `PORTS` ports from `port` on. `sends_info` sends digits by INFO instead of RTP."""
+    def __init__(self, folder, port, hertz, host="127.0.0.1", transport="udp", sends_info=False, registrar=None):
+        """The phone occupies `PORTS` ports from `port` on. `sends_info` sends digits by INFO instead of RTP. With the
+        address of a `registrar`, the phone registers there, with its number as the user and with `PASSWORD`."""
         self.name = type(self).__name__
         self.port, self.hertz, self.host, self.transport, self.sends_info = port, hertz, host, transport, sends_info
-        self.number = f"+4930{port}"
+        self.number, self.registrar = number_of(port), registrar
         self.folder = Path(folder) / f"{self.name}-{port}"
         self.folder.mkdir(parents=True)
         self.recording = self.folder / "heard.wav"
@@ -157,7 +166,8 @@ class Phone:
 
     def own_program(self, *program):
         """Adds the arguments that all programs of this folder understand."""
-        return [*map(str, program), "--host", self.host, "--port", str(self.port), "--rtp-port", str(self.rtp_port),
+        account = ["--registrar", self.registrar, "--password", PASSWORD] if self.registrar else []
+        return [*map(str, program), *account, "--host", self.host, "--port", str(self.port), "--rtp-port", str(self.rtp_port),
                 "--transport", self.transport, "--user", self.number, "--play", str(self.tone), "--record", str(self.recording)]
 
 
@@ -195,7 +205,7 @@ class Linphone(Phone):
     commands = {"call": "call {}", "digits": "{}", "info-digits": "{}", "hold": "pause", "resume": "resume", "transfer": "transfer {}",
                 "hangup": "terminate"}
     events = {"ready": r"linphonec> record", "established": r"Call \d+ with .* connected", "ended": r"Call \d+ with .* (?:ended|error)()",
-              "error": r"(Could not .*)"}
+              "error": r"(Could not .*)", "registered": r"registered, identity="}
 
     @classmethod
     def requirements(cls):
@@ -208,11 +218,14 @@ class Linphone(Phone):
         # Only codecs of 8,000 Hz stay enabled: a growing recording has the rate of the codec, but no header with it.
         codecs = "".join(f"[audio_codec_{index}]\nmime={name}\nrate={rate}\nchannels={channels}\nenabled=0\n"
                          for index, (name, rate, channels) in enumerate([("opus", 48000, 2), ("speex", 16000, 1)]))
+        account = (f"[auth_info_0]\nusername={self.number}\npasswd={PASSWORD}\n"
+                   f"[proxy_0]\nreg_proxy=<sip:{self.registrar};transport={self.transport}>\n"
+                   f"reg_identity=sip:{self.number}@{self.bracketed_host}\nreg_sendregister=1\n") if self.registrar else ""
         (self.folder / "linphonerc").write_text(
             f"[sip]\nsip_port={-1 if is_tcp else self.port}\nsip_tcp_port={self.port if is_tcp else -1}\nsip_tls_port=-1\n"
             f"use_ipv6={int(':' in self.host)}\nipv6_migration_done=1\ncontact=sip:{self.number}@{self.bracketed_host}\n"
-            f"use_info={int(self.sends_info)}\nuse_rfc2833={int(not self.sends_info)}\n"
-            f"[rtp]\naudio_rtp_port={self.rtp_port}\n{codecs}", encoding="utf-8")
+            f"default_proxy=0\nregister_only_when_network_is_up=0\nuse_info={int(self.sends_info)}\nuse_rfc2833={int(not self.sends_info)}\n"
+            f"[rtp]\naudio_rtp_port={self.rtp_port}\n{codecs}{account}", encoding="utf-8")
         return ["linphonec", "-a", "-c", "linphonerc"]
 
     def expect(self, event, seconds=TIMEOUT_SECONDS):
@@ -220,6 +233,10 @@ class Linphone(Phone):
             # Without a sound card it plays and records files.
             for line in ("soundcard use files", f"play {self.tone}", f"record {self.recording}"):
                 self._write(line)
+        deadline = time.monotonic() + seconds
+        while event == "registered" and not self._matches(event) and time.monotonic() < deadline:
+            self._write("status register")
+            time.sleep(0.2)
         return super().expect(event, seconds)
 
 
@@ -227,7 +244,8 @@ class Baresip(Phone):
     # Version 1.0.0 stops recording after a hold, also in calls without Tandem.
     records_after_hold = False
     commands = {"call": "dial {}", "digits": "sndcode {}", "info-digits": "sndcode {}", "transfer": "transfer {}"}
-    events = {"ready": r"baresip is ready", "established": r"Call established", "ended": r"terminated \(duration()", "error": r"(ua: .*error.*)"}
+    events = {"ready": r"baresip is ready", "established": r"Call established", "ended": r"terminated \(duration()", "error": r"(ua: .*error.*)",
+              "registered": r"200 OK .*binding"}
 
     @classmethod
     def requirements(cls):
@@ -236,7 +254,8 @@ class Baresip(Phone):
     def program(self):
         (self.folder / "contacts").write_text("", encoding="utf-8")
         (self.folder / "accounts").write_text(
-            f"<sip:{self.number}@{self.bracketed_host};transport={self.transport}>;regint=0;answermode=auto"
+            f"<sip:{self.number}@{self.registrar or self.bracketed_host};transport={self.transport}>;answermode=auto"
+            f";regint={600 if self.registrar else 0};auth_pass={PASSWORD}"
             f";dtmfmode={'info' if self.sends_info else 'rtpevent'}\n", encoding="utf-8")
         modules = "".join(f"module {name}.so\n" for name in ("g711", "aubridge", "aufile", "sndfile"))
         (self.folder / "config").write_text(
@@ -261,7 +280,51 @@ class Baresip(Phone):
         return super()._heard()
 
 
-ALL = {phone.__name__.lower(): phone for phone in (Baresip, Linphone, Pjsip, Diago, JainSip)}
+class PyVoip(Phone):
+    needs_account = True
+
+    @classmethod
+    def requirements(cls):
+        return [next((TOOLS / "python/lib").glob("python3*/site-packages/pyVoIP"), TOOLS / "python/lib/pyVoIP")]
+
+    def program(self):
+        return self.own_program(TOOLS / "python/bin/python", "-W", "ignore", HERE / "pyvoip_phone.py")
+
+
+class Twinkle(Phone):
+    needs_account = True
+    commands = {"call": "call {}", "hangup": "bye"}
+    events = {"ready": r"Auto answer enabled", "registered": r"registration succeeded", "error": r"(call failed)",
+              "established": r"far end answered call|call established", "ended": r"(?:far end ended call|call ended)()"}
+
+    @classmethod
+    def requirements(cls):
+        return ["twinkle-console"]
+
+    def program(self):
+        settings = self.folder / ".twinkle"
+        settings.mkdir()
+        # Noise reduction would remove a steady tone.
+        filters = "".join(f"speex_dsp_{name}=no\n" for name in ("vad", "agc", "aec", "nrd"))
+        (settings / "twinkle.cfg").write_text(
+            f"user_name={self.number}\nuser_domain={self.host}\nauth_name={self.number}\nauth_pass={PASSWORD}\n"
+            f"registrar={self.registrar}\nsip_transport={self.transport}\n{filters}", encoding="utf-8")
+        (settings / "twinkle.sys").write_text(
+            f"sip_port={self.port}\nrtp_port={self.rtp_port}\ndev_speaker=alsa:speaker\ndev_mic=alsa:microphone\n"
+            "validate_audio_dev=no\nplay_ringtone=no\nplay_ringback=no\n", encoding="utf-8")
+        # Twinkle needs a sound card, which ALSA's plugin `file` imitates.
+        (self.folder / ".asoundrc").write_text(
+            f'pcm.speaker {{ type file; slave.pcm null; file "{self.recording}"; format wav }}\n'
+            f'pcm.microphone {{ type file; slave.pcm null; file "/dev/null"; infile "{self.tone}" }}\n', encoding="utf-8")
+        return ["stdbuf", "-oL", "twinkle-console"]
+
+    def expect(self, event, seconds=TIMEOUT_SECONDS):
+        if event == "ready":
+            self._write("auto_answer -a on")
+        return super().expect(event, seconds)
+
+
+ALL = {phone.__name__.lower(): phone for phone in (Baresip, Linphone, Pjsip, Diago, JainSip, PyVoip, Twinkle)}
 
 
 def main():

@@ -12,6 +12,8 @@ options.add_argument("--rtp-port", type=int, required=True)
 options.add_argument("--host", default="127.0.0.1")
 options.add_argument("--transport", default="udp", choices=["udp", "tcp"])
 options.add_argument("--user", default="pjsip")
+options.add_argument("--registrar")
+options.add_argument("--password")
 options.add_argument("--play", required=True)
 options.add_argument("--record", required=True)
 options = options.parse_args()
@@ -50,6 +52,9 @@ class Call(pj.Call):
 
 
 class Account(pj.Account):
+    def onRegState(self, state):
+        report("registered" if state.code == 200 else f"error register: {state.code}")
+
     def onIncomingCall(self, incoming):
         call = Call(self, incoming.callId)
         calls.append(call)
@@ -115,6 +120,10 @@ account_config.mediaConfig.transportConfig.port = options.rtp_port
 account_config.mediaConfig.transportConfig.boundAddress = options.host
 if is_ipv6:
     account_config.mediaConfig.ipv6Use = pj.PJSUA_IPV6_ENABLED_USE_IPV6_ONLY
+if options.registrar:
+    account_config.idUri = f"sip:{options.user}@{host}"
+    account_config.regConfig.registrarUri = f"sip:{options.registrar};transport={options.transport}"
+    account_config.sipConfig.authCreds.append(pj.AuthCredInfo("digest", "*", options.user, 0, options.password))
 account = Account()
 account.create(account_config)
 report("ready")

@@ -169,7 +169,7 @@ impl Cluster {
         assert!(sent.expect("kill runs").success());
     }
 
-    fn pid(&self, node: usize) -> u32 {
+    pub(crate) fn pid(&self, node: usize) -> u32 {
         self.nodes[node].as_ref().expect("it runs").id()
     }
 

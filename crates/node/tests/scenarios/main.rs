@@ -32,6 +32,7 @@ mod receiver;
 mod recordings;
 mod refused_networks;
 mod rejections;
+mod ringing;
 mod secure;
 mod silence;
 mod sip_threads;

@@ -40,6 +40,8 @@ type phone struct {
 	tone   []byte
 	record *os.File
 
+	user, password string
+
 	session session
 	media   *diago.DialogMedia
 	// The tone pauses while keys are sent, as in a program that plays nothing while it dials.
@@ -52,6 +54,8 @@ func main() {
 	rtpPort := flag.Int("rtp-port", 0, "first port for RTP")
 	transport := flag.String("transport", "udp", "udp or tcp")
 	user := flag.String("user", "diago", "user of the own URI")
+	registrar := flag.String("registrar", "", "address to register at")
+	password := flag.String("password", "", "password of the account")
 	play := flag.String("play", "", "WAV file to play")
 	record := flag.String("record", "", "WAV file to write")
 	flag.Parse()
@@ -68,12 +72,15 @@ func main() {
 	media.RTPPortStart, media.RTPPortEnd = *rtpPort, *rtpPort+rtpPorts
 	agent, err := sipgo.NewUA(sipgo.WithUserAgent(*user), sipgo.WithUserAgentHostname(*host))
 	check(err)
-	p := &phone{tone: g711.EncodeUlaw(tone[wavHeaderOctets:]), record: file}
+	p := &phone{tone: g711.EncodeUlaw(tone[wavHeaderOctets:]), record: file, user: *user, password: *password}
 	p.diago = diago.NewDiago(agent,
 		diago.WithTransport(diago.Transport{Transport: *transport, BindHost: *host, BindPort: *port}),
 		diago.WithMediaConfig(diago.MediaConfig{Codecs: []media.Codec{media.CodecAudioUlaw, media.CodecTelephoneEvent8000}}))
 	check(p.diago.ServeBackground(context.Background(), p.answer))
 	fmt.Println("ready")
+	if *registrar != "" {
+		go p.register(fmt.Sprintf("sip:%s@%s;transport=%s", *user, *registrar, *transport))
+	}
 
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
@@ -101,7 +108,7 @@ func (p *phone) run(command, value string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	if command == "call" {
-		return p.call(value)
+		return withURI(value, p.invite)
 	}
 	if p.session == nil {
 		return fmt.Errorf("there is no call")
@@ -121,16 +128,23 @@ func (p *phone) run(command, value string) error {
 	return fmt.Errorf("unknown command")
 }
 
-func (p *phone) call(target string) error {
+// register keeps the phone registered.
+func (p *phone) register(registrar string) {
+	options := diago.RegisterOptions{Username: p.user, Password: p.password, OnRegistered: func() { fmt.Println("registered") }}
+	check(withURI(registrar, func(uri sip.Uri) error { return p.diago.Register(context.Background(), uri, options) }))
+}
+
+// withURI sends a request to the target.
+func withURI(target string, send func(sip.Uri) error) error {
 	var uri sip.Uri
 	if err := sip.ParseUri(target, &uri); err != nil {
 		return err
 	}
-	err := p.invite(uri)
+	err := send(uri)
 	// sipgo reports that it listens a moment before its own requests can use the port.
 	for attempt := 0; attempt < 50 && errors.Is(err, syscall.EADDRINUSE); attempt++ {
 		time.Sleep(20 * time.Millisecond)
-		err = p.invite(uri)
+		err = send(uri)
 	}
 	return err
 }
@@ -140,7 +154,7 @@ func (p *phone) invite(uri sip.Uri) error {
 	if err != nil {
 		return err
 	}
-	med, err := dialog.Invite(context.Background(), diago.InviteClientOptions{OnRefer: p.follow})
+	med, err := dialog.Invite(context.Background(), diago.InviteClientOptions{OnRefer: p.follow, Username: p.user, Password: p.password})
 	if err != nil {
 		return err
 	}

@@ -1,3 +1,5 @@
+import gov.nist.javax.sip.SipStackExt;
+import gov.nist.javax.sip.clientauthutils.UserCredentials;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,6 +51,10 @@ public final class Phone implements SipListener {
     /** The call whose peer requested the latest call by REFER, until the result has been reported to it. */
     private Dialog referrer;
     private int sessionVersion;
+    /** The CSeq number of the INVITE that began the latest call. */
+    private long firstSequence;
+
+    private record Login(String getUserName, String getPassword, String getSipDomain) implements UserCredentials {}
 
     public static void main(String[] arguments) throws Exception {
         var options = new HashMap<>(Map.of("host", "127.0.0.1", "transport", "udp", "user", "jain-sip"));
@@ -57,6 +63,9 @@ public final class Phone implements SipListener {
         }
         var phone = new Phone(options);
         System.out.println("ready");
+        if (options.containsKey("registrar")) {
+            phone.register();
+        }
         var lines = new Scanner(System.in);
         while (lines.hasNextLine()) {
             String[] words = lines.nextLine().split(" ", 2);
@@ -135,15 +144,29 @@ public final class Phone implements SipListener {
         return "sip:" + options.get("user") + "@" + host() + ":" + options.get("port") + ";transport=" + options.get("transport");
     }
 
-    private void call(String target) throws Exception {
+    private Request request(String method, String target, String to) throws Exception {
         var own = addresses.createAddress(uri());
-        var peer = addresses.createAddress(target);
         var via = headers.createViaHeader(options.get("host"), Integer.parseInt(options.get("port")), options.get("transport"), null);
-        Request invite = messages.createRequest(peer.getURI(), Request.INVITE, provider.getNewCallId(), headers.createCSeqHeader(1L, Request.INVITE),
-            headers.createFromHeader(own, Long.toHexString(System.nanoTime())), headers.createToHeader(peer, null), List.of(via), headers.createMaxForwardsHeader(70));
-        invite.addHeader(headers.createContactHeader(own));
-        ClientTransaction transaction = provider.getNewClientTransaction(withSession(invite, "sendrecv"));
+        Request request = messages.createRequest(addresses.createAddress(target).getURI(), method, provider.getNewCallId(), headers.createCSeqHeader(1L, method),
+            headers.createFromHeader(own, Long.toHexString(System.nanoTime())), headers.createToHeader(addresses.createAddress(to), null), List.of(via),
+            headers.createMaxForwardsHeader(70));
+        request.addHeader(headers.createContactHeader(own));
+        return request;
+    }
+
+    private synchronized void register() throws Exception {
+        String registrar = "sip:" + options.get("registrar") + ";transport=" + options.get("transport");
+        begin(provider.getNewClientTransaction(request(Request.REGISTER, registrar, "sip:" + options.get("user") + "@" + host())));
+    }
+
+    private void call(String target) throws Exception {
+        begin(provider.getNewClientTransaction(withSession(request(Request.INVITE, target, target), "sendrecv")));
+    }
+
+    /** Sends a request outside a dialog. */
+    private void begin(ClientTransaction transaction) throws Exception {
         dialog = transaction.getDialog();
+        firstSequence = ((CSeqHeader) transaction.getRequest().getHeader(CSeqHeader.NAME)).getSeqNumber();
         transaction.sendRequest();
     }
 
@@ -249,13 +272,22 @@ public final class Phone implements SipListener {
         if (status < 200) {
             return;
         }
+        if (status == Response.UNAUTHORIZED && cseq.getSeqNumber() == 1) {
+            var login = new Login(options.get("user"), options.get("password"), host());
+            var helper = ((SipStackExt) provider.getSipStack()).getAuthenticationHelper((transaction, realm) -> login, headers);
+            begin(helper.handleChallenge(response, event.getClientTransaction(), provider, 0));
+            return;
+        }
+        if (cseq.getMethod().equals(Request.REGISTER)) {
+            System.out.println(status == Response.OK ? "registered" : "error register: " + status);
+        }
         if (cseq.getMethod().equals(Request.BYE)) {
             System.out.println("ended " + status);
         }
         if (!cseq.getMethod().equals(Request.INVITE)) {
             return;
         }
-        boolean isFirst = cseq.getSeqNumber() == 1;
+        boolean isFirst = cseq.getSeqNumber() == firstSequence;
         if (status < 300) {
             event.getDialog().sendAck(event.getDialog().createAck(cseq.getSeqNumber()));
             sendAudioTo(body(response));

@@ -1,0 +1,43 @@
+//! Calls from and to the phones of accounts. `tests/interop/ringing.py` has the cases.
+
+use std::net::SocketAddr;
+use std::process::Command;
+
+use crate::cluster::Cluster;
+use crate::support::{Node, write_node_config};
+
+const SCRIPT: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../tests/interop/ringing.py"
+);
+
+/// Runs all cases. Each node is given by its HTTP address, SIP address and process id.
+fn run_cases(nodes: &[(SocketAddr, SocketAddr, u32)]) {
+    let nodes = nodes
+        .iter()
+        .map(|(http, sip, pid)| format!("{http},{sip},{pid}"));
+    let ran = Command::new("python3")
+        .arg(SCRIPT)
+        .args(nodes)
+        .output()
+        .expect("Python runs");
+    println!("{}", String::from_utf8_lossy(&ran.stdout));
+    assert!(
+        ran.status.success(),
+        "{}",
+        String::from_utf8_lossy(&ran.stderr)
+    );
+}
+
+#[test]
+fn phones_at_one_gateway() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::serve(&write_node_config(folder.path(), "46400-46699", "", ""));
+    run_cases(&[(node.http, node.sip, node.pid())]);
+}
+
+#[test]
+fn phones_at_three_gateways() {
+    let cluster = Cluster::start();
+    run_cases(&[0, 1, 2].map(|node| (cluster.http(node), cluster.sip(node), cluster.pid(node))));
+}

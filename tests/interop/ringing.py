@@ -1,0 +1,292 @@
+"""Calls from and to the phones of accounts: `ringing.py HTTP,SIP,PID…`, with one argument for each node.
+
+The phones register at the nodes in turn. Of several nodes, the last one is killed at the end."""
+import itertools
+import os
+import signal
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from desk_phone import PASSWORD, TIMEOUT_SECONDS, DeskPhone
+from peers.node import Api
+
+ADMIN, ROOMS = "tandem.admin.v1.Admin", "livekit.RoomService"
+PROVIDER_HOST, STRANGER_HOST = "127.0.0.8", "127.0.0.9"
+COMPLETED_ELSEWHERE = 'SIP;cause=200;text="Call completed elsewhere"'
+
+nodes = [argument.split(",") for argument in sys.argv[1:]]
+apis = [Api(f"http://{http}").api for http, _, _ in nodes]
+gateways = [(sip.split(":")[0], int(sip.split(":")[1])) for _, sip, _ in nodes]
+api, turns, extensions, background = apis[0], itertools.cycle(gateways), itertools.count(100), ThreadPoolExecutor()
+
+
+def until(condition):
+    """Returns the first true result. Errors of the API count as false."""
+    deadline, result = time.monotonic() + TIMEOUT_SECONDS, None
+    while time.monotonic() < deadline:
+        try:
+            if result := condition():
+                return result
+        except AssertionError as error:
+            result = error
+        time.sleep(0.02)
+    raise AssertionError(f"the condition was never met: {result}")
+
+
+def write(method, body, service="livekit.SIP"):
+    """Makes a change, and waits until all nodes have it."""
+    answer = until(lambda: api(method, body, service))
+    call = {"from": "1", "to": "2", "source": STRANGER_HOST}
+    until(lambda: len({node("Explain", call, ADMIN)["revision"] for node in apis}) == 1)
+    return answer
+
+
+def presence(phone, node=api):
+    return node("GetSIPAccount", {"sip_account_id": phone.user}, ADMIN)["presence"]
+
+
+def registered(phone, **fields):
+    phone.register(**fields)
+    until(lambda: all(phone.address in str(presence(phone, node)) for node in apis))
+    return phone
+
+
+def account(gateway=None, **settings):
+    """Returns the unregistered phone of a new account."""
+    number = str(next(extensions))
+    phone = DeskPhone(f"user{number}", gateway or next(turns))
+    phone.number = number
+    write("CreateSIPAccount", {"account": {"user": phone.user, "password": PASSWORD, "number": number, **settings}}, ADMIN)
+    return phone
+
+
+def phones(count):
+    return [registered(account()) for _ in range(count)]
+
+
+def provider():
+    """Returns a provider's server, and the outbound trunk to it."""
+    server = DeskPhone("provider", gateways[0], PROVIDER_HOST)
+    return server, write("CreateSIPOutboundTrunk", {"trunk": {"address": server.address, "numbers": ["+49301000"]}})["sip_trunk_id"]
+
+
+def outside_call(number):
+    return DeskPhone("+49302000", gateways[0], PROVIDER_HOST).dialog_to(number, '"Eve" <sip:+49302000@example.test>').send("INVITE")
+
+
+def rule(attributes, **settings):
+    """Creates a rule, and returns its number."""
+    number = f"+4931{next(extensions)}"
+    write("CreateSIPDispatchRule", {"dispatch_rule": {
+        "numbers": [number], "attributes": attributes, "rule": {"dispatchRuleDirect": {"roomName": number}}, **settings}})
+    return number
+
+
+def group(members, **policy):
+    policy["accounts"] = ",".join(member.user for member in members)
+    return rule({f"tandem.ring.{key}": value for key, value in policy.items()})
+
+
+def participants(room):
+    return {one["identity"]: one for one in api("ListParticipants", {"room": room}, ROOMS)["participants"]}
+
+
+def connect(caller, callee):
+    call = caller.call(callee.number)
+    answered = callee.rings().answer()
+    return call.ends_with(200), answered
+
+
+def test_either_hangup_ends_both():
+    ann, bob = registered(account(name="Ann")), registered(account())
+    call = ann.call(bob.user, shown='"Boss" <sip:999@example.test>')
+    ringing = bob.rings()
+    assert ringing.invite["From"].startswith(f'"Ann" <sip:{ann.number}@'), ringing.invite["From"]
+    assert ringing.invite.source == bob.node
+    call.gets(180)
+    ringing.answer()
+    call.ends_with(200).hang_up()
+    ringing.gets("BYE")
+    call, answered = connect(ann, bob)
+    answered.hang_up()
+    call.gets("BYE")
+
+
+def test_unanswered_calls():
+    ann, bob = phones(2)
+    ann.call(account().user).ends_with(480, "not-registered")
+    ann.call("nobody").ends_with(404)
+    call = ann.call(bob.user, Privacy="id")
+    assert bob.rings().answer(486).invite["From"].startswith('"Anonymous" <sip:anonymous@')
+    call.ends_with(486)
+    call, ringing = ann.call(bob.user), bob.rings()
+    call.send("CANCEL").ends_with(487)
+    assert ringing.cancelled() == ""
+
+
+def test_strangers_learn_no_users():
+    ann, = phones(1)
+    for user in (ann.user, "nobody"):
+        stranger = DeskPhone(user, ann.node, STRANGER_HOST)
+        stranger.dialog_to(user).authorized("INVITE", {}, password="wrong").ends_with(401)
+    outside_call(ann.user).ends_with(404)
+
+
+def test_first_contact_to_answer_wins():
+    desk, = phones(1)
+    contacts = [desk] + [registered(DeskPhone(desk.user, next(turns))) for _ in range(2)]
+    for turn in range(len(contacts)):
+        room = f"fork-{turn}"
+        placed = background.submit(api, "CreateSIPParticipant", {
+            "sip_trunk_id": "accounts", "sip_call_to": desk.user, "room_name": room, "wait_until_answered": True})
+        busy, winner, other = [phone.rings() for phone in contacts[turn:] + contacts[:turn]]
+        busy.answer(486).gets("ACK")
+        winner.answer()
+        assert other.cancelled() == COMPLETED_ELSEWHERE
+        participant = placed.result()["participant_id"]
+        assert [one["sid"] for one in participants(room).values()] == [participant]
+        winner.hang_up()
+    placed = api("CreateSIPParticipant", {"sip_call_to": desk.number, "room_name": "fork"})
+    ringing = [phone.rings() for phone in contacts]
+    api("RemoveParticipant", {"room": "fork", "identity": placed["participant_identity"]}, ROOMS)
+    assert {one.cancelled() for one in ringing} == {""}
+
+
+def test_path():
+    proxy = account()
+    path = f"<sip:{proxy.address};lr>"
+    registered(proxy, Path=path, Supported="path", Contact="<sip:behind@127.0.0.7:5070>")
+    call, ringing = outside_call(proxy.number), proxy.rings()
+    assert (ringing.invite.uri, ringing.invite["Route"]) == ("sip:behind@127.0.0.7:5070", path)
+    ringing.answer(603)
+    call.ends_with(603)
+
+
+def test_ring_all():
+    members = phones(3)
+    number = group(members)
+    call = outside_call(number)
+    *fast, slow = [member.rings() for member in members]
+    assert slow.invite["From"].startswith('"Eve" <sip:+49302000@')
+    for one in fast:
+        one.answer()
+    call.ends_with(200)
+    assert slow.cancelled() == COMPLETED_ELSEWHERE
+    assert len(participants(number)) == 2
+    call.hang_up()
+    assert sum("other-party-hangup" in one.gets("BYE")["Reason"] for one in fast) == 1
+
+
+def test_ring_in_order_then_number():
+    (ann, bob), (server, trunk) = phones(2), provider()
+    call = outside_call(group([account(), ann, bob], strategy="in-order", timeout="1s", fallback="number:+49303000", trunk=trunk))
+    assert ann.rings().cancelled() == ""
+    bob.rings().answer(486)
+    answered = server.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_ring_one_then_room():
+    ann, bob, cat = phones(3)
+    talk, _ = connect(ann, bob)
+    until(lambda: "busy" in str(presence(ann).values()).lower())
+    call = outside_call(group([ann, cat], strategy="one", fallback="room:echo"))
+    cat.rings().answer(486)
+    call.ends_with(200).hang_up()
+    talk.hang_up()
+
+
+def test_account_as_wait_fallback():
+    ann, = phones(1)
+    call = outside_call(rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": f"account:{ann.user}"}))
+    answered = ann.rings().answer()
+    call.ends_with(200).hang_up()
+    answered.gets("BYE")
+
+
+def test_dial_out():
+    server, trunk = provider()
+    ann = account(outbound_trunk_id=trunk, allowed_destinations=["DE"])
+    ann.call("+33123456789").ends_with(403)
+    call, answered = ann.call("+49301234567"), server.rings().answer()
+    assert answered.invite.uri.startswith("sip:+49301234567@") and "<sip:+49301000@" in answered.invite["From"]
+    call.ends_with(200)
+    assert call.refer("+33123456789").transfer_status() == 403
+    answered.hang_up()
+    call.gets("BYE")
+
+
+def test_account_as_fact():
+    ann, number = account(participant_identity="ann"), rule({"tandem.wait.music": "default"}, trunk_ids=["accounts"])
+    outside_call(number).ends_with(404)
+    call = ann.call(number).ends_with(200)
+    attributes = participants(number)["ann"]["attributes"]
+    assert (attributes["sip.accountUser"], attributes["sip.phoneNumber"]) == (ann.user, ann.number)
+    for request in ({"call_id": attributes["sip.callID"]}, {"account": ann.user, "to": number, "source": "127.0.0.1"}):
+        explained = api("Explain", request, ADMIN)
+        assert (explained["sip_account_id"], explained["room_name"]) == (attributes["sip.accountID"], number), explained
+        assert ann.user in explained["cause"], explained
+    explained = api("Explain", {"account": ann.user, "to": ann.number, "source": "127.0.0.1"}, ADMIN)
+    assert explained["rule_id"] == "built-in:account", explained
+    call.hang_up()
+
+
+def test_blind_transfer():
+    ann, bob, cat = phones(3)
+    call, first = connect(ann, bob)
+    assert first.refer(account().user).transfer_status() == 480
+    first.refer(cat.number)
+    second = cat.rings().answer()
+    assert first.transfer_status() == 200
+    first.gets("BYE")
+    # Many phones do not wait for the outcome.
+    second.refer(bob.user).hang_up()
+    bob.rings().answer(486)
+    call.gets("BYE")
+
+
+def test_attended_transfer():
+    ann, bob, cat = phones(3)
+    (call, held), (consultation, target) = connect(ann, bob), connect(bob, cat)
+    assert held.refer(cat.user, replaces=consultation).transfer_status() == 200
+    held.gets("BYE")
+    consultation.gets("BYE")
+    call.hang_up()
+    target.gets("BYE")
+
+
+def test_transfer_by_api():
+    ann, bob = phones(2)
+    number = group([ann])
+    call, first = outside_call(number), ann.rings().answer()
+    call.ends_with(200)
+    request = {"room_name": number, "participant_identity": "sip_+49302000", "transfer_to": f"tel:{bob.number}"}
+    transfer = background.submit(api, "TransferSIPParticipant", request)
+    bob.rings().answer(486)
+    assert "486" in str(transfer.exception())
+    transfer = background.submit(api, "TransferSIPParticipant", {**request, "transfer_to": bob.user})
+    second = bob.rings().answer()
+    assert transfer.result()["status"] == "STS_TRANSFER_SUCCESSFUL"
+    first.gets("BYE")
+    call.hang_up()
+    second.gets("BYE")
+
+
+def lost_gateway():
+    ann, bob = registered(account(gateways[0])), registered(account(gateways[-1]))
+    os.kill(int(nodes[-1][2]), signal.SIGKILL)
+    call, answered = connect(ann, bob)
+    assert answered.invite.source != bob.node
+    call.hang_up()
+    answered.gets("BYE")
+
+
+write("CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": [PROVIDER_HOST]}})
+tests = [test for name, test in list(globals().items()) if name.startswith("test_")]
+for test in tests + [lost_gateway] * (len(nodes) > 1):
+    until(lambda: not api("ListCalls", {"which": "live"}, ADMIN)["calls"])
+    began = time.monotonic()
+    test()
+    print(f"{test.__name__}: {time.monotonic() - began:.2f} s", flush=True)
