@@ -43,7 +43,7 @@ def write(method, body, service="livekit.SIP"):
 
 
 def presence(phone, node=api):
-    return node("GetSIPAccount", {"sip_account_id": phone.user}, ADMIN)["presence"]
+    return node("ListSIPPresence", {"search": phone.user}, ADMIN)["items"][0]
 
 
 def registered(phone, **fields):
@@ -191,7 +191,7 @@ def test_ring_in_order_then_number():
 def test_ring_one_then_room():
     ann, bob, cat = phones(3)
     talk, _ = connect(ann, bob)
-    until(lambda: "busy" in str(presence(ann).values()).lower())
+    until(lambda: presence(ann)["busy"])
     call = outside_call(group([ann, cat], strategy="one", fallback="room:echo"))
     cat.rings().answer(486)
     call.ends_with(200).hang_up()
@@ -219,7 +219,7 @@ def test_dial_out():
 
 
 def test_account_as_fact():
-    ann, number = account(participant_identity="ann"), rule({"tandem.wait.music": "default"}, trunk_ids=["accounts"])
+    ann, number = account(identity="ann"), rule({"tandem.wait.music": "default"}, trunk_ids=["accounts"])
     outside_call(number).ends_with(404)
     call = ann.call(number).ends_with(200)
     attributes = participants(number)["ann"]["attributes"]

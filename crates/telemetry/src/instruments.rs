@@ -519,7 +519,7 @@ pub fn agents(workers: usize, waiting: usize, assigned: usize) {
     gauge!(AGENT_JOBS, "state" => "assigned").set(as_f64(assigned));
 }
 
-/// Counts a caller that has waited too long. Kinds: `agent`, `number` and `room`.
+/// Counts a caller that has waited too long. Kinds: `agent`, `account`, `number` and `room`.
 pub fn wait_fallback(kind: &'static str) {
     counter!(WAIT_FALLBACKS, "kind" => kind).increment(1);
 }

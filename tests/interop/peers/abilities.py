@@ -13,8 +13,9 @@ from node import Node
 
 ECHO, ECHO_WITH_PIN, PIN = "+49300", "+49301", "1234"
 LOOPBACK = ["127.0.0.0/8", "::1/128"]
-# Frequencies that telephone codecs carry, and of which none is a multiple of another.
-TONES = 440, 700, 1000
+# Frequencies that telephone codecs carry, and of which none is a multiple of another. Twinkle skips frames of its
+# microphone, so the first two have whole periods in 10 ms.
+TONES = 700, 1000, 440
 # The reasons in the records of calls that ended as expected.
 EXPECTED_REASONS = {"caller-hangup", "callee-hangup", "removed", "room-deleted", "transferred", "other-party-hangup"}
 

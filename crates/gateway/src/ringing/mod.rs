@@ -26,6 +26,7 @@ use tandem_sip_proto::Endpoint;
 use tokio::sync::oneshot;
 
 pub(crate) use self::branch::fork_targets;
+use self::callees::Callees;
 pub(crate) use self::caller::account_media;
 use self::transfer::AccountTransfer;
 use crate::gateway::{Gateway, GatewayCommand};
@@ -122,7 +123,7 @@ impl Gateway {
             )));
         }
         self.open_bridge(slot);
-        let Some(steps) = self.callees(slot).and_then(|callees| callees.of_rule()) else {
+        let Some(steps) = self.callees(slot).and_then(Callees::of_rule) else {
             return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
         };
         self.start_ring(slot, steps, Purpose::Rule);
