@@ -465,7 +465,9 @@ impl Gateway {
             return self.remember_refused(intake, decision, refused);
         }
         let trunk = decision.and_then(|decision| decision.trunk.as_deref());
-        if self.hides_reason(refused.reason, intake.flow.peer.ip(), trunk) {
+        if intake.facts.account.is_none()
+            && self.hides_reason(refused.reason, intake.flow.peer.ip(), trunk)
+        {
             endpoint.refuse_uniformly(intake.tx, UNIFORM_STATUS, now);
             return self.remember_refused(
                 intake,

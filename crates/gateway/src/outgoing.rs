@@ -1,6 +1,7 @@
 //! Outbound call handling.
 
 mod owners;
+mod responses;
 
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
@@ -8,14 +9,14 @@ use std::time::{Duration, Instant};
 use tandem_audio::Signal;
 use tandem_call::{Call, Input, Liveness, OutboundCall, OutboundConfig};
 use tandem_control_plane::outbound::{CallFailed, OutboundRequest};
-use tandem_dispatch::{Entry, header_attributes};
+use tandem_dispatch::Entry;
 use tandem_model::{CallId, MediaEncryption, ReasonCode};
 use tandem_rtp_io::Toward;
-use tandem_rtp_proto::sdp::{NotAgreed, Session as Description};
+use tandem_rtp_proto::sdp::Session as Description;
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::{
-    Answered, Dialog, DialogClient, Endpoint, Flow, ForkingUac, Message, Uac, UacEvent, UacPolicy,
+    Dialog, DialogClient, Endpoint, Flow, ForkingUac, Message, Uac, UacEvent, UacPolicy,
 };
 use tandem_telemetry::instruments;
 use tracing::Span;
@@ -27,7 +28,7 @@ use crate::gateway::Gateway;
 use crate::invitation;
 use crate::live::{CallMedia, Facts, LiveCall, Side, Slot, outbound_media};
 use crate::login::outbound_login;
-use crate::offer::{reason_of, session};
+use crate::offer::session;
 use crate::originate::{CallOrder, Placed, Requester};
 use crate::outcome::failed;
 use crate::redirect::Redirects;
@@ -520,85 +521,6 @@ impl Gateway {
             self.notify_referrer(referrer, status, endpoint, now);
         }
         Some(inputs)
-    }
-}
-
-impl crate::Services {
-    fn progress(&self, call: &mut LiveCall, message: &Message) -> Vec<Input> {
-        let mut inputs = vec![Input::Ringing];
-        if let Some(description) = message.session_description()
-            && let Ok(stream) = call.media.session.take_answer(&description)
-        {
-            self.apply_stream(call, stream);
-            inputs.push(Input::EarlyMedia);
-        }
-        let known = header_attributes(|| message.all_headers(), None);
-        self.add_attributes(call, &known);
-        inputs
-    }
-
-    fn answered(&self, slot: Slot, call: &mut LiveCall, answered: Answered, now: Instant) -> Input {
-        let Answered {
-            message,
-            dialog,
-            flow,
-            digest,
-            ..
-        } = answered;
-        let mut made = header_attributes(|| message.all_headers(), call.header_rules());
-        made.insert("sip.callTag".into(), headers::text(dialog.remote_tag()));
-        call.requests = DialogClient::new(owner(slot), digest, rand::random());
-        call.session = Session::of_answer(&message, now);
-        call.flow = flow;
-        self.trust_peer(call);
-        self.plane.calls().update(&call.id, |record| {
-            record.parties.source = flow.peer;
-            record.parties.transport = flow.transport.as_str();
-        });
-        call.final_status = message.status();
-        if let Side::Outbound(outbound) = &mut call.side {
-            made.insert(
-                "sip.callIDFull".into(),
-                headers::text(&outbound.sip_call_id),
-            );
-            if let Some((tag, before)) = outbound.updated.take()
-                && *tag != *dialog.remote_tag()
-            {
-                call.media.session = *before;
-            }
-            outbound.stage = Stage::Talking(Box::new(dialog));
-        }
-        self.add_attributes(call, &made);
-        let agreed = match message.session_description() {
-            // A provisional response had the SDP answer.
-            None => call.media.session.agreed().copied(),
-            Some(description) => match call.media.session.take_answer(&description) {
-                Ok(stream) => Some(stream),
-                // The callee has changed the session since, and its repeated first answer is ignored (RFC 3261
-                // §13.2.1).
-                Err(NotAgreed::NoOffer) => call.media.session.agreed().copied(),
-                Err(error) => return Input::UnusableAnswer(reason_of(&error)),
-            },
-        };
-        let Some(stream) = agreed else {
-            return Input::UnusableAnswer(ReasonCode::NoCommonCodec);
-        };
-        self.apply_stream(call, stream);
-        Input::Answered
-    }
-
-    fn add_attributes(&self, call: &mut LiveCall, made: &tandem_model::Attributes) {
-        if call.participant.is_none() {
-            // A standby branch enters its room after the answer.
-            call.facts.from_headers = made.clone().into_iter().collect();
-        }
-        let made: Vec<(&str, &str)> = made
-            .iter()
-            .map(|(name, value)| (&**name, &**value))
-            .collect();
-        if !made.is_empty() {
-            self.set_attributes(call, &made);
-        }
     }
 }
 

@@ -305,6 +305,14 @@ fn status_for_caller(error: &PlaceError) -> u16 {
                 .filter(|status| matches!(status, 403 | 404 | 410 | 484 | 603 | 604));
             status.unwrap_or(480)
         }
+        PlaceError::Unplaced(unplaced)
+            if matches!(
+                unplaced.reason,
+                ReasonCode::PremiumDestination | ReasonCode::DestinationNotAllowed
+            ) =>
+        {
+            403
+        }
         PlaceError::Unplaced(_) | PlaceError::Unknown { .. } => 480,
     }
 }
