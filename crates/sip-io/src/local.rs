@@ -111,6 +111,13 @@ impl Locals {
         })
     }
 
+    /// The host name that [`Self::flow`] has given this number; `None` for other flows.
+    #[must_use]
+    pub fn tls_name(&self, name: PeerName) -> Option<String> {
+        let names = self.names.as_ref().filter(|_| name != PeerName::NONE)?;
+        Some(names.name(name)?.to_string())
+    }
+
     /// The addresses and ports at which this node receives SIP, with the advertised ones.
     pub(crate) fn own_ports(&self) -> impl Iterator<Item = OwnPort> {
         self.listeners.iter().flat_map(|listener| {

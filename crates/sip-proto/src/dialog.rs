@@ -1,3 +1,5 @@
+mod saved;
+
 use std::net::{IpAddr, SocketAddr};
 
 use smallvec::SmallVec;
@@ -8,6 +10,8 @@ use crate::{
     Flow, HeaderError, HeaderName, HostName, Message, Method, NameAddr, OutgoingRequest,
     RefusedNetworks, Transport, Uri, Via,
 };
+
+pub use saved::SavedDialog;
 
 /// The most Vias of an INVITE whose addresses count as the peer's.
 const MAX_VIAS: usize = 8;

@@ -52,7 +52,7 @@ pub use build::{HostPort, UnsafeHeader, check_header, reason_phrase};
 pub use contacts::Contacts;
 pub use cseq::CSeq;
 pub use cursor::HeaderError;
-pub use dialog::{Dialog, DialogError};
+pub use dialog::{Dialog, DialogError, SavedDialog};
 pub use dialog_client::{DialogClient, DialogRequest, RequestOutcome, TooManyOpen, glare_wait};
 pub use dtmf_info::{DTMF_BODIES, DtmfInfoError, dtmf_from_info};
 pub use endpoint::{
