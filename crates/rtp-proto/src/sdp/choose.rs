@@ -283,7 +283,7 @@ fn is_secure(media: &Media<'_>) -> Result<bool, Rejected> {
         .ok_or(Rejected::Profile)
 }
 
-fn cryptos(media: &Media<'_>) -> impl Iterator<Item = Crypto> {
+pub(super) fn cryptos(media: &Media<'_>) -> impl Iterator<Item = Crypto> {
     let lines = media.attributes.iter();
     lines
         .filter(|one| one.name == "crypto")

@@ -25,6 +25,6 @@ pub use fingerprint::Fingerprint;
 pub use opus::OpusPreferences;
 pub use policy::{Encryption, Policy};
 pub use recording::{RecordingSdp, RecordingStreams};
-pub use session::{NotAgreed, Rejected, Session};
+pub use session::{NotAgreed, Rejected, SavedSession, Session};
 pub use stream::{AudioStream, PayloadTypes};
 pub use webrtc::{DtlsParameters, DtlsRole, IceCredentials, WebRtcParameters, WebRtcPeer};

@@ -1,6 +1,8 @@
+mod saved;
+
 use std::borrow::Cow;
 use std::fmt;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use super::choose::{choose, other_codec, read_answer};
 use super::crypto::Crypto;
@@ -11,6 +13,8 @@ use super::write::{Audio, Section, body, head, network};
 use super::{AudioStream, Direction, Encryption, Fingerprint, Policy, SdpError, WebRtcParameters};
 use crate::COMFORT_NOISE;
 use crate::srtp::{Mki, Seed};
+
+pub use saved::SavedSession;
 
 /// The offers and answers of one dialog (RFC 3264), for inbound and outbound calls.
 ///
@@ -30,6 +34,8 @@ pub struct Session {
     policy: Policy,
     seed: Seed,
     session_id: u64,
+    /// The address in `o=`, if another process has begun the session.
+    origin: Option<IpAddr>,
     version: u64,
     /// The last description that we sent, without the lines up to `o=`.
     sent: String,
@@ -145,6 +151,7 @@ impl Session {
             formats: Formats::ours(&policy.codecs),
             policy,
             seed,
+            origin: None,
             version: 1,
             sent: String::new(),
             sections: Vec::new(),
@@ -366,6 +373,7 @@ impl Session {
 
     /// Writes a description. The version increases with each change (RFC 3264 §8).
     fn describe(&mut self, local: SocketAddr, audio: &Audio) -> String {
+        let origin = self.origin.map(network);
         let network = network(local.ip());
         let text = body(
             (&network, local),
@@ -377,7 +385,11 @@ impl Session {
         if !self.sent.is_empty() && self.sent != text {
             self.version += 1;
         }
-        let head = head(&network, self.session_id, self.version);
+        let head = head(
+            origin.as_ref().unwrap_or(&network),
+            self.session_id,
+            self.version,
+        );
         self.sent = text;
         head + &self.sent
     }

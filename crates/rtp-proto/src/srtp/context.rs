@@ -1,3 +1,5 @@
+use smallvec::SmallVec;
+
 use super::cipher::{Cipher, GCM_TAG};
 use super::derive::Protocol;
 use super::window::Window;
@@ -12,6 +14,8 @@ const SOURCE_BOUND: usize = 16;
 const RTCP_HEAD: usize = 8;
 /// The flag in the SRTCP index for encrypted packets.
 const ENCRYPTED: u32 = 1 << 31;
+/// Roll-over counters besides 0 that are tried for each packet until the first one is authentic.
+const GUESSES: usize = 8;
 
 /// Encrypts and authenticates the packets that we send (RFC 3711 §3.3, §3.4).
 pub struct Protector {
@@ -29,6 +33,8 @@ pub struct Unprotector {
     sources: Sources,
     rtcp_sources: Sources,
     mki: Mki,
+    /// The last guess of the roll-over counter. 255 is enough for 46 hours in packets of 10 ms.
+    guess: u8,
 }
 
 /// A packet cannot be opened.
@@ -181,6 +187,7 @@ impl Unprotector {
             sources: Sources::default(),
             rtcp_sources: Sources::default(),
             mki,
+            guess: 0,
         }
     }
 
@@ -189,10 +196,38 @@ impl Unprotector {
     /// # Errors
     /// [`BadSrtp`]. The octets may have changed.
     pub fn unprotect(&mut self, packet: &mut [u8]) -> Result<usize, BadSrtp> {
+        match self.sources.0.is_empty() {
+            true => self.unprotect_first(packet),
+            false => self.unprotect_with(packet, 0),
+        }
+    }
+
+    /// A process that takes over a call joins a running stream, and SDP has no roll-over counter (RFC 3711 §3.3.1).
+    #[cold]
+    fn unprotect_first(&mut self, packet: &mut [u8]) -> Result<usize, BadSrtp> {
+        // GCM overwrites a packet that it cannot open.
+        let sealed = SmallVec::<[u8; 512]>::from_slice(packet);
+        let mut opened = self.unprotect_with(packet, 0);
+        for _ in 0..GUESSES {
+            if opened != Err(BadSrtp::Forged) {
+                break;
+            }
+            self.guess = self.guess.wrapping_add(1);
+            packet.copy_from_slice(&sealed);
+            opened = self.unprotect_with(packet, self.guess);
+        }
+        opened
+    }
+
+    fn unprotect_with(
+        &mut self,
+        packet: &mut [u8],
+        missed_roll_overs: u8,
+    ) -> Result<usize, BadSrtp> {
         let (sequence, ssrc) = sequence_and_source(packet).ok_or(BadSrtp::Malformed)?;
         let start = payload_at(packet).ok_or(BadSrtp::Malformed)?;
         let mut window = self.sources.window(ssrc);
-        let index = index(&window, sequence);
+        let index = index(&window, sequence) + (u64::from(missed_roll_overs) << 16);
         if !window.is_new(index) {
             return Err(BadSrtp::Replayed);
         }

@@ -335,3 +335,18 @@ fn agrees_with_the_srtp_of_webrtc() {
         assert_eq!(sealed[..length], report, "{suite:?}");
     }
 }
+
+#[test]
+fn late_receiver_finds_the_roll_over_counter() {
+    for suite in Suite::ALL {
+        let mut ends = Ends::new(suite);
+        for quarter in 0..80_u16 {
+            ends.sealed(quarter.wrapping_mul(1 << 14), 9);
+        }
+        let opened = [0, 1, 2, 3].map(|sequence| {
+            let sealed = ends.sealed(sequence, 9);
+            ends.opened(&sealed) == Ok(plain(sequence, 9))
+        });
+        assert_eq!(opened, [false, false, true, true], "{suite:?}");
+    }
+}

@@ -7,6 +7,7 @@ mod irregular;
 mod offering;
 mod opus;
 mod peers;
+mod saved;
 mod webrtc;
 
 use std::net::SocketAddr;

@@ -1,0 +1,27 @@
+use super::*;
+
+#[test]
+fn resumed_session_only_moves_the_stream() {
+    let peer = format!(
+        "{HEAD}m=video 0 RTP/AVP 31\r\nm=audio 4000 RTP/SAVP 8 97\r\na=rtpmap:97 telephone-event/8000\r\n\
+         a=crypto:5 AES_CM_128_HMAC_SHA1_32 inline:{KEY}\r\na=sendonly\r\n"
+    );
+    let mut first = encrypting(Encryption::Require);
+    let agreed = first.take_offer(peer.as_bytes()).expect("agreed");
+    let answer = first.answer(here()).expect("an answer");
+    let elsewhere = "198.51.100.2:7000".parse().expect("an address");
+    let (mut second, offer) = first
+        .save(here())
+        .and_then(|saved| saved.resume(elsewhere))
+        .expect("resumed");
+    let changed: Vec<_> = answer
+        .lines()
+        .filter(|line| !offer.contains(line))
+        .collect();
+    assert_eq!(
+        changed,
+        ["c=IN IP4 198.51.100.1", "m=audio 6000 RTP/SAVP 8 97"]
+    );
+    assert!(offer.contains("m=audio 7000 RTP/SAVP 8 "), "{offer}");
+    assert_eq!(second.take_answer(peer.as_bytes()), Ok(agreed));
+}
