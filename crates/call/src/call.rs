@@ -36,6 +36,15 @@ impl Call {
         }
     }
 
+    /// When the call reaches its maximum duration.
+    #[must_use]
+    pub fn ends_at(&self) -> Instant {
+        match self {
+            Self::Inbound(call) => call.ends_at,
+            Self::Outbound(call) => call.ends_at,
+        }
+    }
+
     /// The next action to carry out.
     pub fn poll_output(&mut self) -> Option<Output> {
         match self {

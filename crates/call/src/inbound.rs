@@ -16,7 +16,7 @@ pub struct InboundCall {
     state: State,
     outputs: VecDeque<Output>,
     /// When the call reaches its maximum duration, ringing included.
-    ends_at: Instant,
+    pub(crate) ends_at: Instant,
     acked: bool,
     /// `None` if the rule has no wait policy.
     ///
@@ -117,15 +117,34 @@ impl InboundCall {
         };
         if config.asks_pin {
             call.outputs.push_back(Output::Answer);
-            call.outputs.push_back(Output::Play(PinPrompt::EnterPin));
-            call.state = State::Dialling {
-                entry: PinEntry::default(),
-                timeout: DigitTimeout::Prompting,
-            };
+            call.ask_pin();
         } else {
             call.outputs.push_back(Output::Enter);
         }
         call
+    }
+
+    /// A call that another process has answered. Enter its room, or call [`Self::ask_pin`].
+    #[must_use]
+    pub fn resumed(config: CallConfig, ends_at: Instant) -> Self {
+        Self {
+            config,
+            state: State::Active,
+            outputs: VecDeque::new(),
+            ends_at,
+            acked: true,
+            callees: Callees::None,
+            wait: None,
+        }
+    }
+
+    /// Plays the prompt, and waits for the first digit. Only for an answered call that is in no room.
+    pub fn ask_pin(&mut self) {
+        self.outputs.push_back(Output::Play(PinPrompt::EnterPin));
+        self.state = State::Dialling {
+            entry: PinEntry::default(),
+            timeout: DigitTimeout::Prompting,
+        };
     }
 
     /// Applies the wait policy of the call's rule. Call it for [`Output::Enter`]: before that, a PIN may select another

@@ -12,6 +12,7 @@ mod outbound;
 mod pin_entry;
 mod referral;
 mod replaces;
+mod resumption;
 mod transfer;
 mod wait;
 
@@ -23,5 +24,6 @@ pub use outbound::{OutboundCall, OutboundConfig};
 pub use pin_entry::MAX_PIN_DIGITS;
 pub use referral::{Referral, ReferralStep};
 pub use replaces::{NotReplaced, ReplacesTarget};
+pub use resumption::{Resumption, ResumptionStep};
 pub use tandem_model::CallStatus;
 pub use transfer::{Transfer, TransferInput, TransferOutcome, TransferStep};

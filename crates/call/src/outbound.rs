@@ -17,7 +17,7 @@ pub struct OutboundCall {
     state: State,
     outputs: VecDeque<Output>,
     /// When the call reaches its maximum duration, ringing included.
-    ends_at: Instant,
+    pub(crate) ends_at: Instant,
     role: Option<BranchRole>,
 }
 
@@ -80,6 +80,24 @@ impl OutboundCall {
             self.on_entered(now);
         }
         self
+    }
+
+    /// An answered call that another process has placed. Its DTMF digits are not sent again.
+    #[must_use]
+    pub fn resumed(ends_at: Instant) -> Self {
+        // The settings only matter before the answer.
+        let config = OutboundConfig {
+            ringing_timeout: Duration::ZERO,
+            max_duration: Duration::ZERO,
+            sends_dtmf: false,
+        };
+        Self {
+            config,
+            state: State::Active,
+            outputs: VecDeque::new(),
+            ends_at,
+            role: None,
+        }
     }
 
     /// Handles an event. Does nothing once the call is over.

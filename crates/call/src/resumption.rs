@@ -1,0 +1,125 @@
+use std::time::{Duration, Instant};
+
+/// How long the peer may take to accept the re-INVITE: five transmissions over UDP.
+const TIMEOUT: Duration = Duration::from_secs(8);
+/// The same while the former owner may still carry the call. Longer than timer B (RFC 3261 §17.1.1.2), because a
+/// retransmission must not move the peer after this process has given the call back.
+const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
+/// The pause before a failed re-INVITE is repeated.
+const RETRY_PAUSE: Duration = Duration::from_millis(500);
+
+/// The attempts of the re-INVITE that moves the call of a failed process to this one.
+pub struct Resumption {
+    /// `None` while a re-INVITE is pending.
+    invites_at: Option<Instant>,
+    /// No re-INVITE begins later.
+    last_attempt_at: Instant,
+    gives_up_at: Instant,
+    is_contested: bool,
+    has_dialog: bool,
+}
+
+/// The next action for a [`Resumption`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ResumptionStep {
+    /// Send the re-INVITE. If it succeeds, drop the resumption.
+    Invite,
+    /// The call cannot be continued.
+    GiveUp {
+        /// Whether the peer may still have the dialog, and needs a BYE.
+        has_dialog: bool,
+    },
+}
+
+impl Resumption {
+    /// `is_contested` if the former owner is only silent.
+    #[must_use]
+    pub fn new(is_contested: bool, now: Instant) -> Self {
+        Self {
+            invites_at: Some(now),
+            last_attempt_at: now + TIMEOUT,
+            gives_up_at: now + TIMEOUT,
+            is_contested,
+            has_dialog: true,
+        }
+    }
+
+    /// Handles a final response without a usable answer. `glare_wait` applies after 491 (RFC 3261 §14.1).
+    pub fn refused(&mut self, status: u16, glare_wait: Duration, now: Instant) {
+        self.has_dialog = status != 481;
+        match status {
+            491 => self.retry_at(now + glare_wait),
+            // 500: an INVITE of the former owner is still pending at the peer (RFC 3261 §14.2).
+            500 | 503 => self.failed(now),
+            _ => self.gives_up_at = now,
+        }
+    }
+
+    /// The re-INVITE got no response. The peer may still connect again, and send its own.
+    pub fn failed(&mut self, now: Instant) {
+        self.retry_at(now + RETRY_PAUSE);
+    }
+
+    /// The action that is due.
+    pub fn poll_step(&mut self, now: Instant) -> Option<ResumptionStep> {
+        if now >= self.gives_up_at {
+            return Some(ResumptionStep::GiveUp {
+                has_dialog: self.has_dialog,
+            });
+        }
+        self.invites_at.take_if(|at| now >= *at)?;
+        if self.is_contested {
+            self.gives_up_at = now + CONTESTED_TIMEOUT;
+        }
+        Some(ResumptionStep::Invite)
+    }
+
+    /// The next instant at which [`Self::poll_step`] must run.
+    #[must_use]
+    pub fn poll_timeout(&self) -> Instant {
+        self.invites_at
+            .map_or(self.gives_up_at, |at| at.min(self.gives_up_at))
+    }
+
+    fn retry_at(&mut self, at: Instant) {
+        (self.invites_at, self.gives_up_at) = (Some(at), self.last_attempt_at);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::ResumptionStep::{GiveUp, Invite};
+    use super::*;
+
+    #[test]
+    fn only_passing_refusals_are_repeated() {
+        let (now, glare) = (Instant::now(), Duration::from_secs(3));
+        for (is_contested, status, wait, step) in [
+            (false, Some(491), glare, Invite),
+            (false, Some(500), RETRY_PAUSE, Invite),
+            (
+                false,
+                Some(488),
+                Duration::ZERO,
+                GiveUp { has_dialog: true },
+            ),
+            (
+                true,
+                Some(481),
+                Duration::ZERO,
+                GiveUp { has_dialog: false },
+            ),
+            (false, None, TIMEOUT, GiveUp { has_dialog: true }),
+            (true, None, CONTESTED_TIMEOUT, GiveUp { has_dialog: true }),
+        ] {
+            let mut resumption = Resumption::new(is_contested, now);
+            assert_eq!(resumption.poll_step(now), Some(Invite));
+            assert_eq!(resumption.poll_step(now), None);
+            if let Some(status) = status {
+                resumption.refused(status, glare, now);
+            }
+            assert_eq!(resumption.poll_timeout(), now + wait, "{status:?}");
+            assert_eq!(resumption.poll_step(now + wait), Some(step), "{status:?}");
+        }
+    }
+}
