@@ -17,6 +17,7 @@ use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, decide};
 use tokio::time::timeout;
 
+use crate::failover::CallCopies;
 use crate::nodes::Nodes;
 use crate::outbound::{Originate, PendingCalls, RingTasks};
 use crate::phones::Locations;
@@ -60,6 +61,7 @@ pub(crate) struct Inner {
     calls: CallLog,
     pub(crate) locations: Locations,
     usage: Arc<Usage>,
+    copies: CallCopies,
     nodes: Nodes,
     pending_calls: PendingCalls,
     pub(crate) rings: Arc<RingTasks>,
@@ -194,6 +196,7 @@ impl ControlPlane {
             calls,
             locations: Locations::new(config.node_id),
             usage,
+            copies: CallCopies::default(),
             nodes: Nodes::default(),
             pending_calls: PendingCalls::default(),
             rings: Arc::clone(&rings),
@@ -263,6 +266,12 @@ impl ControlPlane {
     #[must_use]
     pub fn nodes(&self) -> &Nodes {
         &self.inner.nodes
+    }
+
+    /// The copies from which calls are continued after a failure.
+    #[must_use]
+    pub fn copies(&self) -> &CallCopies {
+        &self.inner.copies
     }
 
     /// Sets the gateway that places outbound calls from this node. Can be set only once.

@@ -12,6 +12,7 @@ mod changes;
 mod clock;
 mod cluster;
 mod control_plane;
+pub mod failover;
 pub mod history;
 pub mod nodes;
 pub mod once;

@@ -23,6 +23,9 @@ const PASSWORD: &[u8] = b"tandem password";
 /// The associated data of a signing key.
 const SIGNING_KEY: &[u8] = b"tandem signing key";
 
+/// The associated data of copies of calls.
+const CALLS: &[u8] = b"tandem calls";
+
 /// The associated data of a PIN.
 const PIN: &[u8] = b"tandem pin";
 
@@ -233,6 +236,15 @@ impl Vault {
     /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_room_egress(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         self.open_octets(ROOM_EGRESS, sealed)
+    }
+
+    /// Seals copies of calls, an encoded message.
+    pub(crate) fn seal_calls(&self, message: &[u8]) -> Sealed {
+        self.seal_with(rand::random(), CALLS, message)
+    }
+
+    pub(crate) fn open_calls(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
+        self.open_octets(CALLS, sealed)
     }
 
     fn seal_for(&self, purpose: &[u8], secret: &str) -> Sealed {

@@ -262,6 +262,12 @@ impl HostedRoom {
         }
     }
 
+    pub(crate) fn report_update(&self, participant: &ParticipantSid) {
+        if let Some(sink) = self.sink_by_participant.get(participant) {
+            sink.participant_updated();
+        }
+    }
+
     /// Sends an update to one participant.
     pub(crate) fn show_to(&self, participant: &ParticipantSid, update: &RoomUpdate) {
         if let Some(sink) = self.sink_by_participant.get(participant) {

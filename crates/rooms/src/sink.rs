@@ -11,6 +11,9 @@ pub trait ParticipantSink: Send + Sync {
     /// Called for each event in the room that concerns the participant.
     fn room_event(&self, event: RoomEvent);
 
+    /// Called after an API client has changed the participant. Ignored by default.
+    fn participant_updated(&self) {}
+
     /// Called before [`RoomEvent::Removed`] with the final attributes, if the room is on this node. Ignored by default.
     fn last_attributes(&self, _attributes: &Attributes) {}
 

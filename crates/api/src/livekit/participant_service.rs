@@ -88,6 +88,7 @@ impl Api {
         if !attributes.is_empty() {
             rooms.set_attributes(&handle, &attributes);
         }
+        rooms.report_update(&handle);
         if let Some(permission) = &request.permission {
             rooms.set_permissions(&handle, permissions(permission));
         }

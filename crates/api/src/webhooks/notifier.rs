@@ -136,7 +136,8 @@ impl Notifier {
 
     fn report_call(&self, event: CallEvent, call: &CallRecord, at: Timestamp) {
         // The call as it is reported if this node stops or is killed before the call ends.
-        let lost = (event != CallEvent::Ended).then(|| CallRecord {
+        let is_live = !matches!(event, CallEvent::Ended | CallEvent::HandedOver);
+        let lost = is_live.then(|| CallRecord {
             state: CallState::Ended,
             reason: Some(ReasonCode::NodeLost),
             ..call.clone()
@@ -178,7 +179,10 @@ impl Notifier {
                     "a stored webhook event cannot be read"
                 );
             }
-            self.send(event.ok(), Some(subject), now);
+            // The process that continues a call reports its end.
+            let call = subject.id.split_once('/').map(|(_format, call)| call);
+            let is_continued = call.is_some_and(|call| self.plane.copies().is_continued(call));
+            self.send(event.ok().filter(|_| !is_continued), Some(subject), now);
         }
     }
 

@@ -98,6 +98,7 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
         CallEvent::Transfer(TransferStep::Completed) => "call_transferred",
         CallEvent::Transfer(TransferStep::Failed) => "call_transfer_failed",
         CallEvent::Ended => "call_ended",
+        CallEvent::Resumed | CallEvent::HandedOver => return None,
         CallEvent::Changed | CallEvent::Rings | CallEvent::Transfer(_) | CallEvent::Move(_) => {
             return None;
         }

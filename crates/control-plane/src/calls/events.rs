@@ -21,6 +21,10 @@ pub enum CallEvent {
     Dtmf(char),
     /// The call has ended.
     Ended,
+    /// This process continues the call of a failed one.
+    Resumed,
+    /// The call goes on at another node, which reports its end.
+    HandedOver,
     /// A transfer of the peer has reached this step.
     Transfer(TransferStep),
     /// A move to another room has reached this step.

@@ -3,6 +3,7 @@
 mod ended;
 mod ended_calls;
 mod events;
+mod failover;
 mod flood;
 mod retention;
 mod search;
@@ -179,7 +180,7 @@ pub struct VerdictRecord {
     pub rule: Option<DispatchRuleId>,
     /// The catalog revision of the decision.
     pub revision: Revision,
-    /// The keyed hash of the dialled PIN, to repeat the decision. Never leaves the node.
+    /// The keyed hash of the dialled PIN, to repeat the decision. Leaves the node only encrypted.
     pub pin: PinInput,
     /// Whether the caller requested privacy, which changes the names of individual rooms.
     pub is_private: bool,

@@ -10,6 +10,7 @@
 //! another one can take the call without calling the callee twice. If a gateway is lost after `go`, the call is not
 //! retried.
 
+mod codec;
 mod from_wire;
 mod hand_over;
 mod hang_up;

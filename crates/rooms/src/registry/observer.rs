@@ -21,6 +21,11 @@ impl Rooms {
         self.shared.observer.get_or_init(|| observer);
     }
 
+    /// Tells a participant's sink that an API client has changed its name, metadata or attributes.
+    pub fn report_update(&self, handle: &ParticipantHandle) {
+        self.change(&handle.room, |room| room.report_update(&handle.participant));
+    }
+
     /// Notes that the media of a client can flow. For the observer, the client joins only now.
     pub fn set_connected(&self, handle: &ParticipantHandle) {
         self.change(&handle.room, |room| {

@@ -1,0 +1,44 @@
+//! The task that finds out which calls this node has lost during a pause or a partition.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tokio::time::{sleep, timeout};
+
+use super::Resume;
+use super::batch::epochs;
+use crate::ControlPlane;
+
+/// How often the gateway's lease is renewed.
+const RENEWAL_INTERVAL: Duration = Duration::from_millis(500);
+/// The least time between two surveys, because callers can cause them.
+const SURVEY_PAUSE: Duration = Duration::from_millis(100);
+/// How often the other nodes are asked without a known pause. This finds take-overs during a partition.
+const SURVEY_INTERVAL: Duration = Duration::from_secs(3);
+
+/// Runs until it is aborted. The lease lasts half of `silence_timeout`, so it lapses before a standby acts on a pause.
+pub(super) async fn run(plane: ControlPlane, silence_timeout: Duration, gateway: Arc<dyn Resume>) {
+    let (mut lease, mut next_survey) = (Instant::now(), Instant::now());
+    loop {
+        // Read before the survey, because the next pause may begin during it.
+        let now = Instant::now();
+        let mut superseded = Vec::new();
+        if now >= lease.min(next_survey) {
+            next_survey = now + SURVEY_INTERVAL;
+            let epochs = epochs(plane.copies().own().copies());
+            if !epochs.is_empty() {
+                let reports = plane.survey(plane.own_process(), &epochs).await;
+                superseded.extend(reports.into_iter().flat_map(|report| report.superseded));
+            }
+        }
+        lease = now + silence_timeout / 2;
+        gateway.fence(&superseded, lease);
+        sleep(SURVEY_PAUSE).await;
+        if timeout(RENEWAL_INTERVAL, plane.copies().survey_requested.notified())
+            .await
+            .is_ok()
+        {
+            next_survey = now;
+        }
+    }
+}
