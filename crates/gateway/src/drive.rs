@@ -34,6 +34,10 @@ impl Gateway {
 
     /// Carries out the outputs of a call until there are none, then sets its timer.
     pub(crate) fn drive(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+        if self.awaits_lease(slot, now) {
+            return;
+        }
+        self.resume_due(slot, endpoint, now);
         loop {
             while let Some(output) = self
                 .calls
@@ -56,6 +60,7 @@ impl Gateway {
         }
         self.find_media_host(slot);
         self.find_peer_addresses(slot);
+        self.save_soon(slot, now);
         if let Some(call) = self.calls.get_mut(slot) {
             let of_invite = match &call.side {
                 Side::Inbound(inbound) => {
@@ -70,7 +75,11 @@ impl Gateway {
             let of_session = call.session.poll_timeout();
             let of_liveness = call.media.liveness.poll_timeout();
             let due = [of_call, of_invite, of_transfer, of_session, of_liveness];
-            let next = due.into_iter().flatten().min();
+            let next = due
+                .into_iter()
+                .flatten()
+                .chain(call.failover.poll_timeout())
+                .min();
             let next = next.filter(|_| call.closing.is_none());
             self.deadlines
                 .set(slot, std::mem::replace(&mut call.deadline, next), next);
@@ -114,15 +123,18 @@ impl Gateway {
     }
 
     /// Enters the room. If another node may own the room, the result arrives later as `GatewayCommand::Room`.
-    fn enter(&mut self, slot: Slot) -> Option<Input> {
+    pub(crate) fn enter(&mut self, slot: Slot) -> Option<Input> {
         let sink = sink(slot, &self.command_sender);
         self.open_leg(slot);
         let Some(call) = self.calls.get_mut(slot) else {
             return Some(Input::NotEntered(ReasonCode::Internal));
         };
         call.apply_wait_policy();
-        call.apply_ring_policy();
+        if call.failover.entry.is_none() {
+            call.apply_ring_policy();
+        }
         let from_headers = std::mem::take(&mut call.facts.from_headers);
+        let resumed = call.failover.entry.take().map(|entry| *entry);
         let call = &*call;
         if let Some(leg) = call.media.leg.filter(|_| call.suppresses_noise()) {
             self.services.media.suppress_noise(leg);
@@ -134,7 +146,7 @@ impl Gateway {
             }
             Side::Outbound(outbound) => (Some(outbound.entry(&call.id)), None),
         };
-        let Some(mut entry) = entry else {
+        let Some(mut entry) = resumed.or(entry) else {
             return Some(Input::NotEntered(ReasonCode::BadRoomName));
         };
         entry.attributes.extend(from_headers);
@@ -151,7 +163,7 @@ impl Gateway {
             kind: ParticipantKind::Sip,
             leg: call.media.leg,
             client: None,
-            room_config,
+            room_config: room_config.filter(|_| !call.failover.has_moved),
             sink,
             at: tandem_control_plane::now(),
         };
@@ -255,7 +267,14 @@ impl Gateway {
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
-    fn release(&mut self, slot: Slot, reason: ReasonCode, endpoint: &mut Endpoint, now: Instant) {
+    pub(crate) fn release(
+        &mut self,
+        slot: Slot,
+        reason: ReasonCode,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.end_copies(slot);
         self.end_siprec(slot, endpoint, now);
         self.end_fallback_call(slot, reason, endpoint, now);
         self.end_ringing(slot);
@@ -351,6 +370,7 @@ impl Gateway {
         let complete =
             |entry: &mut _| record::ended(entry, call.final_status, reason, report.as_ref());
         match self.edge.end_share(slot) {
+            _ if reason == ReasonCode::TakenOver => calls.hand_over(&call.id),
             true => calls.end_in_flood(&call.id, now, complete),
             false => calls.end(&call.id, now, complete),
         }

@@ -7,8 +7,8 @@ use tandem_rooms::{ParticipantSink, RoomEvent, RoomUpdate};
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
-use crate::GatewayCommand;
 use crate::live::Slot;
+use crate::{FailoverOrder, GatewayCommand};
 
 /// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
 /// never that large.
@@ -60,6 +60,11 @@ impl ParticipantSink for RoomEventForwarder {
         {
             tracing::error!("an event of a room was lost");
         }
+    }
+
+    fn participant_updated(&self) {
+        // If the mailbox is full, the next event of the call saves the change.
+        let _ = self.command_sender.post(FailoverOrder::save(self.slot));
     }
 
     fn room_update(&self, update: &RoomUpdate) {

@@ -28,6 +28,7 @@ use crate::GatewayConfig;
 use crate::auth::StaleCredentials;
 use crate::dtmf::DtmfSource;
 use crate::edge::Edge;
+use crate::failover::{Failover, FailoverOrder};
 use crate::fallback_call::FallbackCalls;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::{CallOrder, TransferOrder};
@@ -63,6 +64,7 @@ pub struct Gateway {
     pub(crate) edge: Edge,
     pub(crate) phones: Phones,
     pub(crate) byes: PendingByes,
+    pub(crate) failover: Failover,
     pub(crate) fallback_calls: FallbackCalls,
     pub(crate) ringing: Ringing,
     pub(crate) siprec: RecordingSessions,
@@ -121,6 +123,8 @@ pub enum GatewayCommand {
     CutOff(CallId, ReasonCode),
     /// Move the participant of a call to another room.
     Move(Box<MoveOrder>),
+    /// Continue a call of a failed process, or drop calls that another node continues.
+    Failover(Box<FailoverOrder>),
     /// Transfer the peer of a call.
     Transfer(Box<TransferOrder>),
     /// The looked-up targets of a call that a peer requested by REFER.
@@ -165,6 +169,7 @@ impl Gateway {
             unconfirmed: Unconfirmed::default(),
             edge,
             byes: PendingByes::default(),
+            failover: Failover::default(),
             fallback_calls: FallbackCalls::default(),
             ringing: Ringing::default(),
             siprec: RecordingSessions::default(),
@@ -406,6 +411,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::CutOff(call, reason) => self.cut_off(&call, reason, endpoint, now),
             GatewayCommand::Ring(command) => self.handle_ring_command(*command, endpoint, now),
             GatewayCommand::Move(order) => self.move_call(*order),
+            GatewayCommand::Failover(order) => self.handle_failover(*order, endpoint, now),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
             GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),
             GatewayCommand::Resolver(resolver) => self.resolver = Some(resolver),
@@ -446,6 +452,7 @@ impl TransactionUser for Gateway {
         }
         self.delayed_requests_due(endpoint, now);
         self.phones_due(endpoint, now);
+        self.save_due(now);
         self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
             if let Some(call) = self.calls.get_mut(slot) {
@@ -472,6 +479,7 @@ impl TransactionUser for Gateway {
         [
             of_calls,
             self.phones.poll_timeout(),
+            self.failover.poll_timeout(),
             self.siprec.poll_timeout(),
             self.unconfirmed.poll_timeout(),
             self.edge.poll_timeout(),

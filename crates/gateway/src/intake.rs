@@ -380,6 +380,7 @@ impl Gateway {
             dtmf: DtmfFilter::default(),
             participant: None,
             transfer: None,
+            failover: Default::default(),
             referral: None,
             began: intake.began,
             deadline: None,
@@ -396,7 +397,12 @@ impl Gateway {
         self.drive(slot, endpoint, now);
     }
 
-    fn call_config(&self, trunk: Option<&InboundTrunk>, asks_pin: bool, flow: Flow) -> CallConfig {
+    pub(crate) fn call_config(
+        &self,
+        trunk: Option<&InboundTrunk>,
+        asks_pin: bool,
+        flow: Flow,
+    ) -> CallConfig {
         let limits = trunk.map(|trunk| trunk.spec.limits).unwrap_or_default();
         let or = |own: Option<Duration>, default: Duration| {
             own.filter(|time| !time.is_zero()).unwrap_or(default)

@@ -14,6 +14,7 @@ mod dialog;
 mod drive;
 mod dtmf;
 mod edge;
+mod failover;
 mod fallback_call;
 mod forwarders;
 mod gateway;
@@ -54,6 +55,7 @@ mod wait;
 
 pub use config::{DigestAlgorithm, GatewayConfig, RedirectPolicy};
 pub use edge::EdgeConfig;
+pub use failover::{FailoverOrder, Resumer};
 pub use forwarders::MediaEventForwarder;
 pub use gateway::{Gateway, GatewayCommand, Services};
 pub use originate::{CallOrder, Originator, TransferOrder};

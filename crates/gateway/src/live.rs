@@ -22,6 +22,7 @@ use tandem_sip_proto::{
 
 use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
+use crate::failover::CallFailover;
 use crate::media_peer::MediaHost;
 use crate::outgoing::Outbound;
 use crate::refer::LiveReferral;
@@ -52,6 +53,7 @@ pub(crate) struct LiveCall {
     pub(crate) transfer: Option<Box<LiveTransfer>>,
     /// The last call that the peer requested by REFER.
     pub(crate) referral: Option<Box<LiveReferral>>,
+    pub(crate) failover: CallFailover,
     pub(crate) began: Instant,
     pub(crate) deadline: Option<Instant>,
     /// The final response status of the INVITE; 0 before there is one.
@@ -91,7 +93,7 @@ pub(crate) enum RoomParticipant {
 }
 
 /// Information from the INVITE.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Facts {
     pub(crate) caller: Box<str>,
     pub(crate) called: Box<str>,

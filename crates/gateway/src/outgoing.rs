@@ -2,6 +2,7 @@
 
 mod owners;
 mod responses;
+mod resumed;
 
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
@@ -315,6 +316,7 @@ impl Gateway {
             dtmf: DtmfFilter::default(),
             participant: None,
             transfer: None,
+            failover: Default::default(),
             referral: None,
             began: now,
             deadline: None,

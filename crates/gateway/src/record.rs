@@ -70,7 +70,7 @@ pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
 }
 
 /// A new record, with only the parties filled in.
-fn begun(id: &CallId, direction: Direction, parties: Parties) -> CallRecord {
+pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> CallRecord {
     CallRecord {
         id: id.clone(),
         sip_call_id: "".into(),

@@ -1,5 +1,7 @@
 //! Moves a participant and its call to another room: a warm transfer.
 
+use std::time::Instant;
+
 use tandem_control_plane::calls::{CallEvent, MoveStep};
 use tandem_control_plane::outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, ParticipantKind, RoomEvent};
@@ -96,6 +98,8 @@ impl Gateway {
         }
         let calls = self.services.plane.calls();
         calls.update(&call.id, |record| record.room = Some(request.room));
+        call.failover.has_moved = true;
+        self.save_soon(slot, Instant::now());
         self.separate_fallback_calls(slot);
         Ok(())
     }

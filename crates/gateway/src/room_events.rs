@@ -36,6 +36,10 @@ impl Gateway {
             }
             RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
         };
+        if event == RoomEvent::Removed(RemovalReason::DuplicateIdentity) {
+            // The other participant may be this call, at the node that has taken it over.
+            self.suspend(slot);
+        }
         self.feed(slot, input, endpoint, now);
     }
 

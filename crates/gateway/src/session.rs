@@ -91,6 +91,11 @@ impl Session {
         }
     }
 
+    /// The `Session-Expires` of our next request; `None` without a timer.
+    pub(crate) fn expires_value(&self) -> Option<String> {
+        self.timer.map(|timer| timer.asked().value())
+    }
+
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
         self.timer.as_ref().map(SessionTimer::poll_timeout)
     }
@@ -218,6 +223,9 @@ impl Gateway {
                 Some(stream) => self.services.apply_stream(call, stream),
                 None => call.media.session.withdraw(),
             }
+            if self.services.resume_answered(call, answer, now) {
+                return;
+            }
         }
         let is_caller = call.dialog().is_some_and(|dialog| dialog.is_caller());
         let Some(timer) = &mut call.session.timer else {
@@ -243,6 +251,7 @@ impl Gateway {
         };
         if method == Method::Invite {
             call.media.session.withdraw();
+            call.failover.reinvite_failed(now);
         }
         match failure {
             Failure::Timeout => {

@@ -1,6 +1,7 @@
 //! A running node: assembled from its configuration, and drained before it stops.
 
 mod banner;
+mod failover;
 mod livekit;
 mod own_ports;
 mod rooms;
@@ -14,6 +15,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_api::{ApiConfig, Keys, Running, VideoSdkKeys};
+use tandem_control_plane::failover::Failover;
 use tandem_control_plane::{CallPlaced, ControlPlane, ControlPlaneOwner, Metrics};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Originator, RedirectPolicy,
@@ -61,6 +63,8 @@ struct Node {
     resolver_owner: ResolverOwner,
     /// Monitors outbound trunks; `None` unless this node is a gateway.
     trunk_monitor: Option<TrunkPlanner>,
+    /// `None` if calls are not copied.
+    failover: Option<Failover>,
     /// `None` if nothing is sent to Homer.
     hep_owner: Option<HepOwner>,
     media: Media,
@@ -149,6 +153,7 @@ async fn build(config: &Config) -> Result<Node> {
     let gateway = gateway_config(config)?;
     let credentials = Credentials::read(config)?;
     let (plane, plane_owner) = open_log(config, &credentials).await?;
+    let mut failover = failover::open(config, &plane).await;
     let media_events = Arc::new(MediaEventForwarder::default());
     let (media, media_owner) = tandem_rtp_io::start(media_config(config), media_events.clone())
         .context("the media engine")?;
@@ -179,6 +184,7 @@ async fn build(config: &Config) -> Result<Node> {
     let resolver = Resolver::start(resolver_config(config, refused), sip.locals());
     let (resolver, resolver_owner) = resolver.context("the resolver of SIP servers")?;
     let trunk_monitor = start_calling(config, &plane, &rooms, resolver, sip.command_sender());
+    failover::start(failover.as_mut(), &plane, &sip);
     plane.nodes().set_ready();
     let parts = NodeParts {
         call_retention: config.limits.call_retention,
@@ -197,6 +203,7 @@ async fn build(config: &Config) -> Result<Node> {
         tls,
         resolver_owner,
         trunk_monitor,
+        failover,
         hep_owner,
         media,
         media_owner,
@@ -324,10 +331,12 @@ async fn start_peers(
     let nodes = InterceptedService::new(plane.nodes_server(), require_cluster.clone());
     let phones = InterceptedService::new(plane.phones_server(), require_cluster.clone());
     let calls = InterceptedService::new(plane.calls_server(), require_cluster.clone());
+    let standby = InterceptedService::new(plane.standby_server(), require_cluster.clone());
     let mut services = Routes::new(plane.raft_server())
         .add_service(api.forward.clone())
         .add_service(phones)
         .add_service(usage)
+        .add_service(standby)
         .add_service(nodes)
         .add_service(calls);
     if let Some(rooms) = rooms.service() {

@@ -71,7 +71,7 @@ impl Gateway {
     }
 
     /// Makes a source known on all threads.
-    fn verify_source(&mut self, peer: IpAddr, now: Instant) {
+    pub(crate) fn verify_source(&mut self, peer: IpAddr, now: Instant) {
         let announced_at = self.edge.verified.entry(peer.into());
         if announced_at.is_some_and(|at| now - at < ANNOUNCE_INTERVAL) {
             return;

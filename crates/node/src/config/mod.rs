@@ -5,6 +5,7 @@
 
 mod access;
 mod check;
+mod failover;
 mod livekit;
 mod mistakes;
 mod nat;

@@ -10,6 +10,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::access::{api, metrics};
+use super::failover::failover;
 use super::livekit::livekit;
 use super::mistakes::{Mistake, Mistakes};
 use super::nat::{advertised_host, advertised_ip, peer_network};
@@ -59,6 +60,7 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
         grpc: grpc(file.section("grpc")),
         sip: sip(file.section("sip")),
         siprec: file.optional("siprec").map(siprec),
+        failover: failover(file.section("failover")),
         webrtc: webrtc(file.section("webrtc")),
         rooms: rooms(file.section("rooms")),
         limits: limits(file.section("limits"), rtp.ports),

@@ -10,6 +10,7 @@ use serde::Serialize;
 use tandem_control_plane::{CallsWithoutTrunk, calls};
 
 pub use super::access::{Api, Metrics};
+use super::failover::Failover;
 use super::livekit::{Backend, LiveKit};
 use super::nat::PeerNetwork;
 use super::outbound::Outbound;
@@ -41,6 +42,8 @@ pub struct Config {
     /// An external recorder.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub siprec: Option<Siprec>,
+    /// Calls that outlive their gateway.
+    pub failover: Failover,
     /// RTP media.
     pub rtp: Rtp,
     /// WebRTC media of browsers, programs and agents.

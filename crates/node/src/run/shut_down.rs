@@ -48,6 +48,9 @@ pub(super) async fn shut_down(
     for sender in command_sender.to_each() {
         wait_for_byes(&sender, until).await;
     }
+    if let Some(failover) = node.failover {
+        failover.shutdown().await;
+    }
     node.periodic_tasks.abort();
     node.api.shutdown(SHUTDOWN_TIMEOUT).await;
     if let Some((peers, polling)) = node.peers {

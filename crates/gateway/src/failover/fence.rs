@@ -1,0 +1,72 @@
+//! Keeps a gateway that was paused or cut off from ending calls that another node has taken over.
+
+use std::time::Instant;
+
+use tandem_model::{CallId, ReasonCode};
+use tandem_sip_proto::Endpoint;
+use tandem_telemetry::instruments;
+
+use crate::gateway::Gateway;
+use crate::live::Slot;
+
+impl Gateway {
+    /// Whether the outputs of a call must wait for the next lease. Its audio goes on meanwhile.
+    pub(crate) fn awaits_lease(&mut self, slot: Slot, now: Instant) -> bool {
+        let Some(lease) = self.failover.lease else {
+            return false;
+        };
+        if now > lease {
+            self.suspend(slot);
+        }
+        self.calls
+            .get(slot)
+            .is_some_and(|call| call.failover.is_suspended)
+    }
+
+    /// Holds back the outputs of a call until the other nodes have said whether they have taken it over.
+    pub(crate) fn suspend(&mut self, slot: Slot) {
+        if let Some(call) = self.calls.get_mut(slot)
+            && call.failover.has_copy
+            && self.failover.lease.is_some()
+            && !std::mem::replace(&mut call.failover.is_suspended, true)
+        {
+            self.failover.suspended.push(slot);
+            self.services.plane.copies().request_survey();
+        }
+    }
+
+    pub(super) fn fence(
+        &mut self,
+        superseded: &[CallId],
+        lease: Instant,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        for id in superseded {
+            if let Some(&slot) = self.slot_by_tag.get(id) {
+                instruments::failover_call("fenced");
+                self.drop_call(slot, ReasonCode::TakenOver, endpoint, now);
+            }
+        }
+        self.failover.lease = Some(lease);
+        for slot in std::mem::take(&mut self.failover.suspended) {
+            if let Some(call) = self.calls.get_mut(slot) {
+                call.failover.is_suspended = false;
+                self.drive(slot, endpoint, now);
+            }
+        }
+    }
+
+    /// Removes a call without a BYE. At once, so that no late event reaches its state machine.
+    pub(super) fn drop_call(
+        &mut self,
+        slot: Slot,
+        reason: ReasonCode,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.calls[slot].failover.reinvite = None;
+        self.release(slot, reason, endpoint, now);
+        self.finish(slot, None);
+    }
+}
