@@ -14,6 +14,7 @@ mod console;
 mod disk;
 mod examples;
 mod explain;
+mod failover;
 mod fields;
 mod history;
 mod hostile;

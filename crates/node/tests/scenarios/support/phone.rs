@@ -7,7 +7,7 @@ use bytes::Bytes;
 use tandem_audio::tone::{self, Sine};
 use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
 use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
-use tandem_sip_proto::{HeaderName, Limits, Message};
+use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 
 use super::{TIMEOUT, response, until};
 
@@ -22,6 +22,7 @@ pub(crate) struct Phone {
     pub(crate) codec: Codec,
     target: Option<SocketAddr>,
     to_tag: String,
+    remote_cseq: u32,
     sequence: u16,
     timestamp: u32,
     pub(crate) sine: Sine,
@@ -55,6 +56,7 @@ impl Phone {
             codec,
             target: None,
             to_tag: String::new(),
+            remote_cseq: 0,
             sequence: 1,
             timestamp: 0,
             sine: Sine::new(hertz, codec.sample_rate(), 8000),
@@ -102,13 +104,17 @@ impl Phone {
         self.answered(cseq);
     }
 
-    fn invite_with(&self, cseq: u32, more: &str, attributes: &str) {
+    fn description(&self, attributes: &str) -> String {
         let rtp = self.rtp.local_addr().expect("an address").port();
         let (number, name) = (self.codec.payload_type(), self.codec.name());
-        let sdp = format!(
+        format!(
             "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {rtp} RTP/AVP {number} 101\r\n\
              a=rtpmap:{number} {name}/8000\r\na=rtpmap:101 telephone-event/8000\r\n{attributes}"
-        );
+        )
+    }
+
+    fn invite_with(&self, cseq: u32, more: &str, attributes: &str) {
+        let sdp = self.description(attributes);
         self.send(&self.request(
             "INVITE",
             cseq,
@@ -162,7 +168,31 @@ impl Phone {
         let answer = self.expect_status(200);
         let text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
         self.to_tag = text(answer.to().expect("To").tag().expect("a tag"));
-        let sdp = text(answer.body());
+        self.take_media_target(&answer);
+        self.send(&self.request("ACK", cseq, "", ""));
+    }
+
+    /// Waits for the re-INVITE of a take-over, accepts it, and returns the address in its Contact.
+    pub(crate) fn follow_reinvite(&mut self) -> SocketAddr {
+        let invite = self.expect("a re-INVITE", |message| {
+            message.is_request()
+                && message.method() == Method::Invite
+                && message
+                    .cseq()
+                    .is_ok_and(|cseq| cseq.sequence > self.remote_cseq)
+        });
+        self.remote_cseq = invite.cseq().expect("CSeq").sequence;
+        let contact = invite.contact().expect("Contact").expect("valid").uri();
+        self.node = contact.ip().zip(contact.port()).expect("an address").into();
+        self.take_media_target(&invite);
+        let sdp = self.description("");
+        let head = response(&invite, "200 OK", "", "Content-Type: application/sdp\r\n");
+        self.send(&(head.replace("Length: 0", &format!("Length: {}", sdp.len())) + &sdp));
+        self.node
+    }
+
+    fn take_media_target(&mut self, message: &Message) {
+        let sdp = String::from_utf8_lossy(message.body());
         let port = sdp.lines().find_map(|line| {
             line.strip_prefix("m=audio ")?
                 .split(' ')
@@ -171,7 +201,6 @@ impl Phone {
                 .ok()
         });
         self.target = Some(SocketAddr::new(self.node.ip(), port.expect("a port")));
-        self.send(&self.request("ACK", cseq, "", ""));
     }
 
     /// Returns the node's address for the media of this call.

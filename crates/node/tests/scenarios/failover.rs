@@ -1,0 +1,113 @@
+//! Calls that outlive their gateway. `tests/long/failover` has more peers and transports.
+
+use std::io::{Read as _, Write as _};
+use std::net::{SocketAddr, TcpStream};
+
+use serde_json::json;
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Method;
+
+use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::direct;
+use crate::receiver::Receiver;
+use crate::support::{Node, Phone, talk_until, until};
+
+fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
+    let (mut stream, mut page) = (TcpStream::connect(http).ok()?, String::new());
+    stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").ok()?;
+    stream.read_to_string(&mut page).ok()?;
+    let name = format!("tandem_failover_copies{{holder=\"{holder}\"}} ");
+    page.lines()
+        .find_map(|line| line.strip_prefix(&name)?.parse().ok())
+}
+
+fn expect_copies(http: SocketAddr, holder: &str, count: usize) {
+    until("the calls are copied", || {
+        copies(http, holder).filter(|found| *found == count)
+    });
+}
+
+fn expect_echo(phone: &mut Phone) {
+    talk_until("the echo", &mut [phone], |phones| {
+        phones[0].power(440.0) > 1e6
+    });
+}
+
+#[test]
+fn restarted_node_continues_its_calls() {
+    let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
+    let start = || {
+        Node::start(
+            data.path(),
+            "28770-28789",
+            &["--webhook-url", &receiver.url()],
+        )
+    };
+    let node = start();
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", "12"));
+    let [mut anna, mut ended] =
+        ["anna", "ended"].map(|name| Phone::new(node.sip, name, "100", Codec::Pcmu, 440.0));
+    anna.call();
+    ended.call();
+    expect_copies(node.http, "owner", 2);
+    ended.bye();
+    expect_copies(node.http, "owner", 1);
+    let next_end = || {
+        until("an end", || {
+            Some(receiver.next()).filter(|event| event["event"] == "call_ended")
+        })
+    };
+    let first_end = next_end();
+    drop(node);
+
+    let _node = start();
+    anna.follow_reinvite();
+    talk_until("the prompt", &mut [&mut anna], |phones| {
+        phones[0].loudest() > 5000
+    });
+    anna.dial("12#");
+    expect_echo(&mut anna);
+    anna.bye();
+    let end = until("another end", || {
+        Some(next_end()).filter(|end| end["id"] != first_end["id"])
+    });
+    assert_eq!(end["call"]["reason"], "caller-hangup", "{end}");
+    assert!(
+        end["call"]["notices"].to_string().contains("taken-over"),
+        "{end}"
+    );
+    assert_eq!(end["room"], json!({"name": "echo"}));
+    assert!(ended.received(|message| message.is_request()).is_none());
+}
+
+#[test]
+fn call_outlives_killed_and_paused_gateways() {
+    let mut cluster = Cluster::start();
+    create_rule_everywhere(&cluster, &direct("echo", ""));
+    let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
+    anna.call();
+    // On a busy machine, either node may be the standby.
+    until("a copy", || {
+        (1..3).find(|node| copies(cluster.http(*node), "standby") == Some(1))
+    });
+    cluster.kill(0);
+    let (second, third) = if anna.follow_reinvite() == cluster.sip(1) {
+        (1, 2)
+    } else {
+        (2, 1)
+    };
+    expect_echo(&mut anna);
+
+    expect_copies(cluster.http(third), "standby", 1);
+    cluster.signal(second, "STOP");
+    assert_eq!(anna.follow_reinvite(), cluster.sip(third));
+    expect_echo(&mut anna);
+    cluster.signal(second, "CONT");
+    expect_copies(cluster.http(second), "owner", 0);
+    expect_echo(&mut anna);
+    assert!(
+        anna.received(|message| message.method() == Method::Bye)
+            .is_none()
+    );
+    anna.bye();
+}
