@@ -16,6 +16,7 @@ import {
   problems,
   see,
 } from "./console/browser.mjs";
+import {register} from "./console/phone.mjs";
 import {MARKUP, api, provision, startCalls, tokenWith} from "./console/traffic.mjs";
 
 const review = () => pressUntil(button("Review changes"), "The reason for this change");
@@ -40,6 +41,15 @@ async function openObject(section, name) {
   await page.getByRole("heading", {name: section, exact: true}).waitFor();
   await follow(name);
   await page.getByRole("heading", {name}).waitFor();
+}
+
+/** Changes fields of the open object, and waits for a text of its history. */
+async function edit(values, result) {
+  await follow("Edit");
+  for (const [label, value] of Object.entries(values)) await field(label).fill(value);
+  await review();
+  await confirm("Save", "Compare with now");
+  await see(result);
 }
 
 async function openCall(filter) {
@@ -170,6 +180,60 @@ async function history() {
   await inspect("diff");
 }
 
+async function accounts() {
+  const objects = Array.from({length: 50}, (_, n) => ({account: {user: `desk${200 + n}`, password: "unused"}}));
+  await api("Apply", {draft: {objects}});
+  await follow("Accounts");
+  await follow("New account");
+  await field("User").fill("ann");
+  await field("Name").fill("Ann Lee");
+  await field("Number").fill("101");
+  await field("Outbound trunk").fill("Carrier");
+  await button("Generate").click();
+  const password = await field("Password").inputValue();
+  assert(!(await storage()).includes(password));
+  await inspect("account-editor");
+  await review();
+  await confirm("Save", "No phone is registered.");
+  await edit({"Allowed destinations": "DE\n"}, "Updated account ann");
+  await register("ann", password, "Desk phone 1.0");
+  await api("SetMessageWaiting", {sip_account_id: "ann", messages: {new: 2}});
+  await see("2 new messages");
+  await inspect("account");
+
+  await follow("Accounts");
+  await button("Next").click();
+  await see("desk249");
+  await field("State").selectOption("Registered");
+  await see("Desk phone 1.0");
+  await inspect("accounts");
+  await follow("ann");
+  await button("Delete").click();
+  await confirm("Delete", "desk249");
+}
+
+async function nestedSettings() {
+  await openObject("Trunks", "Carrier");
+  await edit({"Calls at once": "20", "Allowed destinations": "DE"}, "limits.calls_at_once");
+  await edit({"Calls a day": "500"}, "limits.calls_per_day");
+  const [{limits}] = (await api("ListSIPOutboundTrunk")).items;
+  assert.deepEqual([limits.calls_at_once, limits.calls_per_day, limits.allowed_destinations], [20, 500, ["DE"]]);
+  await openObject("Rules", "Support");
+  await edit({"Ring accounts": "desk200"}, "tandem.ring.accounts");
+  assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200"});
+}
+
+async function drain() {
+  await follow("Cluster");
+  await see("GB free");
+  await button("Drain").click();
+  await button("Drain", dialog).click();
+  await dialog.waitFor({state: "detached"});
+  await button("Undrain").click();
+  await button("Undrain", dialog).click();
+  await button("Undrain").waitFor({state: "detached"});
+}
+
 async function tokens() {
   await button("Sign out").click();
   await signInWithToken({video: {roomList: true}});
@@ -221,7 +285,7 @@ async function lostNode() {
 
 await startCalls(await provision());
 try {
-  for (const part of [signIn, calls, lists, editing, history, tokens, lostNode]) {
+  for (const part of [signIn, calls, lists, editing, history, accounts, nestedSettings, drain, tokens, lostNode]) {
     await part();
     console.log(part.name);
   }

@@ -20,7 +20,7 @@ export function tokenWith({sip = {}, video = {}, ttl = "1h"}) {
 
 /** Calls a method, again while a busy cluster has no leader. */
 export async function api(method, body = {}, comment = "") {
-  const service = method.includes("SIP") ? "livekit.SIP" : "tandem.admin.v1.Admin";
+  const service = /SIP.*(Trunk|Rule)/.test(method) ? "livekit.SIP" : "tandem.admin.v1.Admin";
   const headers = {
     "Content-Type": "application/json",
     Authorization: `Bearer ${await tokenWith({sip: {admin: true}})}`,

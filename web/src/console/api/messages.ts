@@ -151,6 +151,9 @@ export interface NodeLoad {
   calls: number;
   most_calls: number;
   cpu_permille: number;
+  uptime_s?: Uint64;
+  disk_free_bytes?: Uint64;
+  disk_total_bytes?: Uint64;
   heard_ms: Uint64;
   revision: Uint64;
   version: string;
@@ -192,11 +195,38 @@ export interface Room {
   active_recording: boolean;
 }
 
+export interface Contact {
+  uri: string;
+  source: string;
+  transport: string;
+  user_agent: string;
+  node_id: Uint64;
+  refreshed_at: string;
+  expires_at: string;
+}
+
+export interface Presence {
+  sip_account_id: string;
+  user: string;
+  name: string;
+  number: string;
+  state: string;
+  contacts: Contact[];
+  messages: {new: number};
+}
+
+export interface SipServer {
+  transport: string;
+  host: string;
+  port: number;
+}
+
 /** The response of each method of `tandem.admin.v1.Admin`. */
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
+  Drain: ClusterStatus;
   Explain: Explanation;
   ExplainPlacement: Placement;
   GetCall: Call;
@@ -204,8 +234,11 @@ export interface AdminResponses {
   HangUpCall: object;
   ListCalls: {calls: Call[]; next_page_token: string; unreachable_nodes: number};
   ListHistory: {entries: HistoryEntry[]; next_page_token: string};
+  ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
+  ListSIPServer: {items: SipServer[]};
   ListTrunkHealth: {items: TrunkHealth[]};
   Rollback: Plan;
   TraceCall: CallTrace;
+  Undrain: ClusterStatus;
   WhatIf: WhatIf;
 }

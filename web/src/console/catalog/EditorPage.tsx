@@ -7,7 +7,7 @@ import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, problemsOf, toast} from "../ui/feedback";
 import {Page} from "../ui/layout";
 import {finish, parseDraft, toText, useDraft, type Draft} from "./draft";
-import {objectLink, readSetting, withSetting, type Kind} from "./kinds";
+import {isWithin, objectLink, readSetting, withSetting, type Kind} from "./kinds";
 import {loadObject, titleOf, useTrunkNames} from "./objects";
 import {ReviewView, review, save, type Review} from "./Review";
 import {SettingField} from "./SettingField";
@@ -31,19 +31,25 @@ function SettingFields({
   const editable = id
     ? kind.settings.filter(({name}) => name !== kind.idField)
     : [{...first, required: true}, ...others];
-  return (
-    <div class="tiles align-items-start">
-      {editable.map((setting) => (
-        <SettingField
-          setting={setting}
-          trunks={trunks}
-          value={readSetting(object[kind.name], setting)}
-          error={problems.find(({field}) => field?.split(/[.[]/)[0] === setting.name)?.text}
-          onValue={(value) => onChange({...object, [kind.name]: withSetting(object[kind.name], setting, value)})}
-        />
-      ))}
-    </div>
-  );
+  const groups = [...new Set(editable.map(({group}) => group))];
+  return groups.map((group) => (
+    <fieldset class={group && "border-top pt-3"}>
+      {group && <legend class="h6 mb-3">{group}</legend>}
+      <div class="tiles align-items-start w-100">
+        {editable
+          .filter((setting) => setting.group === group)
+          .map((setting) => (
+            <SettingField
+              setting={setting}
+              trunks={trunks}
+              value={readSetting(object[kind.name], setting)}
+              error={problems.find(({field}) => isWithin(field ?? "", setting))?.text}
+              onValue={(value) => onChange({...object, [kind.name]: withSetting(object[kind.name], setting, value)})}
+            />
+          ))}
+      </div>
+    </fieldset>
+  ));
 }
 
 function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(draft: Draft): void; discard(): void}) {

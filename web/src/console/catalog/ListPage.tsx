@@ -15,6 +15,14 @@ import {showSetting} from "./values";
 
 const VALUES_PER_CELL = 2;
 
+export const CreateLink = ({kind}: {kind: Kind}) =>
+  may.value.write && (
+    <a class="btn btn-primary" href={objectLink(kind, "new")}>
+      <Plus size={16} />
+      New {kind.label}
+    </a>
+  );
+
 function ObjectList({kind}: {kind: Kind}) {
   const query = useQuery("revision", () => loadObjects(kind));
   const trunks = useTrunkNames(kind);
@@ -38,14 +46,8 @@ function ObjectList({kind}: {kind: Kind}) {
       })),
   ];
   const title = `${capitalized(kind.label)}s`;
-  const create = (
-    <a class="btn btn-primary" href={objectLink(kind, "new")}>
-      <Plus size={16} />
-      New {kind.label}
-    </a>
-  );
   return (
-    <Card title={title} aside={may.value.write && create} flush>
+    <Card title={title} aside={<CreateLink kind={kind} />} flush>
       <div class="equal-columns">
         <Loaded query={query}>
           {(rows) => (

@@ -1,5 +1,6 @@
 import {Pencil, Phone, Trash2} from "lucide-preact";
 import {Badge, Card, Empty, type Tone} from "../../shared/components";
+import {PhoneSettings, Phones} from "../accounts/Phones";
 import {admin, noteWrite, request} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
@@ -10,7 +11,7 @@ import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {capitalized} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
-import {objectLink, type Kind} from "./kinds";
+import {isWithin, objectLink, type Kind} from "./kinds";
 import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
 import {showSetting} from "./values";
 
@@ -63,9 +64,9 @@ function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
     setting.label,
     showSetting(kind, object, setting, trunks, MAX_LIST_VALUES),
   ]);
-  const omitted = [kind.idField, "created_at", "updated_at", ...kind.settings.map(({name}) => name)];
+  const omitted = [kind.idField, "created_at", "updated_at"];
   const others = flatten({...object[kind.name], terms: object.trunk_terms ?? object.rule_terms}).filter(
-    ([path]) => !omitted.includes(path.split(".")[0]),
+    ([path]) => !omitted.includes(path) && !kind.settings.some((setting) => isWithin(path, setting)),
   );
   return <Facts facts={Object.fromEntries([...known, ...others])} />;
 }
@@ -125,6 +126,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       }
       actions={actions}
     >
+      {object?.account && <Phones id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
           <Card title="Settings">
@@ -139,6 +141,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
             </Loaded>
           </Card>
           {object?.outbound_trunk && <Health id={id} />}
+          {object?.account && <PhoneSettings user={object.account.user} />}
         </div>
         <Timeline title="History" scope={{kind: kind.name, id}} />
       </div>

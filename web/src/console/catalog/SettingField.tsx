@@ -7,6 +7,9 @@ import {STORED, type TrunkNames} from "./objects";
 
 /** More trunks than these are found by a search. */
 const MAX_TRUNK_CHOICES = 12;
+/** 32 characters that do not look alike, so 16 of them have 80 bits. */
+const PASSWORD_ALPHABET = "23456789abcdefghijkmnpqrstuvwxyz";
+const PASSWORD_LENGTH = 16;
 
 interface Binding<T> {
   value?: T;
@@ -31,6 +34,35 @@ function SecretField({label, value = "", ...binding}: Binding<string> & {label: 
           Remove
         </Button>
       )}
+    </div>
+  );
+}
+
+/** Shows a generated password, because a person has to type it into a phone. */
+function PasswordField({label, value = "", ...binding}: Binding<string> & {label: string}) {
+  const [generated, setGenerated] = useState<string>();
+  const isStored = value === STORED;
+  const generate = () => {
+    const random = crypto.getRandomValues(new Uint8Array(PASSWORD_LENGTH));
+    const password = Array.from(random, (byte) => PASSWORD_ALPHABET[byte % PASSWORD_ALPHABET.length]).join("");
+    setGenerated(password);
+    binding.onValue(password);
+  };
+  return (
+    <div>
+      <div class="d-flex gap-2 align-items-end">
+        <Field
+          label={label}
+          secret={value !== generated}
+          required={!isStored}
+          autocomplete="new-password"
+          value={isStored ? "" : value}
+          placeholder={isStored ? "Unchanged" : ""}
+          {...binding}
+        />
+        <Button onClick={generate}>Generate</Button>
+      </div>
+      <div class="form-text">Copy it before you save: it is not shown again.</div>
     </div>
   );
 }
@@ -96,6 +128,17 @@ export function SettingField({
       return <TrunkChoice trunks={trunks} {...binding} />;
     case "secret":
       return <SecretField label={label} {...binding} />;
+    case "password":
+      return <PasswordField label={label} {...binding} />;
+    case "count":
+      return (
+        <Field
+          {...field}
+          placeholder="No limit"
+          value={String(value || "")}
+          onValue={(text) => onValue(Number(text.replace(/\D/g, "")))}
+        />
+      );
     case "flag":
       return <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />;
     case "list":

@@ -1,7 +1,7 @@
 // Unsaved input of the editor. A draft survives other pages, a new sign-in and a reload, until the tab is closed.
 import {useState} from "preact/hooks";
-import type {CatalogObject} from "../api/messages";
-import type {Kind} from "./kinds";
+import type {CatalogObject, Settings} from "../api/messages";
+import {readSetting, withSetting, type Kind} from "./kinds";
 import {STORED} from "./objects";
 
 export interface Draft {
@@ -52,16 +52,18 @@ export function parseDraft(kind: Kind, text: string): CatalogObject | Error {
   const settings = object?.[kind.name];
   if (!(settings instanceof Object)) return new Error(`The settings are missing: put them into "${kind.name}".`);
   const wrong = kind.settings.find(
-    ({type, name}) => (type === "list" || type === "trunks") && !Array.isArray(settings[name] ?? []),
+    (setting) =>
+      (setting.type === "list" || setting.type === "trunks") && !Array.isArray(readSetting(settings, setting) ?? []),
   );
   return wrong ? new Error(`"${wrong.name}" is not a list: put its values between [ and ].`) : object;
 }
 
 /** The object to send: without the blank lines of lists, and with the id of the edited object. */
 export function finish(kind: Kind, id: string, object: CatalogObject): CatalogObject {
-  const settings = {...object[kind.name], ...(id && {[kind.idField]: id})};
-  for (const {name} of kind.settings.filter(({type}) => type === "list")) {
-    settings[name] = settings[name]?.map((line: unknown) => String(line).trim()).filter(Boolean);
+  let settings: Settings = {...object[kind.name], ...(id && {[kind.idField]: id})};
+  for (const setting of kind.settings.filter(({type}) => type === "list")) {
+    const lines = readSetting(settings, setting)?.map((line: unknown) => String(line).trim());
+    if (lines) settings = withSetting(settings, setting, lines.filter(Boolean));
   }
   return {...object, [kind.name]: settings};
 }

@@ -5,9 +5,13 @@ import {link} from "../shell/location";
 export interface Setting {
   /** The field in the API. */
   name: string;
+  /** The message or map that contains the field, unless the object itself does. */
+  parent?: string;
+  /** The heading under which the form shows the setting. */
+  group?: string;
   label: string;
-  /** Text by default. */
-  type?: "list" | "secret" | "flag" | "room" | "trunks";
+  /** Text by default. A password is a secret that is required, and that the form can generate. */
+  type?: "list" | "count" | "secret" | "password" | "flag" | "room" | "trunks";
   options?: Record<string, string>;
   /** The meaning of an empty value. */
   unset?: string;
@@ -53,6 +57,67 @@ const SECURITY: Setting[] = [
   },
 ];
 
+const DESTINATIONS: Setting = {
+  name: "allowed_destinations",
+  label: "Allowed destinations",
+  type: "list",
+  unset: "All but premium-rate and satellite",
+  hint: "A country such as DE or a prefix such as +4930 in each line.",
+};
+const LIMIT = {parent: "limits", group: "Limits", type: "count"} as const;
+const LIMITS: Setting[] = [
+  {...LIMIT, name: "calls_at_once", label: "Calls at once"},
+  {...LIMIT, name: "calls_per_second", label: "Calls a second"},
+  {...LIMIT, name: "calls_per_day", label: "Calls a day"},
+  {...LIMIT, name: "minutes_per_day", label: "Minutes a day"},
+  {...LIMIT, ...DESTINATIONS},
+];
+const RING = {parent: "attributes", group: "Phones"};
+const RINGING: Setting[] = [
+  {
+    ...RING,
+    name: "tandem.ring.accounts",
+    label: "Ring accounts",
+    hint: "Users or numbers, separated by commas.",
+    listed: true,
+  },
+  {
+    ...RING,
+    name: "tandem.ring.strategy",
+    label: "Ring order",
+    options: {"": "Default", all: "All at once", "in-order": "One after the other", one: "The first free one"},
+    hint: "By default, all ring at once.",
+  },
+  {...RING, name: "tandem.ring.timeout", label: "Ring for", hint: "30s by default."},
+  {...RING, name: "tandem.ring.fallback", label: "Without an answer", hint: "agent:NAME, room:NAME or number:NUMBER."},
+  {
+    ...RING,
+    name: "tandem.ring.trunk",
+    label: "Fallback trunk",
+    hint: "The name or id of the outbound trunk for a number.",
+  },
+];
+
+export const ACCOUNT: Kind = {
+  name: "account",
+  label: "account",
+  section: "accounts",
+  idField: "sip_account_id",
+  deleteMethod: "tandem.admin.v1.Admin/DeleteSIPAccount",
+  settings: [
+    {name: "user", label: "User", hint: "The part of the SIP address before the @.", required: true},
+    {name: "password", label: "Password", type: "password"},
+    {...NAME, hint: "Other phones show it."},
+    {name: "number", label: "Number", hint: "An extension such as 101, or a phone number."},
+    {name: "identity", label: "Identity in rooms"},
+    {group: "Access", name: "allowed_addresses", label: "Allowed addresses", type: "list", unset: "Any address"},
+    {group: "Access", name: "region", label: "Region", unset: "Any region"},
+    {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
+    {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
+    {group: "Outside calls", ...DESTINATIONS},
+  ],
+};
+
 export const INBOUND_TRUNK: Kind = {
   ...TRUNK,
   name: "inbound_trunk",
@@ -64,10 +129,12 @@ export const INBOUND_TRUNK: Kind = {
     {name: "allowed_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
     ...SECURITY,
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
+    ...LIMITS,
   ],
 };
 
 export const KINDS: Kind[] = [
+  ACCOUNT,
   INBOUND_TRUNK,
   {
     ...TRUNK,
@@ -95,6 +162,7 @@ export const KINDS: Kind[] = [
       },
       {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
       ...SECURITY,
+      ...LIMITS,
     ],
   },
   {
@@ -112,6 +180,7 @@ export const KINDS: Kind[] = [
       {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
       {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
       {name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
+      ...RINGING,
     ],
   },
   {
@@ -156,11 +225,19 @@ export function roomOf(rule?: Settings) {
 /** `media.encryption` has priority over LiveKit's older field `media_encryption`. */
 const isOverridden = (settings: Settings, name: string) => name === "media_encryption" && settings.media?.encryption;
 
-export function readSetting(settings: Settings, {name}: Setting) {
+/** Whether a dotted path leads to a setting or into it. */
+export function isWithin(path: string, {name, parent}: Setting) {
+  return `${path.replace("[", ".")}.`.startsWith(parent ? `${parent}.${name}.` : `${name}.`);
+}
+
+export function readSetting(settings: Settings, {name, parent}: Setting) {
+  if (parent) return settings[parent]?.[name] ?? undefined;
   return (isOverridden(settings, name) ? settings.media.encryption : settings[name]) ?? undefined;
 }
 
-export function withSetting(settings: Settings, {name}: Setting, value: unknown): Settings {
+export function withSetting(settings: Settings, {name, parent}: Setting, value: unknown): Settings {
+  // JSON omits undefined, so an emptied field leaves no empty attribute behind.
+  if (parent) return {...settings, [parent]: {...settings[parent], [name]: value || undefined}};
   return isOverridden(settings, name)
     ? {...settings, media: {...settings.media, encryption: value}}
     : {...settings, [name]: value};

@@ -8,11 +8,14 @@ import {INBOUND_TRUNK, type Kind} from "./kinds";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
+/** Stands for all accounts among the trunks of a rule. */
+const ACCOUNTS_TRUNK = "accounts";
 /** Stands for a secret that the node has. Sending it back keeps the secret. */
 export const STORED = "${stored}";
 
 export const idOf = (kind: Kind, object: CatalogObject): string => object[kind.name][kind.idField];
-export const titleOf = (kind: Kind, object: CatalogObject): string => object[kind.name].name || idOf(kind, object);
+export const titleOf = (kind: Kind, object: CatalogObject): string =>
+  object[kind.name].name || object.account?.user || idOf(kind, object);
 
 /** All objects of a kind at one revision, ordered by name. */
 export async function loadObjects(kind: Kind) {
@@ -45,7 +48,11 @@ export function useTrunkNames(kind: Kind): TrunkNames {
   const isNeeded = kind.settings.some(({type}) => type === "trunks");
   const {data} = useQuery("revision", async () => (isNeeded ? loadObjects(INBOUND_TRUNK) : []));
   return useMemo(
-    () => new Map(data?.map((trunk) => [idOf(INBOUND_TRUNK, trunk), titleOf(INBOUND_TRUNK, trunk)])),
+    () =>
+      new Map(data?.map((trunk) => [idOf(INBOUND_TRUNK, trunk), titleOf(INBOUND_TRUNK, trunk)])).set(
+        ACCOUNTS_TRUNK,
+        "SIP accounts",
+      ),
     [data],
   );
 }

@@ -21,6 +21,7 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         shown,
       );
     case "secret":
+    case "password":
       return "Stored";
     case "flag":
       return "Yes";

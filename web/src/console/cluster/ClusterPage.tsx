@@ -2,8 +2,9 @@ import {Badge, Card} from "../../shared/components";
 import type {ClusterStatus, Member} from "../api/messages";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
-import {NONE, abridged, age, count, number} from "../ui/format";
+import {NONE, abridged, age, count, gigabytes, number} from "../ui/format";
 import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
+import {DrainButton} from "./DrainButton";
 import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
 
 export const liveCalls = (members: Member[]) =>
@@ -32,6 +33,13 @@ function NodeCard({member}: {member: Member}) {
         {Math.round(current.cpu_permille / 10)} %<Bar share={current.cpu_permille / 1000} />
       </>
     ),
+    Disk: current && current.disk_total_bytes && (
+      <>
+        {gigabytes(current.disk_free_bytes)} of {gigabytes(current.disk_total_bytes)} free
+        <Bar share={1 - Number(current.disk_free_bytes) / Number(current.disk_total_bytes)} />
+      </>
+    ),
+    Uptime: current && current.uptime_s && age(Number(current.uptime_s) * 1000),
     "Last report": load ? `${age(Number(load.heard_ms))} ago` : "Never",
     Address: member.http,
     Version: load?.version,
@@ -52,6 +60,7 @@ function NodeCard({member}: {member: Member}) {
       }
     >
       <Facts facts={facts} />
+      <DrainButton member={member} />
     </Card>
   );
 }

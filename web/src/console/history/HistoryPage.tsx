@@ -13,6 +13,7 @@ const KIND_OPTIONS = {
   "": "All objects",
   trunk: "Trunks",
   dispatch_rule: "Rules",
+  account: "Accounts",
   country_route: "Routes",
   webhook: "Webhooks",
 };

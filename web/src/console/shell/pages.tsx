@@ -4,6 +4,7 @@ import {
   Cable,
   FlaskConical,
   Globe,
+  Headset,
   History,
   LayoutDashboard,
   Phone,
@@ -14,6 +15,7 @@ import {
 } from "lucide-preact";
 import type {ComponentChild} from "preact";
 import {Card, Empty} from "../../shared/components";
+import {AccountsPage} from "../accounts/AccountsPage";
 import {may} from "../api/session";
 import {CallPage} from "../calls/CallPage";
 import {CallsPage} from "../calls/CallsPage";
@@ -38,11 +40,11 @@ interface Section {
 }
 
 /** The paths below a section are KIND/new, KIND/ID and KIND/ID/edit. */
-function catalogSection(path: string, title: string, icon: LucideIcon, summary: string): Section {
+function catalogSection(path: string, title: string, icon: LucideIcon, summary: string, List = ListPage): Section {
   const kinds = KINDS.filter((kind) => kind.section === path);
   const page = ([name, id, action]: string[]) => {
     const kind = kinds.find((kind) => kind.name === name);
-    if (!kind || !id) return <ListPage title={title} summary={summary} kinds={kinds} />;
+    if (!kind || !id) return <List title={title} summary={summary} kinds={kinds} />;
     if (id !== "new" && action !== "edit") return <ObjectPage kind={kind} id={id} />;
     return may.value.write ? <EditorPage kind={kind} id={id === "new" ? "" : id} /> : forbidden("sip.admin");
   };
@@ -59,6 +61,13 @@ export const MENU: Record<string, Section[]> = {
   Routing: [
     catalogSection("trunks", "Trunks", Cable, "Inbound trunks admit calls. Outbound trunks place them."),
     catalogSection("rules", "Rules", Split, "A dispatch rule selects the room of an admitted call."),
+    catalogSection(
+      "accounts",
+      "Accounts",
+      Headset,
+      "Phones register with an account, call, and are called.",
+      AccountsPage,
+    ),
     catalogSection("routes", "Routes", Globe, "A country route selects the regions that outbound calls leave from."),
     {path: "dry-run", title: "Dry run", icon: FlaskConical, page: () => <DryRunPage />},
     {

@@ -5,6 +5,7 @@ export const NONE = "–";
 
 export const number = (value: number | string) => Number(value).toLocaleString("en");
 export const count = (value: number, one: string, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
+export const gigabytes = (bytes = "0") => `${number((Number(bytes) / 1e9).toFixed(1))} GB`;
 export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 export const timeOfDay = (at: string | number) => new Date(at).toLocaleTimeString("en-GB");
 export const dateAndTime = (at: string | number) =>
