@@ -57,6 +57,9 @@ const MAX_ENVELOPE_BYTES: usize = 16 << 20;
 /// How long a submitter waits for a majority. Longer than an election takes, so that a lost lead is reported as such.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// A batch may take one more second for this many bytes: the nodes must also write and apply it.
+const CONFIRMED_BYTES_A_SECOND: usize = 1 << 20;
+
 pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 type Submissions = mpsc::Receiver<Box<dyn Proposal>>;
@@ -97,6 +100,7 @@ struct PendingBatch {
     decisions: Vec<PendingDecision>,
     progress: Progress,
     since: Instant,
+    timeout: Duration,
 }
 
 /// The state of a batch's log entry.
@@ -208,7 +212,7 @@ impl Decider {
                 NextBatch::Now | NextBatch::AfterAnswers => None,
             };
             let timeout_at = self.in_flight.get(self.given_up);
-            let timeout_at = timeout_at.map(|batch| batch.since + CONFIRM_TIMEOUT);
+            let timeout_at = timeout_at.map(|batch| batch.since + batch.timeout);
             let room = MAX_BATCH_SUBMISSIONS - waiting.len();
             tokio::select! {
                 biased;
@@ -334,6 +338,8 @@ impl Decider {
             decisions: batch.decisions,
             progress,
             since: Instant::now(),
+            timeout: CONFIRM_TIMEOUT
+                + Duration::from_secs((batch.bytes / CONFIRMED_BYTES_A_SECOND) as u64),
         });
     }
 

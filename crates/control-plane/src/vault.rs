@@ -338,7 +338,7 @@ mod tests {
             changed[index] ^= 1;
             assert_eq!(vault.open(&Sealed(changed.into())), Err(Unopened));
         }
-        assert_eq!(vault.open(&Sealed(sealed.0.slice(..5))), Err(Unopened));
+        assert_eq!(vault.open(&Sealed::new(&sealed.0[..5])), Err(Unopened));
     }
 
     #[test]

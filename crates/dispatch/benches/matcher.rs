@@ -15,7 +15,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, RwLock};
 use std::time::Instant;
 
-use bytes::Bytes;
 use tandem_dispatch::{Attempt, Matcher, PinInput, Verdict};
 use tandem_model::{
     DispatchRule, DispatchRuleId, DispatchRuleSpec, InboundTrunk, InboundTrunkSpec,
@@ -97,7 +96,7 @@ fn rule(rules: Rules, trunk: usize, rule: usize) -> Event {
     let tag = PinTag([u8::try_from(rule).unwrap_or(0); 16]);
     let pin = (rule >= 6).then(|| SealedPin {
         tag,
-        sealed: Sealed(Bytes::from_static(b"sealed")),
+        sealed: Sealed::new(b"sealed"),
     });
     let spec = DispatchRuleSpec {
         name: "".into(),

@@ -3,7 +3,6 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleSpec, EventId, InboundTrunk,
@@ -61,7 +60,7 @@ const SETTINGS: [CallsWithoutTrunk; 3] = [
 fn pin(number: u8) -> SealedPin {
     SealedPin {
         tag: PinTag([number; 16]),
-        sealed: Sealed(Bytes::from(vec![number])),
+        sealed: Sealed::new([number]),
     }
 }
 
@@ -120,7 +119,7 @@ fn trunk_spec(dice: &mut Dice) -> InboundTrunkSpec {
     };
     if dice.roll(5) == 0 {
         spec.auth.username = "u".into();
-        spec.auth.password = Some(Sealed(Bytes::from_static(b"p")));
+        spec.auth.password = Some(Sealed::new(b"p"));
     }
     spec
 }

@@ -1,12 +1,19 @@
 use std::fmt;
-
-use bytes::Bytes;
+use std::sync::Arc;
 
 /// An encrypted and authenticated secret, as the log and the snapshots store it.
 ///
 /// The node reads the key from a file or the environment; this crate cannot decrypt.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Sealed(pub Bytes);
+pub struct Sealed(pub Arc<[u8]>);
+
+impl Sealed {
+    /// Copies the ciphertext, so that a stored secret does not keep a whole received message in memory.
+    #[must_use]
+    pub fn new(ciphertext: impl AsRef<[u8]>) -> Self {
+        Self(ciphertext.as_ref().into())
+    }
+}
 
 impl fmt::Debug for Sealed {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {

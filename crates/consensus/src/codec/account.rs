@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AllowedDestinations, PhoneNumber, Region,
     Sealed, TrunkId,
@@ -18,11 +17,10 @@ pub(super) fn encode(account: &Account) -> wire::Account {
         id: account.id.to_string(),
         stamps: Some(to_wire::stamps(account.stamps)),
         user: spec.user.to_string(),
-        // A clone of `Bytes` would add a reference count to each stored password.
         sealed_password: spec
             .password
             .as_ref()
-            .map(|sealed| Bytes::copy_from_slice(&sealed.0)),
+            .map(|sealed| sealed.0.to_vec().into()),
         name: spec.name.to_string(),
         number: spec.number.as_ref().map_or("", PhoneNumber::as_str).into(),
         is_disabled: options.is_disabled,
@@ -65,10 +63,7 @@ pub(super) fn decode(account: wire::Account) -> Result<Arc<Account>, DecodeError
         stamps: from_wire::stamps(required(account.stamps, "stamps")?),
         spec: AccountSpec {
             user: account.user.into(),
-            // Copied, because a slice would keep the whole envelope in memory.
-            password: account
-                .sealed_password
-                .map(|bytes| Sealed(Bytes::copy_from_slice(&bytes))),
+            password: account.sealed_password.map(Sealed::new),
             name: account.name.into(),
             number: non_empty(&account.number).map(PhoneNumber::new),
             options: options.boxed(),

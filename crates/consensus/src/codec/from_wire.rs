@@ -178,7 +178,7 @@ fn webhook(webhook: wire::Webhook) -> Parsed<Arc<Webhook>> {
         stamps: stamps(required(webhook.stamps, "stamps")?),
         spec: WebhookSpec {
             url,
-            sealed_url: webhook.sealed_url.map(Sealed),
+            sealed_url: webhook.sealed_url.map(Sealed::new),
             events: all(webhook.events, event)?,
         },
     }))
@@ -187,7 +187,7 @@ fn webhook(webhook: wire::Webhook) -> Parsed<Arc<Webhook>> {
 fn webhook_key(key: wire::WebhookKey) -> Arc<WebhookKey> {
     Arc::new(WebhookKey {
         public: key.public_key.into(),
-        private: Sealed(key.sealed_private_key),
+        private: Sealed::new(key.sealed_private_key),
         created_at: timestamp(key.created_at_unix_nanos),
     })
 }
@@ -274,7 +274,7 @@ fn sealed_pin(pin: wire::SealedPin) -> Parsed<SealedPin> {
     let tag = <[u8; 16]>::try_from(pin.tag.as_ref()).map_err(|_| invalid("pin.tag"))?;
     Ok(SealedPin {
         tag: PinTag(tag),
-        sealed: Sealed(pin.sealed),
+        sealed: Sealed::new(pin.sealed),
     })
 }
 
@@ -284,7 +284,7 @@ fn room_config(config: wire::RoomConfig) -> Parsed<Box<RoomConfig>> {
         empty_timeout_s: config.empty_timeout_s,
         departure_timeout_s: config.departure_timeout_s,
         max_participants: config.max_participants,
-        egress: config.egress.map(Sealed),
+        egress: config.egress.map(Sealed::new),
         min_playout_delay_ms: config.min_playout_delay_ms,
         max_playout_delay_ms: config.max_playout_delay_ms,
         sync_streams: config.sync_streams,
@@ -318,7 +318,7 @@ fn timestamp(unix_nanos: u64) -> Timestamp {
 fn auth(auth: wire::Auth) -> Auth {
     Auth {
         username: auth.username.into(),
-        password: auth.sealed_password.map(Sealed),
+        password: auth.sealed_password.map(Sealed::new),
         realm: auth.realm.into(),
     }
 }
@@ -418,7 +418,12 @@ fn span(span: wire::Span) -> Parsed<Duration> {
 }
 
 pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
-    items.into_iter().map(parse).collect()
+    // `collect` would reuse the allocation of the messages, which are up to 30 times larger, for as long as the result lives.
+    let mut parsed = Vec::with_capacity(items.len());
+    for item in items.into_iter().map(parse) {
+        parsed.push(item?);
+    }
+    Ok(parsed)
 }
 
 pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {

@@ -144,14 +144,18 @@ fn webhook(webhook: &Webhook) -> wire::Webhook {
         stamps: Some(stamps(webhook.stamps)),
         url: webhook.spec.url.as_str().to_owned(),
         events: events.map(|event| event.as_str().to_owned()).collect(),
-        sealed_url: webhook.spec.sealed_url.as_ref().map(|url| url.0.clone()),
+        sealed_url: webhook
+            .spec
+            .sealed_url
+            .as_ref()
+            .map(|url| url.0.to_vec().into()),
     }
 }
 
 fn webhook_key(key: &WebhookKey) -> wire::WebhookKey {
     wire::WebhookKey {
         public_key: key.public.to_string(),
-        sealed_private_key: key.private.0.clone(),
+        sealed_private_key: key.private.0.to_vec().into(),
         created_at_unix_nanos: key.created_at.unix_nanos,
     }
 }
@@ -248,7 +252,7 @@ fn registration(registration: &Registration) -> wire::Registration {
 fn sealed_pin(pin: &SealedPin) -> wire::SealedPin {
     wire::SealedPin {
         tag: pin.tag.0.to_vec().into(),
-        sealed: pin.sealed.0.clone(),
+        sealed: pin.sealed.0.to_vec().into(),
     }
 }
 
@@ -258,7 +262,10 @@ fn room_config(config: &RoomConfig) -> wire::RoomConfig {
         empty_timeout_s: config.empty_timeout_s,
         departure_timeout_s: config.departure_timeout_s,
         max_participants: config.max_participants,
-        egress: config.egress.as_ref().map(|egress| egress.0.clone()),
+        egress: config
+            .egress
+            .as_ref()
+            .map(|egress| egress.0.to_vec().into()),
         min_playout_delay_ms: config.min_playout_delay_ms,
         max_playout_delay_ms: config.max_playout_delay_ms,
         sync_streams: config.sync_streams,
@@ -288,7 +295,10 @@ pub(super) fn stamps(stamps: Stamps) -> wire::Stamps {
 fn auth(auth: &Auth) -> wire::Auth {
     wire::Auth {
         username: auth.username.to_string(),
-        sealed_password: auth.password.as_ref().map(|sealed| sealed.0.clone()),
+        sealed_password: auth
+            .password
+            .as_ref()
+            .map(|sealed| sealed.0.to_vec().into()),
         realm: auth.realm.to_string(),
     }
 }

@@ -12,6 +12,9 @@ const WRITTEN_ENTRIES_KEPT: usize = 4_096;
 /// Maximum size of the envelopes in memory, in bytes.
 const WRITTEN_BYTES_KEPT: usize = 8 << 20;
 
+/// The same for committed entries, which only nodes that lag still need.
+const COMMITTED_BYTES_KEPT: usize = 2 << 20;
+
 /// The part of the log's state that is updated before the disk.
 #[derive(Default)]
 pub(super) struct Tail {
@@ -60,14 +63,16 @@ impl Tail {
     /// Marks all entries up to this index as written to disk.
     pub(super) fn written(&mut self, index: u64) {
         self.unwritten_from = self.unwritten_from.max(index + 1);
-        while self.entries.len() > WRITTEN_ENTRIES_KEPT || self.bytes > WRITTEN_BYTES_KEPT {
-            let Some(first) = self.entries.first_entry() else {
-                break;
+        while let Some(&first) = self.entries.keys().next() {
+            let max_bytes = match self.committed.is_some_and(|id| first <= id.index) {
+                true => COMMITTED_BYTES_KEPT,
+                false => WRITTEN_BYTES_KEPT,
             };
-            if *first.key() >= self.unwritten_from {
+            let fits = self.entries.len() <= WRITTEN_ENTRIES_KEPT && self.bytes <= max_bytes;
+            if fits || first >= self.unwritten_from {
                 break;
             }
-            self.bytes -= size(&first.remove());
+            self.bytes -= self.entries.remove(&first).as_ref().map_or(0, size);
         }
     }
 

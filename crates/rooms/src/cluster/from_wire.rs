@@ -47,7 +47,7 @@ pub(crate) fn config(settings: wire::RoomSettings) -> RoomConfig {
         max_participants: settings.max_participants,
         metadata: settings.metadata.into(),
         agents: agents.collect(),
-        egress: settings.egress.map(Sealed),
+        egress: settings.egress.map(Sealed::new),
         ..RoomConfig::default()
     }
 }

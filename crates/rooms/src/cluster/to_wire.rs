@@ -37,7 +37,10 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
         max_participants: config.max_participants,
         metadata: config.metadata.to_string(),
         agents: agents.collect(),
-        egress: config.egress.as_ref().map(|egress| egress.0.clone()),
+        egress: config
+            .egress
+            .as_ref()
+            .map(|egress| egress.0.to_vec().into()),
     }
 }
 
