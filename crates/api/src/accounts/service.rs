@@ -8,6 +8,7 @@ use tandem_wire::admin as wire;
 use tandem_wire::admin::update_sip_account_request::Action;
 
 use super::from_wire::wrong;
+use super::references;
 use super::selection::{Selection, take_page};
 use crate::api::recorded_or_stored;
 use crate::auth::Grant;
@@ -142,11 +143,13 @@ impl Api {
     ) -> Outcome<wire::SipAccountInfo> {
         let receipt = self.execute(context, command).await?;
         let account =
-            recorded_or_stored(&receipt, Event::account, stored).ok_or_else(no_account)?;
-        Ok(Answer::at(
-            receipt.revision,
-            self.writer_for(context).account(&account),
-        ))
+            recorded_or_stored(&receipt, Event::account, stored.clone()).ok_or_else(no_account)?;
+        let mut answer = Answer::at(receipt.revision, self.writer_for(context).account(&account));
+        if let Some(former) = stored {
+            let search = move |api: &Self| references::to_former(&former, &api.plane.catalog());
+            answer.warnings = self.on_blocking_thread(search).await?;
+        }
+        Ok(answer)
     }
 }
 

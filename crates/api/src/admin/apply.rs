@@ -36,7 +36,7 @@ impl Api {
         let (base, message) = (Arc::clone(&catalog), request.draft.unwrap_or_default());
         let planned = self.on_blocking_thread(move |api| api.plan_draft(&base, message));
         let (mut draft, plan) = planned.await??;
-        let (drafted, warnings) = (draft.put.len(), self.draft_warnings(&draft));
+        let (drafted, warnings) = (draft.put.len(), self.draft_warnings(&draft, &plan.catalog));
         let tests = request
             .required_tests
             .map(|file| policy_tests(self.plane.vault(), file.tests))
@@ -125,12 +125,12 @@ impl Api {
     }
 
     /// Each warning once, for the first rule that has it.
-    fn draft_warnings(&self, draft: &Draft) -> Vec<wire::Problem> {
+    fn draft_warnings(&self, draft: &Draft, after: &Catalog) -> Vec<wire::Problem> {
         let mut seen = HashSet::new();
         let mut warnings = Vec::new();
         for (index, object) in draft.put.iter().enumerate() {
             if let Object::DispatchRule(rule) = object {
-                let texts = self.rule_warnings(rule).into_iter();
+                let texts = self.rule_warnings(rule, after.accounts()).into_iter();
                 let new =
                     texts.filter(|text| seen.len() < MAX_WARNINGS && seen.insert(text.clone()));
                 warnings.extend(new.map(|text| problem(index, &ApiError::invalid(text))));

@@ -11,7 +11,7 @@ mod registry;
 mod service;
 mod socket;
 mod to_wire;
-mod warnings;
+pub(crate) mod warnings;
 
 pub(crate) use registry::Agents;
 pub(crate) use socket::{connect, serve_for_node};

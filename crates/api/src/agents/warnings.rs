@@ -1,25 +1,27 @@
 //! Warnings for rules that are valid, but cannot work yet.
 
 use tandem_model::{DispatchRule, Fallback, RECORDING_ATTRIBUTE, WaitPolicy};
+use tandem_provisioning::Accounts;
 
 use crate::Api;
+use crate::accounts::references;
 
 /// Warnings of one response, and characters of a name in them. Clients limit the size of headers.
-const MAX_WARNINGS: usize = 4;
+pub(crate) const MAX_WARNINGS: usize = 4;
 const LONGEST_NAME: usize = 64;
 
 impl Api {
     /// Logs and returns the warnings of a rule: LiveKit's SDKs do not show headers.
     pub(crate) fn warn_about(&self, rule: &DispatchRule) -> Vec<String> {
-        let warnings = self.rule_warnings(rule);
+        let warnings = self.rule_warnings(rule, self.plane.catalog().accounts());
         for warning in &warnings {
             tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
         }
         warnings
     }
 
-    /// Lists the agents of a rule that have no worker, and its sounds that this node does not have.
-    pub(crate) fn rule_warnings(&self, rule: &DispatchRule) -> Vec<String> {
+    /// Lists the agents of a rule that have no worker, its unknown accounts, and its sounds that this node does not have.
+    pub(crate) fn rule_warnings(&self, rule: &DispatchRule, accounts: &Accounts) -> Vec<String> {
         let policy = WaitPolicy::of(&rule.spec.attributes)
             .ok()
             .flatten()
@@ -70,13 +72,14 @@ impl Api {
         agents
             .chain(sounds)
             .chain(recording)
+            .chain(references::of_rule(rule, accounts))
             .take(MAX_WARNINGS)
             .collect()
     }
 }
 
 /// A name in printable ASCII, as headers and gRPC metadata require.
-fn quoted(name: &str) -> String {
+pub(crate) fn quoted(name: &str) -> String {
     let escaped: String = name.escape_default().take(LONGEST_NAME).collect();
     format!("\"{escaped}\"")
 }

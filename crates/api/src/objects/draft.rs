@@ -16,8 +16,8 @@ use super::problems::{self, position, problem, refused, wrong};
 use super::{change, from_wire, to_wire};
 use crate::{Api, ApiError, targets};
 
-/// The attribute of a rule that names the trunk for a waiting caller's fallback number.
-const WAIT_TRUNK: &str = "tandem.wait.trunk";
+/// The attributes of a rule that name the trunk for a fallback number.
+const TRUNK_ATTRIBUTES: [&str; 2] = ["tandem.ring.trunk", "tandem.wait.trunk"];
 
 impl Api {
     /// The catalog as it would be after a draft.
@@ -144,7 +144,7 @@ impl<'a> DraftReader<'a> {
         let mut identified = Vec::with_capacity(objects.len());
         for (index, object) in objects.into_iter().enumerate() {
             let id = match &object.kind {
-                Some(kind) => stored.identify(kind),
+                Some(kind) => stored.identify(kind, self.catalog.accounts()),
                 None => Err(wrong(
                     "",
                     "the object is empty: set a trunk, a rule, an account, a route or a webhook",
@@ -251,10 +251,12 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             let ids = rule.trunk_ids.iter_mut().enumerate();
             let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
-            (
-                child("attributes", WAIT_TRUNK),
-                rule.attributes.get_mut(WAIT_TRUNK),
-            )
+            for (key, id) in &mut rule.attributes {
+                if TRUNK_ATTRIBUTES.contains(&key.as_str()) && !id.is_empty() {
+                    found.push((Section::OUTBOUND_TRUNKS, child("attributes", key), id));
+                }
+            }
+            return found;
         }
         Some(Kind::Account(account)) => (
             "outbound_trunk_id".to_owned(),

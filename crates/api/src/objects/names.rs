@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
 use tandem_model::{AccountId, DispatchRuleId, IdSuffix, TrunkId, WebhookId, WebhookUrl};
-use tandem_provisioning::{Object, ObjectId};
+use tandem_provisioning::{Accounts, Object, ObjectId};
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::Section;
 
@@ -20,7 +20,7 @@ const SIMILAR: f64 = 0.8;
 /// Longer names are not compared, in bytes.
 const LONGEST_COMPARED: usize = 256;
 
-/// The ids and names of some objects.
+/// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
 #[derive(Default)]
 pub(super) struct Names {
     kinds: HashMap<&'static str, OfKind>,
@@ -36,7 +36,8 @@ struct OfKind {
 impl Names {
     pub(super) fn of(objects: impl Iterator<Item = Object>) -> Self {
         let mut names = Self::default();
-        for object in objects {
+        // Accounts sort last.
+        for object in objects.take_while(|object| object.as_account().is_none()) {
             if let Object::Webhook(webhook) = &object {
                 names.insert(&object.id(), webhook.spec.url.without_tokens().as_str());
             } else {
@@ -55,7 +56,7 @@ impl Names {
     }
 
     /// The id of a drafted object: its own, that of the object with its name, or one that is derived from its name.
-    pub(super) fn identify(&self, kind: &Kind) -> Result<ObjectId, ApiError> {
+    pub(super) fn identify(&self, kind: &Kind, accounts: &Accounts) -> Result<ObjectId, ApiError> {
         let id = |own: &str, name: &str, prefix: &str| match own {
             "" => self.id_for_name(Section::of(kind), name, prefix),
             own => check_id(own).map(|()| own.to_owned()),
@@ -83,6 +84,14 @@ impl Names {
                     "the account has no user: add one, such as ann",
                 ));
             }
+            Kind::Account(account) if account.sip_account_id.is_empty() => {
+                let (user, is_taken) = (&account.user, |id: &str| accounts.by_id(id).is_some());
+                let id = match accounts.by_user(user) {
+                    Some(stored) => stored.id.to_string(),
+                    None => derived_id(Section::ACCOUNTS, user, AccountId::PREFIX, is_taken),
+                };
+                AccountId::try_new(id).map(ObjectId::Account)
+            }
             Kind::Account(account) => {
                 let id = id(&account.sip_account_id, &account.user, AccountId::PREFIX)?;
                 AccountId::try_new(id).map(ObjectId::Account)
@@ -109,22 +118,9 @@ impl Names {
         if let Some(id) = self.named(section, "name", name)? {
             return Ok(id);
         }
-        // Not random, so that a plan shows the final id, and a repeated request creates nothing twice.
-        let mut seed = format!("{} {name}", section.kind);
-        loop {
-            let hash = digest(&SHA256, seed.as_bytes());
-            let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));
-            let id = [prefix, IdSuffix::from_random(bits).as_str()].concat();
-            // A renamed object keeps the id of its former name.
-            if self
-                .kinds
-                .get(section.kind)
-                .is_none_or(|known| !known.ids.contains(&id))
-            {
-                return Ok(id);
-            }
-            seed = id;
-        }
+        let known = self.kinds.get(section.kind);
+        let is_taken = |id: &str| known.is_some_and(|known| known.ids.contains(id));
+        Ok(derived_id(section, name, prefix, is_taken))
     }
 
     fn named(&self, section: Section, field: &str, name: &str) -> Result<Option<String>, ApiError> {
@@ -166,6 +162,26 @@ impl Names {
                 format!("after this change, no {kind} has the id or name {text:?}: {remedy}"),
             )
         })
+    }
+}
+
+/// Not random, so that a plan shows the final id, and a repeated request creates nothing twice.
+fn derived_id(
+    section: Section,
+    name: &str,
+    prefix: &str,
+    is_taken: impl Fn(&str) -> bool,
+) -> String {
+    let mut seed = format!("{} {name}", section.kind);
+    loop {
+        let hash = digest(&SHA256, seed.as_bytes());
+        let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));
+        let id = [prefix, IdSuffix::from_random(bits).as_str()].concat();
+        // A renamed object keeps the id of its former name.
+        if !is_taken(&id) {
+            return id;
+        }
+        seed = id;
     }
 }
 
