@@ -195,6 +195,8 @@ methods! {
         AnyNode "ListSIPAccount" => list_sip_account,
         Leader "DeleteSIPAccount" => delete_sip_account,
         AnyNode "ListSIPServer" => list_sip_server,
+        AnyNode "ListSIPPresence" => list_sip_presence,
+        AnyNode "SetMessageWaiting" => set_message_waiting,
         Leader "SetCountryRoute" => set_country_route,
         AnyNode "ListCountryRoutes" => list_country_routes,
         AnyNode "ListTrunkHealth" => list_trunk_health,

@@ -91,6 +91,34 @@ impl VideoSdk {
             answer.revision,
         ))
     }
+
+    pub(super) fn get_presence(&self, request: &RestRequest<'_>) -> Outcome {
+        request.context.caller.check(Grant::SipRead)?;
+        let account = self.api.named_account(request.id)?;
+        Ok((presence(&self.api.presence(&account)), None))
+    }
+
+    pub(super) async fn set_messages(&self, request: &RestRequest<'_>) -> Outcome {
+        let object = object(request.body)?;
+        let count = |name| {
+            let count = Fields::new(&object).number(name, u32::MAX.into())?;
+            Ok::<_, ApiError>(u32::try_from(count.unwrap_or(0)).expect("the limit was checked"))
+        };
+        let message = wire::SetMessageWaitingRequest {
+            sip_account_id: request.id.to_owned(),
+            messages: Some(wire::MessageCounts {
+                new: count("new")?,
+                old: count("old")?,
+                new_urgent: count("newUrgent")?,
+                old_urgent: count("oldUrgent")?,
+            }),
+        };
+        let answer = self
+            .api
+            .set_message_waiting(&request.context, message)
+            .await?;
+        Ok((presence(&answer.message), None))
+    }
 }
 
 /// Reads the fields of a body. `null` removes a text, and a list replaces the stored one.
@@ -157,6 +185,33 @@ fn account(info: &wire::SipAccountInfo) -> Value {
         "disabled": info.disabled,
         "createdAt": info.created_at.map(iso_time),
         "updatedAt": info.updated_at.map(iso_time),
+    })
+}
+
+fn presence(presence: &wire::SipPresence) -> Value {
+    let messages = presence.messages.unwrap_or_default();
+    json!({
+        "id": presence.sip_account_id,
+        "user": presence.user,
+        "state": presence.state,
+        "registered": presence.registered,
+        "busy": presence.busy,
+        "contacts": presence.contacts.iter().map(contact).collect::<Value>(),
+        "messages": {
+            "new": messages.new, "old": messages.old, "newUrgent": messages.new_urgent, "oldUrgent": messages.old_urgent,
+        },
+    })
+}
+
+fn contact(contact: &wire::SipContact) -> Value {
+    json!({
+        "uri": contact.uri,
+        "source": contact.source,
+        "transport": contact.transport.to_lowercase(),
+        "userAgent": contact.user_agent,
+        "nodeId": contact.node_id,
+        "refreshedAt": contact.refreshed_at.map(iso_time),
+        "expiresAt": contact.expires_at.map(iso_time),
     })
 }
 

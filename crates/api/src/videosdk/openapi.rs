@@ -4,6 +4,7 @@ use serde_json::{Map, Value, json};
 use tandem_model::{WebhookEvent, WebhookUrl};
 
 use super::route::{ENDPOINTS, Endpoint, LEGACY_RULES, Operation};
+use crate::accounts::presence::STATES;
 
 /// Query parameters of every list.
 const PAGING: [&str; 2] = ["page", "perPage"];
@@ -126,7 +127,8 @@ fn parameters(endpoint: &Endpoint) -> Vec<Value> {
 }
 
 /// The schemas of request bodies.
-const BODIES: [(Operation, &str); 21] = [
+const BODIES: [(Operation, &str); 22] = [
+    (Operation::SetMessages, "MessageCounts"),
     (Operation::CreateAccount, "NewAccount"),
     (Operation::UpdateAccount, "AccountChange"),
     (Operation::StartRecording, "NewRecording"),
@@ -199,6 +201,7 @@ fn answer(endpoint: &Endpoint) -> Value {
         Operation::CreateAccount | Operation::GetAccount | Operation::UpdateAccount => {
             reference("Account")
         }
+        Operation::GetPresence | Operation::SetMessages => reference("Presence"),
         Operation::ListAccounts => page("Account"),
         Operation::ListWebhooks => page("Webhook"),
         Operation::PublicKey => object(&["publicKey"], json!({"publicKey": text()})),
@@ -403,6 +406,17 @@ fn account_schemas() -> Value {
         "NewAccount": object(&["user", "password"], written.clone()),
         "AccountChange": {"type": "object", "properties": written},
         "Account": object(&["id", "user", "disabled"], with(object_fields(), shown)),
+        "MessageCounts": object(&[], json!({
+            "new": whole_number(), "old": whole_number(), "newUrgent": whole_number(), "oldUrgent": whole_number(),
+        })),
+        "Presence": object(&["id", "user", "state", "registered", "busy", "contacts", "messages"], json!({
+            "id": text(), "user": text(), "state": {"enum": STATES}, "registered": flag(), "busy": flag(),
+            "contacts": {"type": "array", "items": reference("Contact")}, "messages": reference("MessageCounts"),
+        })),
+        "Contact": object(&["uri"], json!({
+            "uri": text(), "source": text(), "transport": text(), "userAgent": text(), "nodeId": whole_number(),
+            "refreshedAt": text(), "expiresAt": text(),
+        })),
     })
 }
 

@@ -45,6 +45,8 @@ pub(crate) enum Operation {
     GetAccount,
     UpdateAccount,
     DeleteAccount,
+    GetPresence,
+    SetMessages,
     CreateRoom,
     ListRooms,
     GetRoom,
@@ -137,6 +139,8 @@ endpoints! {
     GET "sip/accounts/{id}" GetAccount;
     PATCH "sip/accounts/{id}" UpdateAccount;
     DELETE "sip/accounts/{id}" DeleteAccount;
+    GET "sip/accounts/{id}/presence" GetPresence;
+    PUT "sip/accounts/{id}/messages" SetMessages;
     POST "rooms" CreateRoom;
     GET "rooms" ListRooms;
     POST "rooms/deactivate" EndRoom;
@@ -162,7 +166,7 @@ impl Operation {
         matches!(self, Self::Describe | Self::PublicKey)
     }
 
-    /// Whether any node can carry it out: operations on calls, rooms and recordings are not in the log.
+    /// Whether any node can carry it out: operations on calls, rooms, recordings and phones are not in the log.
     pub(crate) fn runs_on_any_node(self) -> bool {
         matches!(
             self,
@@ -175,6 +179,7 @@ impl Operation {
                 | Self::StartRecording
                 | Self::EndRecording
                 | Self::DeleteRecording
+                | Self::SetMessages
         )
     }
 

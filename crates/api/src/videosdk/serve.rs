@@ -180,6 +180,8 @@ impl VideoSdk {
             Operation::GetAccount => self.get_account(request).await,
             Operation::UpdateAccount => self.update_account(request).await,
             Operation::DeleteAccount => self.delete_account(request).await,
+            Operation::GetPresence => self.get_presence(request),
+            Operation::SetMessages => self.set_messages(request).await,
             Operation::CreateRoom => self.create_room(request).await,
             Operation::ListRooms => self.list_rooms(request).await,
             Operation::GetRoom => self.get_room(request).await,
