@@ -4,6 +4,7 @@
 type Uint64 = string;
 
 export interface Call {
+  sip_account_id: string;
   call_id: string;
   sip_call_id: string;
   node_id: Uint64;
@@ -81,6 +82,7 @@ export interface CallRouting {
 }
 
 export interface Explanation {
+  sip_account_id: string;
   verdict: string;
   status: number;
   reason: string;

@@ -14,7 +14,12 @@ import {ExplanationView} from "./ExplanationView";
 import {Ladder} from "./Ladder";
 import {Quality} from "./Quality";
 
-const ENCRYPTION: Record<string, string> = {"": "None", sdes: "SRTP", "sdes-in-clear": "SRTP, keys sent without TLS"};
+const ENCRYPTION: Record<string, string> = {
+  "": "None",
+  dtls: "DTLS-SRTP",
+  sdes: "SRTP",
+  "sdes-in-clear": "SRTP, keys sent without TLS",
+};
 
 const withoutPort = (address: string) => address.replace(/^\[?(.*?)\]?:\d+$/, "$1");
 
@@ -34,7 +39,12 @@ function Actions({call}: {call: Call}) {
       {call.direction === "inbound" && (
         <a
           class="btn btn-plain"
-          href={link("dry-run", {from: call.from, to: call.to, source: withoutPort(call.source)})}
+          href={link("dry-run", {
+            from: call.from,
+            to: call.to,
+            account: call.sip_account_id,
+            source: withoutPort(call.source),
+          })}
         >
           <FlaskConical size={16} />
           Repeat as dry run

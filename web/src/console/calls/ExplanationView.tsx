@@ -60,8 +60,9 @@ export function ExplanationView({explanation}: {explanation: Explanation}) {
   const trunkKind = explanation.verdict === "place" ? "outbound_trunk" : "inbound_trunk";
   const chosen = (kind: string, id: string) =>
     id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} />;
+  const account = chosen("account", explanation.sip_account_id);
   const steps = {
-    Trunk: chosen(trunkKind, trunk_id),
+    ...(account ? {Account: account} : {Trunk: chosen(trunkKind, trunk_id)}),
     Rule: chosen("dispatch_rule", rule_id),
     Room: explanation.room_name,
   };

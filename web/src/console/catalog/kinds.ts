@@ -89,7 +89,12 @@ const RINGING: Setting[] = [
     hint: "By default, all ring at once.",
   },
   {...RING, name: "tandem.ring.timeout", label: "Ring for", hint: "30s by default."},
-  {...RING, name: "tandem.ring.fallback", label: "Without an answer", hint: "agent:NAME, room:NAME or number:NUMBER."},
+  {
+    ...RING,
+    name: "tandem.ring.fallback",
+    label: "Without an answer",
+    hint: "account:USER, agent:NAME, room:NAME or number:NUMBER.",
+  },
   {
     ...RING,
     name: "tandem.ring.trunk",
