@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use tandem_consensus::{DecodeError, decode, encode};
 use tandem_model::{
-    AgentDispatch, AllowedAddress, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode,
-    CountryRoute, CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
-    EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
+    Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
+    AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode, CountryRoute,
+    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
+    HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
     Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleScope,
     RuleTerms, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkTerms, Webhook,
@@ -80,7 +81,7 @@ fn write_fixture() {
 }
 
 /// The fixtures and their content: the events of the first release, then later additions.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 9] {
+fn fixtures() -> [(&'static str, Vec<Envelope>); 10] {
     [
         ("events_v1.bin", samples()),
         ("events_v1_clean_numbers.bin", samples()),
@@ -91,6 +92,7 @@ fn fixtures() -> [(&'static str, Vec<Envelope>); 9] {
         ("events_v1_keys.bin", key_samples()),
         ("events_v1_sealed_urls.bin", sealed_url_samples()),
         ("events_v1_addresses.bin", address_samples()),
+        ("events_v1_accounts.bin", account_samples()),
     ]
 }
 
@@ -518,4 +520,39 @@ fn pairs(pairs: &[(&str, &str)]) -> Headers {
     pairs
         .map(|(key, value)| ((*key).into(), (*value).into()))
         .collect()
+}
+
+fn account_samples() -> Vec<Envelope> {
+    let id = AccountId::from_random(1);
+    let account = |spec| {
+        Arc::new(Account {
+            id: id.clone(),
+            stamps: stamps(),
+            spec,
+        })
+    };
+    let trunk = inbound_trunk();
+    let options = AccountOptions {
+        is_disabled: true,
+        identity: "desk".into(),
+        metadata: "{}".into(),
+        attributes: trunk.spec.headers.literal,
+        allowed_addresses: trunk.spec.allowed_addresses,
+        allowed_destinations: AllowedDestinations::try_new(&["DE"]).expect("a country"),
+        region: Region::try_new("eu").ok(),
+        outbound_trunk: Some(trunk.id),
+        media: trunk.spec.media.map(Box::new),
+    };
+    let spec = AccountSpec {
+        user: "ann".into(),
+        password: Some(Sealed::new([1, 2, 3])),
+        name: "Ann".into(),
+        number: Some(PhoneNumber::new("101")),
+        options: options.boxed(),
+    };
+    vec![envelope(vec![
+        Event::AccountCreated(account(spec)),
+        Event::AccountUpdated(account(AccountSpec::default())),
+        Event::AccountDeleted(id),
+    ])]
 }

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use support::{RecordingObserver, envelope, open, record};
 use tandem_consensus::{Consensus, ConsensusOwner, OpenError};
 use tandem_model::{
-    CountryRoute, CountryRouteSpec, Destination, Expectation, PhoneNumber, PinInput, PinTag,
-    PolicyTest, Region, Revision, RoutePolicy, Sealed, Stamps, Timestamp, Webhook, WebhookEvent,
-    WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    Account, AccountId, AccountSpec, CountryRoute, CountryRouteSpec, Destination, Expectation,
+    PhoneNumber, PinInput, PinTag, PolicyTest, Region, Revision, RoutePolicy, Sealed, Stamps,
+    Timestamp, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Catalog, Event};
 use tempfile::tempdir;
@@ -138,6 +138,11 @@ async fn snapshot_has_country_routes_and_webhooks() {
             events: vec![WebhookEvent::CallHangup],
         },
     });
+    let account = Arc::new(Account {
+        id: AccountId::from_random(1),
+        stamps: Stamps::default(),
+        spec: AccountSpec::default(),
+    });
     let key = Arc::new(WebhookKey {
         public: "public".into(),
         private: Sealed(vec![1].into()),
@@ -154,6 +159,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
         Event::CountryRouteSet(Arc::clone(&route)),
         Event::WebhookKeySet(Arc::clone(&key)),
         Event::WebhookCreated(Arc::clone(&webhook)),
+        Event::AccountCreated(Arc::clone(&account)),
     ];
     let decide = |_: &Catalog| -> Result<_, &'static str> { Ok(envelope(events)) };
     consensus.submit(decide).await.expect("recorded");
@@ -172,6 +178,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
     assert_eq!(catalog.webhook_key(), Some(&key));
     assert_eq!(catalog.policy_tests()[..], tests[..]);
     assert_eq!(catalog.webhook(&webhook.id), Some(&webhook));
+    assert!(catalog.accounts().iter().eq([&account]));
     close(consensus, owner).await;
 }
 

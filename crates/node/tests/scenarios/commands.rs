@@ -1,5 +1,6 @@
 //! Every client command, as a user types it.
 
+mod accounts;
 mod everyday;
 mod safeguards;
 
