@@ -153,6 +153,18 @@ def test_first_contact_to_answer_wins():
     assert {one.cancelled() for one in ringing} == {""}
 
 
+def test_gruu_rings_one_phone():
+    ann, desk = phones(2)
+    mobile, instance = DeskPhone(desk.user, desk.node), "urn:uuid:00000000-0000-4000-8000-000000000001"
+    registered(mobile, Contact=f'<sip:{desk.user}@{mobile.address}>;+sip.instance="<{instance}>"')
+    call = ann.dialog_to(desk.user)
+    call.uri += f";gr={instance}"
+    call.authorized("INVITE", {})
+    mobile.rings().answer(486)
+    call.ends_with(486)
+    assert not [message for message in desk.register().unread if message.method == "INVITE"]
+
+
 def test_path():
     proxy = account()
     path = f"<sip:{proxy.address};lr>"
@@ -239,6 +251,7 @@ def test_blind_transfer():
     assert first.refer(account().user).transfer_status() == 480
     first.refer(cat.number)
     second = cat.rings().answer()
+    assert f"<sip:{ann.number}@" in second.invite["From"]
     assert first.transfer_status() == 200
     first.gets("BYE")
     # Many phones do not wait for the outcome.

@@ -271,7 +271,13 @@ impl Gateway {
             .header("Supported", crate::SUPPORTED)
     }
 
-    fn feed_invite(&mut self, tx: ServerTx, input: Input, endpoint: &mut Endpoint, now: Instant) {
+    pub(crate) fn feed_invite(
+        &mut self,
+        tx: ServerTx,
+        input: Input,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
         if let Some(slot) = self.slot_by_invite.get(&tx).copied() {
             if matches!(input, Input::Acked | Input::AckTimedOut) {
                 self.slot_by_invite.remove(&tx);
@@ -513,6 +519,9 @@ impl Gateway {
             if let (MediaEvent::Latched(_), Some(invite)) = (event, call.invite()) {
                 self.unconfirmed.remove(invite);
             }
+        }
+        if matches!(event, MediaEvent::Latched(_)) {
+            self.confirm_by_media(slot, endpoint, now);
         }
         if let Some(pressed) = key_of_media(event) {
             self.handle_key(slot, pressed, endpoint, now);

@@ -104,6 +104,8 @@ pub(crate) struct Facts {
     pub(crate) from_headers: Vec<(Box<str>, Box<str>)>,
     /// The account of the peer, as it was when the call began.
     pub(crate) account: Option<Arc<Account>>,
+    /// The `gr` parameter of the URI that an account has dialled.
+    pub(crate) instance: Option<Box<str>>,
     /// The bridge of a call that ends together with another one.
     pub(crate) bridge: Option<Box<str>>,
 }

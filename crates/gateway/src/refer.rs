@@ -134,7 +134,8 @@ impl Gateway {
         let Some(slot) = self.find_or_refuse(refer, (tx, flow), endpoint, now) else {
             return;
         };
-        let (refer_request, request, resolver) = match self.referred_request(slot, refer) {
+        let (refer_request, request, resolver) = match self.referred_request(slot, refer, endpoint)
+        {
             Ok(all) => all,
             Err(refusal) => return Self::refuse_request(tx, refusal, &[], endpoint, now),
         };
@@ -170,6 +171,7 @@ impl Gateway {
         &mut self,
         slot: Slot,
         refer: &Message,
+        endpoint: &Endpoint,
     ) -> Result<(ReferRequest, OutboundRequest, Resolver), Refusal> {
         let refused = (603, ReasonCode::ReferRefused);
         let catalog = self.services.plane.catalog();
@@ -187,7 +189,7 @@ impl Gateway {
             return Err((503, ReasonCode::Draining));
         }
         let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
-        if let Some(request) = self.referred_by_phone(slot, &refer_request) {
+        if let Some(request) = self.referred_by_phone(slot, &refer_request, endpoint) {
             return Ok((refer_request, request, resolver));
         }
         // An account's transfers stay within its own trunk and destinations.

@@ -72,7 +72,9 @@ impl RefusedNetworks {
             Some((transport, SocketAddr::new(ip, own.address.port())))
         });
         listeners
-            .filter(|(transport, address)| self.is_own(*transport, *address, ip))
+            .filter(|(transport, address)| {
+                address.port() != 0 && self.is_own(*transport, *address, ip)
+            })
             .min_by_key(|(transport, _)| transport.is_reliable())
     }
 

@@ -169,7 +169,8 @@ def register(bench):
     callee.expect("established")
     bench.expect_conversation(caller, callee)
     callee.command("hangup")
-    caller.expect("ended")
+    # A node that has not accepted the caller's ACK sends its BYE only after 32 s.
+    caller.expect("ended", seconds=20)
 
 
 ABILITIES = {"register": register, "call": call, "be called": be_called, "hold": hold, "PIN": dial_pin, "PIN by INFO": dial_pin_by_info,

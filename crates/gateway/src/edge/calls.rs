@@ -90,7 +90,7 @@ impl Gateway {
     }
 
     /// The ACK has our random tag, which only the INVITE's source has received. The ACK's own source proves nothing.
-    pub(super) fn confirm_share(&mut self, invite: ServerTx, now: Instant) {
+    pub(crate) fn confirm_share(&mut self, invite: ServerTx, now: Instant) {
         let slot = self.slot_by_invite.get(&invite).copied();
         if let Some((slot, call)) = slot.and_then(|slot| Some((slot, self.calls.get(slot)?))) {
             if self.edge.calls.confirm(slot) {

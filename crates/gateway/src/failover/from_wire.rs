@@ -54,6 +54,7 @@ pub(super) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             caller_host: call.caller_host.into(),
             is_private: call.record?.is_private,
             from_headers: pairs(call.header_attributes),
+            instance: None,
             // The gateway finds the account in its catalog.
             account: None,
             bridge: entry

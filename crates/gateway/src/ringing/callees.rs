@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_control_plane::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
+use tandem_control_plane::phones::Binding;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{
     Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
@@ -72,7 +73,9 @@ impl Callees<'_> {
                     .map(|policy| self.of_policy(&policy));
             }
         };
-        Some(vec![vec![request]])
+        Some(vec![
+            self.for_dialled_instance(request).into_iter().collect(),
+        ])
     }
 
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
@@ -176,6 +179,35 @@ impl Callees<'_> {
             .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
         request.participant.attributes.extend(bridge);
         request
+    }
+
+    /// Shows a phone the party that is transferred to it, in place of the phone that transfers.
+    pub(super) fn show_other_party(&self, dial: &mut Dial) {
+        if dial.phones.is_some() && self.call.facts.account.is_some() {
+            (dial.from_number, dial.display_name) = match &self.call.side {
+                Side::Inbound(_) => (PhoneNumber::new(&self.call.facts.called), None),
+                Side::Outbound(outbound) => {
+                    let shown = &outbound.request.dial;
+                    (shown.from_number.clone(), shown.display_name.clone())
+                }
+            };
+        }
+    }
+
+    /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 §6.1). `None` if that phone is
+    /// not registered.
+    fn for_dialled_instance(&self, mut request: OutboundRequest) -> Option<OutboundRequest> {
+        if let (Some(instance), Some(phones)) =
+            (&self.call.facts.instance, &mut request.dial.phones)
+        {
+            let mut bindings = self.gateway.services.plane.bindings(&phones.account);
+            bindings.retain(|binding| binding.instance().eq_ignore_ascii_case(instance));
+            if bindings.is_empty() {
+                return None;
+            }
+            phones.bindings = bindings.iter().map(Binding::key).collect();
+        }
+        Some(request)
     }
 
     /// A callee with the caller's identity would replace the caller in the room.

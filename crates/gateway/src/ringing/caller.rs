@@ -3,15 +3,17 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use tandem_call::Input;
 use tandem_control_plane::phones::{DialogRole, DialogState};
 use tandem_dispatch::{Decision, Verdict};
 use tandem_model::{Account, MediaConfig, MediaEncryption, ReasonCode};
-use tandem_sip_proto::{Endpoint, Flow, Message, ServerTx};
+use tandem_sip_proto::{Endpoint, Flow, Message, ServerTx, Uri};
 
 use crate::Services;
 use crate::gateway::Gateway;
+use crate::headers;
 use crate::intake::{Intake, Refused};
-use crate::live::{LiveCall, Side};
+use crate::live::{LiveCall, Side, Slot};
 use crate::sender::lists;
 
 impl Gateway {
@@ -59,6 +61,8 @@ impl Gateway {
         // A phone can write anything into From.
         intake.facts.caller = account.spec.caller_id().into();
         intake.facts.account = Some(account);
+        let uri = Uri::parse(intake.invite.request_uri()).ok();
+        intake.facts.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
         let decision = self.decide(&intake.attempt(None), intake.spans.call());
         self.admit(intake, &decision, endpoint, now);
     }
@@ -76,6 +80,23 @@ impl Gateway {
             && !is_phone
         {
             self.remember_refused(intake, Some(decision), &Refused::new(401, refusal.reason()));
+        }
+    }
+
+    /// Takes the first media of an account's phone for its ACK. pyVoIP writes a random tag into that, so its calls would
+    /// end after 32 s. Other callers need the real ACK, which proves their address.
+    pub(crate) fn confirm_by_media(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(call) = self.calls.get_mut(slot)
+            && call.facts.account.is_some()
+            && call.final_status == 200
+            && !call.media.session.is_offering()
+            && let Some(invite) = call.invite()
+            && self.slot_by_invite.contains_key(&invite)
+        {
+            self.services.media_confirmed(call);
+            endpoint.abandon(invite);
+            self.confirm_share(invite, now);
+            self.feed_invite(invite, Input::Acked, endpoint, now);
         }
     }
 

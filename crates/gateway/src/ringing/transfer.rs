@@ -59,6 +59,7 @@ impl Gateway {
         &self,
         slot: Slot,
         refer: &ReferRequest,
+        endpoint: &Endpoint,
     ) -> Option<OutboundRequest> {
         let (call, callees) = (self.calls.get(slot)?, self.callees(slot)?);
         let uri = Uri::parse(&refer.to.uri).ok()?;
@@ -75,13 +76,14 @@ impl Gateway {
                 return None;
             }
             (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
-                return self.call_to_self(slot, replaced);
+                return self.call_to_self(slot, replaced, endpoint);
             }
             // The consultation still rings, and such a call cannot be replaced (RFC 3891 §3). It is dialled again.
             (Some(_), Some(replaced)) => dial(replaced.parties.to.as_str())?,
             // Phones write the domain that they register at, which may be any name of this node.
             (Some(_), None) => dial(&uri.user_decoded())?,
         };
+        callees.show_other_party(&mut request.dial);
         request.role = Some(BranchRole::Lead);
         request.participant.play_dialtone = true;
         let foreign = refer
@@ -100,9 +102,16 @@ impl Gateway {
     }
 
     /// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7).
-    fn call_to_self(&self, slot: Slot, replaced: CallRecord) -> Option<OutboundRequest> {
+    fn call_to_self(
+        &self,
+        slot: Slot,
+        replaced: CallRecord,
+        endpoint: &Endpoint,
+    ) -> Option<OutboundRequest> {
         let (call, callees) = (self.calls.get(slot)?, self.callees(slot)?);
-        let (transport, address) = self.services.refused.own_listener(call.flow.local.ip())?;
+        let (transport, address) = endpoint
+            .refused_networks()
+            .own_listener(call.flow.local.ip())?;
         let mut request = callees.request(match replaced.direction {
             Direction::Inbound => replaced.parties.to,
             Direction::Outbound => replaced.parties.from,
