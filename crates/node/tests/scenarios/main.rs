@@ -32,6 +32,7 @@ mod providers;
 mod receiver;
 mod recordings;
 mod refused_networks;
+mod registrar;
 mod rejections;
 mod ringing;
 mod secure;
