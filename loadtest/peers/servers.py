@@ -89,10 +89,10 @@ def tandem(threads=1, shares_port=False):
             node.process.wait()
 
 
-def kamailio(mode="STATEFUL"):
+def kamailio(mode="STATEFUL", config="kamailio.cfg"):
     port = free_port()
     # Debian's default allocator has debugging checks, which would make Kamailio several times slower.
-    return listening(["kamailio", "-f", ROOT / "loadtest/peers/kamailio.cfg", "-A", mode, "-l", f"udp:{HOST}:{port}",
+    return listening(["kamailio", "-f", ROOT / "loadtest/peers" / config, "-A", mode, "-l", f"udp:{HOST}:{port}",
                       "-DD", "-E", "-m", 1024, "-x", "tlsf", "-X", "tlsf", "-Y", "."], port)
 
 
