@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::cluster::{Cluster, number};
-use crate::support::{Node, post, twirp_write, until, write_node_config};
+use crate::support::{Node, post, response, twirp_write, until, write_node_config};
 use client::{Client, field, text};
 
 const PASSWORD: &str = "correct horse";
@@ -227,6 +227,28 @@ fn bindings_outlive_their_gateway() {
         ann.send(b"\r\n\r\n");
         (gateways(cluster.http(0))? == [2]).then_some(())
     });
+    let mut lamp = Client::new(cluster.sip(0), "ann");
+    assert_eq!(lamp.ask("SUBSCRIBE", "Event: dialog\r\n").status(), 200);
+    let call = json!({"sip_trunk_id": "accounts", "sip_call_to": "ann", "room_name": "desk"});
+    // The room may be meant for the dead node at first.
+    until("the call is placed", || {
+        let placed = post(
+            cluster.http(0),
+            "/twirp/livekit.SIP/CreateSIPParticipant",
+            &call,
+        );
+        placed.ok().filter(|(status, _)| *status == 200)
+    });
+    let invite = ann.expect_request_with("INVITE sip:ann@10.0.0.2 ");
+    assert!(field(&invite, "Via").contains(&ann.node.to_string()));
+    for (status, state) in [
+        ("180 Ringing", ">early<"),
+        ("486 Busy Here", ">terminated<"),
+    ] {
+        ann.send(response(&invite, status, ";tag=b", "").as_bytes());
+        lamp.expect_request_with(state);
+    }
+
     cluster.restart(2);
     await_gateways(cluster.http(2), &[2]);
     assert_eq!(ann.ask("REGISTER", "Expires: 0\r\n").status(), 200);
