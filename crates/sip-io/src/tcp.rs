@@ -305,7 +305,10 @@ impl Connection {
             if let Some(websocket) = &mut self.websocket {
                 let mut reply = Vec::new();
                 let read = websocket.read(&chunk[..count], received, &mut reply);
-                self.send_octets(&reply).and(read)?;
+                let keep_alives = self.send_octets(&reply).and(read)?;
+                if !(0..keep_alives).all(|_| self.keep_alives.take(KEEP_ALIVES, now)) {
+                    return Err(io::ErrorKind::QuotaExceeded.into());
+                }
                 continue;
             }
             self.framer.push(&chunk[..count]);

@@ -58,34 +58,39 @@ impl WebSocketLayer {
         !self.is_upgraded || self.is_fragmented || !self.buffer.is_empty()
     }
 
-    /// Takes octets of the peer. `reply` must be sent even after an `Err`, which ends the connection.
+    /// Takes octets of the peer, and returns the number of keep-alives of any kind in them. `reply` must be sent even
+    /// after an `Err`, which ends the connection.
     pub(crate) fn read(
         &mut self,
         octets: &[u8],
         received: &mut Vec<Received>,
         reply: &mut Vec<u8>,
-    ) -> io::Result<()> {
+    ) -> io::Result<usize> {
         self.has_pinged = false;
         let searched = self.buffer.len().saturating_sub(DOUBLE_CRLF.len());
         self.buffer.extend_from_slice(octets);
         if !self.is_upgraded {
             let Some(head) = self.next_head(searched)? else {
-                return Ok(());
+                return Ok(0);
             };
             handshake::respond(&head, &self.origins, reply)?;
             self.is_upgraded = true;
         }
+        let mut keep_alives = 0;
         while let Some(frame) = self.next_frame()? {
             let payload = self.payload(&frame, reply).map_err(io::Error::other)?;
+            let is_blank = payload.trim_ascii().is_empty();
+            // Between fragments, the time limit of their message applies instead.
+            keep_alives += usize::from(is_blank && !self.is_fragmented);
             if payload == DOUBLE_CRLF {
                 reply.extend(self.frame(b"\r\n")?);
-            } else if !payload.trim_ascii().is_empty() {
+            } else if !is_blank {
                 // As in a datagram, Content-Length is optional (RFC 7118 §5.1).
                 let parsed = Message::parse(payload, &self.limits);
                 received.push(parsed.map_or_else(Received::Malformed, Received::Message));
             }
         }
-        Ok(())
+        Ok(keep_alives)
     }
 
     /// The frame for a message: text if it is UTF-8, and otherwise binary (RFC 7118 §4.2).

@@ -42,7 +42,7 @@ fn upgraded() -> WebSocketLayer {
 fn reply(layer: &mut WebSocketLayer, octets: &[u8]) -> Result<Vec<u8>, Vec<u8>> {
     let mut reply = Vec::new();
     match layer.read(octets, &mut Vec::new(), &mut reply) {
-        Ok(()) => Ok(reply),
+        Ok(_) => Ok(reply),
         Err(_) => Err(reply),
     }
 }
@@ -66,7 +66,7 @@ fn bodies(stream: &[u8], chunk: usize) -> Vec<Vec<u8>> {
     let (mut layer, mut received) = (layer(), Vec::new());
     let _ = stream
         .chunks(chunk)
-        .try_for_each(|octets| layer.read(octets, &mut received, &mut Vec::new()));
+        .try_for_each(|octets| layer.read(octets, &mut received, &mut Vec::new()).map(drop));
     let body = |one: &Received| {
         let Received::Message(message) = one else {
             return None;
@@ -130,6 +130,15 @@ fn keep_alives_and_close() {
         Ok(vec![FIN | TEXT, 2, b'\r', b'\n'])
     );
     assert_eq!(reply(&mut layer, &frame(CLOSE, b"")), Err(vec![CLOSE, 0]));
+}
+
+#[test]
+fn keep_alives_are_counted() {
+    let stream = [session(), frame(PONG, b""), frame(FIN | TEXT, DOUBLE_CRLF)].concat();
+    assert_eq!(
+        layer().read(&stream, &mut Vec::new(), &mut Vec::new()).ok(),
+        Some(2)
+    );
 }
 
 #[test]
