@@ -54,6 +54,7 @@ mod videosdk_cluster;
 mod waiting;
 mod web_clients;
 mod webhooks;
+mod websocket;
 mod what_if;
 
 use std::net::SocketAddr;
