@@ -11,6 +11,9 @@ const MAX_REMOVED: usize = 8;
 const MAX_DIALOGS: usize = 32;
 /// A dialog lasts this long after its process has last confirmed it: three rounds of sweeps.
 pub(crate) const DIALOG_LEASE: Duration = Duration::from_secs(12);
+pub(crate) const NEVER: Timestamp = Timestamp {
+    unix_nanos: u64::MAX,
+};
 
 /// The soft state of one account, as nodes exchange it. The newest copy of each binding, of each dialog and of the
 /// message counts wins, so records can be merged in any order.
@@ -179,6 +182,29 @@ impl Record {
         self.activity
             .take_if(|activity| **activity == Activity::default());
         has_changed
+    }
+
+    /// The time from which a sweep has work to do.
+    pub(crate) fn due_at(&self) -> Timestamp {
+        let has_dialogs = self
+            .activity
+            .as_ref()
+            .is_some_and(|activity| !activity.dialogs.is_empty());
+        if has_dialogs || self.is_empty() {
+            return Timestamp::default();
+        }
+        self.bindings
+            .iter()
+            .map(|binding| binding.expires_at)
+            .min()
+            .unwrap_or(NEVER)
+    }
+
+    pub(crate) fn bindings_at(&self, node: u64) -> usize {
+        self.bindings
+            .iter()
+            .filter(|binding| binding.node == node && !binding.is_removed)
+            .count()
     }
 
     pub(crate) fn is_empty(&self) -> bool {

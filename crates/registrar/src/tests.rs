@@ -41,7 +41,7 @@ fn ann() -> Account {
         },
         spec: AccountSpec {
             user: "ann".into(),
-            password: Some(Sealed("one".into())),
+            password: Some(Sealed(b"one"[..].into())),
             ..AccountSpec::default()
         },
     }

@@ -10,7 +10,7 @@ use tandem_sip_proto::RefusedNetworks;
 pub use changes::Cursor;
 
 use crate::binding::still_admits;
-use crate::record::{DIALOG_LEASE, after, next_version};
+use crate::record::{DIALOG_LEASE, NEVER, after, next_version};
 use crate::{
     AccountDialog, Binding, DialogRole, DialogState, MessageSummary, Presence, Record, Refusal,
     Register, hash,
@@ -44,7 +44,9 @@ struct Shard {
     changed: u64,
     /// The revision that the last sweep has compared the entries with.
     checked: Revision,
-    /// The bindings of this node at the last sweep.
+    /// No entry needs a sweep before this time, unless the catalog changes.
+    due_at: Timestamp,
+    /// The bindings whose flow this node holds.
     own_bindings: usize,
 }
 
@@ -161,7 +163,10 @@ impl LocationService {
     pub fn sweep(&mut self, shard: usize, directory: &impl Directory, now: Timestamp) {
         let (shard, revision) = (&mut self.shards[shard], directory.revision());
         let is_checked = std::mem::replace(&mut shard.checked, revision) == revision;
-        shard.own_bindings = 0;
+        if is_checked && now < shard.due_at {
+            return;
+        }
+        (shard.own_bindings, shard.due_at) = (0, NEVER);
         shard.entries.retain(|id, Entry { record, changed }| {
             // An emptied record has stayed for one round, so that subscribers have seen the change.
             if record.is_empty() {
@@ -172,13 +177,13 @@ impl LocationService {
                 self.changes += 1;
                 (*changed, shard.changed) = (self.changes, self.changes);
             }
-            let is_own = |binding: &&Binding| binding.node == self.node && !binding.is_removed;
-            shard.own_bindings += record.bindings.iter().filter(is_own).count();
+            shard.own_bindings += record.bindings_at(self.node);
+            shard.due_at = shard.due_at.min(record.due_at());
             true
         });
     }
 
-    /// The number of bindings whose flow this node holds, as of the last sweeps.
+    /// The number of bindings whose flow this node holds. Expired ones count until their sweep.
     #[must_use]
     pub fn own_bindings(&self) -> usize {
         self.shards.iter().map(|shard| shard.own_bindings).sum()
@@ -194,12 +199,15 @@ impl LocationService {
         let shard = &mut self.shards[shard_of(id)];
         let entry = shard.entries.entry(id.clone()).or_default();
         entry.record.revision = entry.record.revision.max(revision);
+        shard.own_bindings -= entry.record.bindings_at(self.node);
         if edit(&mut entry.record) {
             self.changes += 1;
             (entry.changed, shard.changed) = (self.changes, self.changes);
             // The writer may not have known of a change of the account.
             shard.checked = shard.checked.min(revision);
         }
+        shard.own_bindings += entry.record.bindings_at(self.node);
+        shard.due_at = shard.due_at.min(entry.record.due_at());
         &entry.record
     }
 }

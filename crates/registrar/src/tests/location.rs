@@ -25,7 +25,7 @@ fn removal_wins_over_an_old_copy_and_a_fast_clock() {
 #[test]
 fn older_catalog_does_not_revoke() {
     let [mut a, mut b] = [1, 2].map(Node::new);
-    a.catalog.0.spec.password = Some(Sealed("two".into()));
+    a.catalog.0.spec.password = Some(Sealed(b"two"[..].into()));
     a.catalog.1 = Revision(2);
     a.register(CONTACT).unwrap();
     b.copy_from(&a);

@@ -11,6 +11,7 @@ fn granted_expiry() {
         ("\nExpires: -1", 3600),
     ] {
         let mut node = Node::new(1);
+        node.sweep(at(0));
         let headers = node.register(&format!("{CONTACT}{asked}")).unwrap();
         assert_eq!(headers[0], format!("{CONTACT};expires={granted}"));
         node.now = at(granted);
@@ -81,6 +82,7 @@ fn new_contacts_replace_the_oldest() {
     }
     assert_eq!(node.presence().bindings.last().unwrap().uri(), "sip:90@h");
     assert_eq!(node.stored(), [18]);
+    assert_eq!(node.service.own_bindings(), 10);
 }
 
 #[test]
