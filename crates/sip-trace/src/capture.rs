@@ -56,9 +56,13 @@ impl Capture {
         }))
     }
 
-    /// Records a received message. Messages without `Call-ID` are not recorded.
+    /// Records a received message. REGISTER and messages without `Call-ID` only go to Homer.
     pub fn received(&self, message: &Message, flow: Flow, now: Instant) {
-        let call_id = message.header(HeaderName::CallId).unwrap_or_default();
+        let is_kept = !message.bytes().starts_with(b"REGISTER ");
+        let call_id = message
+            .header(HeaderName::CallId)
+            .filter(|_| is_kept)
+            .unwrap_or_default();
         self.record(Direction::Received, call_id, message.bytes(), flow, now);
     }
 

@@ -138,7 +138,7 @@ impl Store {
         Some((self.traces.get(*index as usize)?, &self.arena))
     }
 
-    /// Records a message. Drops old records if necessary.
+    /// Records a message. Drops old records if necessary. Our response begins no trace, so it is only kept with its request.
     pub(crate) fn record_message(
         &mut self,
         call_id: &[u8],
@@ -146,9 +146,14 @@ impl Store {
         way: (Direction, Flow),
         octets: &[u8],
     ) {
-        self.write(call_id, octets.len(), |trace, arena| {
+        let record = |trace: &mut CallTrace, arena: &mut Arena| {
             trace.record_message(at, way, octets, arena);
-        });
+        };
+        if way.0 == Direction::Received || !octets.starts_with(b"SIP/") {
+            self.write(call_id, octets.len(), record);
+        } else if let Some(index) = self.by_call_id.get(call_id) {
+            self.write_at(*index, octets.len(), record);
+        }
     }
 
     /// Changes the trace of a `Call-ID` after making room for `needed_octets`. Then enforces all limits.
@@ -163,6 +168,15 @@ impl Store {
         }
         let known = self.by_call_id.get(call_id).copied();
         let index = known.unwrap_or_else(|| self.create_trace(call_id));
+        self.write_at(index, needed_octets, change);
+    }
+
+    fn write_at(
+        &mut self,
+        index: u32,
+        needed_octets: usize,
+        change: impl FnOnce(&mut CallTrace, &mut Arena),
+    ) {
         let most_octets = self.bounds.call_octets.min(self.bounds.octets / 16);
         self.forget_until(index, |store| store.arena.has_room(needed_octets));
         let trace = &mut self.traces[index as usize];

@@ -248,3 +248,16 @@ fn secrets_are_masked() {
         ["a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:xxxxxxxx\r\n"]
     );
 }
+
+#[test]
+fn registrations_of_phones_are_not_kept() {
+    for (method, kept) in [("OPTIONS", Some(2)), ("REGISTER", None)] {
+        let capture = Capture::new(Bounds::default());
+        let request = format!("{method} sip:x SIP/2.0\r\nCall-ID: a\r\n\r\n");
+        let request = Message::parse(request.into(), &Limits::default()).expect("SIP");
+        capture.received(&request, flow(5061), Instant::now());
+        let response = Bytes::from_static(b"SIP/2.0 200 OK\r\nCall-ID: a\r\n\r\n");
+        capture.sent(&response, flow(5061), Instant::now());
+        assert_eq!(capture.read(b"a").map(|trace| trace.entries.len()), kept);
+    }
+}
