@@ -201,7 +201,7 @@ impl Gateway {
         }
         let room = room(call).ok_or(refused)?;
         let (hides_number, sponsor) = (call.hides_number(), call.sponsor());
-        let here = self.own_uri_if_replacing(slot, &refer_request);
+        let here = self.own_uri_if_replacing(slot, &refer_request, endpoint);
         let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
         let mut request = request_into_room(
@@ -228,15 +228,19 @@ impl Gateway {
         &self,
         referrer: Slot,
         refer_request: &ReferRequest,
+        endpoint: &Endpoint,
     ) -> Option<Box<str>> {
         let flow = self
             .calls
             .get(referrer)
             .filter(|_| self.replaces_own_call(refer_request))?
             .flow;
-        let own = self.resolver.as_ref()?.locals().own_target(flow)?;
-        let transport = own.transport.as_str().to_ascii_lowercase();
-        Some(format!("sip:{};transport={transport}", own.address).into())
+        let (transport, address) = match flow.transport.is_websocket() {
+            true => endpoint.refused_networks().own_listener(flow.local.ip())?,
+            false => (flow.transport, flow.local),
+        };
+        let transport = transport.as_str().to_ascii_lowercase();
+        Some(format!("sip:{address};transport={transport}").into())
     }
 
     /// Asks the call records, because the call may belong to another SIP thread. That thread checks the peer's tag when

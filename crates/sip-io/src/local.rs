@@ -48,24 +48,6 @@ impl Locals {
         }
     }
 
-    /// A listener at which this node can call itself: that of the flow, or another one for a WebSocket.
-    #[must_use]
-    pub fn own_target(&self, flow: Flow) -> Option<Listener> {
-        if !flow.transport.is_websocket() {
-            return Some(Listener {
-                transport: flow.transport,
-                address: flow.local,
-            });
-        }
-        let mut listener = *self.listeners.iter().find(|listener| {
-            !listener.transport.is_websocket() && listener.address.is_ipv4() == flow.local.is_ipv4()
-        })?;
-        if listener.address.ip().is_unspecified() {
-            listener.address.set_ip(flow.local.ip());
-        }
-        Some(listener)
-    }
-
     /// The port of the first listener of a transport.
     pub(crate) fn port(&self, transport: Transport) -> Option<u16> {
         let found = self
