@@ -12,7 +12,7 @@ use crate::{Unopened, Vault};
 /// Decrypts and decodes a batch.
 pub(super) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
     // Decoded from a slice, so that the facts of one long call do not keep the whole batch in memory.
-    let octets = vault.open_calls(&Sealed(sealed))?;
+    let octets = vault.open_calls(&Sealed(Vec::from(sealed).into()))?;
     let message = wire::CopyBatch::decode(octets.as_slice()).map_err(|_| Unopened)?;
     let saved = message.saved.into_iter().filter_map(|(id, copy)| {
         let wire::CallCopy {

@@ -23,7 +23,7 @@ pub(super) fn batch(batch: Batch, vault: &Vault) -> Bytes {
         saved: saved.collect(),
         ended: ids(&batch.ended),
     };
-    vault.seal_calls(&message.encode_to_vec()).0
+    Bytes::from_owner(vault.seal_calls(&message.encode_to_vec()).0)
 }
 
 pub(super) fn store(owner: Process, term: u64, batch: Bytes) -> wire::StoreCopiesRequest {
