@@ -92,7 +92,7 @@ def gap_of(phone, since):
 def start_phones(nodes, stack, ports):
     started = {}
     for kind, transport, direction in [(phones.Baresip, "udp", "in"), (phones.Baresip, "tcp", "out"), (BaresipSrtp, "tcp", "in"),
-                                       (phones.Linphone, "udp", "out"), (LinphoneSrtp, "udp", "in")]:
+                                       (phones.Linphone, "udp", "out"), (phones.Linphone, "tcp", "out"), (LinphoneSrtp, "udp", "in")]:
         phone = stack.enter_context(contextlib.closing(kind(nodes.folder, next(ports), 440, transport=transport)))
         if direction == "in":
             phone.command("call", nodes[0].uri(ECHO, transport))

@@ -4,13 +4,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, InboundCall, Liveness, OutboundCall, Resumption};
-use tandem_control_plane::calls::VerdictRecord;
 use tandem_control_plane::phones::DialogState;
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{
-    Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, MediaEncryption, ReasonCode,
-    RoomOptions, RuleKind, RuleScope, Stamps,
-};
+use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::{DialogClient, Endpoint, Flow};
@@ -113,7 +109,7 @@ impl Gateway {
             invite: None,
             reliable: None,
             trunk: trunk.cloned(),
-            rule: rule.cloned().unwrap_or_else(|| blank_rule(verdict)),
+            rule: rule.cloned().unwrap_or_else(blank_rule),
         })))
     }
 
@@ -194,28 +190,10 @@ impl Gateway {
 }
 
 /// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved facts.
-fn blank_rule(verdict: &VerdictRecord) -> Arc<DispatchRule> {
-    Arc::new(DispatchRule {
-        id: verdict
-            .rule
-            .clone()
-            .unwrap_or_else(|| DispatchRuleId::from_random(0)),
-        stamps: Stamps::default(),
-        spec: DispatchRuleSpec {
-            name: "".into(),
-            metadata: "".into(),
-            kind: RuleKind::Random {
-                room_prefix: "".into(),
-            },
-            pin: None,
-            scope: RuleScope::default(),
-            hide_phone_number: true,
-            attributes: Attributes::new(),
-            room: RoomOptions::default(),
-            krisp_enabled: false,
-            media_encryption: MediaEncryption::default(),
-            media: None,
-            terms: None,
-        },
-    })
+fn blank_rule() -> Arc<DispatchRule> {
+    // A built-in rule has no settings, and only its id gives it a meaning.
+    let mut rule = DispatchRule::clone(BuiltInRule::Account.rule());
+    rule.id = DispatchRuleId::from_random(0);
+    rule.spec.hide_phone_number = true;
+    Arc::new(rule)
 }
