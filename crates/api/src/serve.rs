@@ -51,6 +51,8 @@ use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
 /// The most requests at once on one gRPC connection.
 const MOST_STREAMS: u32 = 256;
+/// The most accepted connections that wait for the gRPC server.
+const MOST_ACCEPTED: usize = 32;
 /// The longest request for health or reflection, in octets. These need no token.
 const LONGEST_PUBLIC_MESSAGE: usize = 4 << 10;
 
@@ -324,7 +326,7 @@ async fn serve_grpc(
     server: GrpcRouter,
     stopped: watch::Receiver<bool>,
 ) {
-    let (accepted, incoming) = mpsc::channel(1);
+    let (accepted, incoming) = mpsc::channel(MOST_ACCEPTED);
     let accepting = accept_all(listener, tls, accepted, stopped.clone());
     let incoming = ReceiverStream::new(incoming);
     let served = server.serve_with_incoming_shutdown(incoming, until(stopped));

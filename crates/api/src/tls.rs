@@ -49,9 +49,13 @@ pub(crate) async fn accept_all(
     let mut handshakes = JoinSet::new();
     loop {
         while handshakes.try_join_next().is_some() {}
+        let when_server_is_ready = async {
+            // Connections that queued up here would be evicted before the server has read from them.
+            drop(accepted.reserve().await);
+            listener.accept().await
+        };
         let next = tokio::select! {
-            next = listener.accept() => next,
-            Some(_) = handshakes.join_next() => continue,
+            next = when_server_is_ready => next,
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => return,
         };

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::resource::{Resource, getrlimit};
+use nix::sys::socket::{Backlog, listen};
 use tandem_limits::Shares;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
@@ -22,7 +23,7 @@ const MAX_UNVERIFIED: usize = 512;
 /// The most streams.
 const MAX_STREAMS: usize = MAX_PEERS + MAX_UNVERIFIED;
 /// Streams that are accepted in one tick at most.
-const MAX_ACCEPTED: usize = 16;
+const MAX_ACCEPTED: usize = 64;
 /// Streams that are read in one tick at most.
 const MAX_READY: usize = 1024;
 /// Octets that are read from one stream in one tick at most: 26 Mbit/s.
@@ -62,6 +63,8 @@ struct Stream {
 impl TcpPort {
     pub(crate) fn new(listener: TcpListener) -> io::Result<Self> {
         listener.set_nonblocking(true)?;
+        // A burst overflows the default queue, and a client that meets a full one waits a second.
+        listen(&listener, Backlog::MAXALLOWABLE)?;
         let (files, _) = getrlimit(Resource::RLIMIT_NOFILE)?;
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
         epoll.add(&listener, EpollEvent::new(EpollFlags::EPOLLIN, LISTENER))?;

@@ -1,12 +1,12 @@
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use std::task::Waker;
 
 use tandem_limits::Source;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::pool::{Eviction, Pool};
+use crate::pool::Pool;
+use crate::socket::Socket;
 
 /// The connections of one port.
 pub(crate) struct Pools {
@@ -22,26 +22,28 @@ struct State {
     peer: SocketAddr,
     serial: u64,
     pools: Arc<Mutex<Pools>>,
-    eviction: Arc<Eviction>,
     is_verified: AtomicBool,
     permit: OnceLock<OwnedSemaphorePermit>,
 }
 
 impl Connection {
-    pub(crate) fn open(peer: SocketAddr, serial: u64, pools: Arc<Mutex<Pools>>) -> Self {
-        let eviction = Arc::<Eviction>::default();
+    pub(crate) fn open(
+        socket: Arc<Socket>,
+        peer: SocketAddr,
+        serial: u64,
+        pools: Arc<Mutex<Pools>>,
+    ) -> Self {
         let connection = Self(Arc::new(State {
             peer,
             serial,
             pools,
-            eviction: Arc::clone(&eviction),
             is_verified: false.into(),
             permit: OnceLock::new(),
         }));
         connection
             .pools()
             .unverified
-            .insert(connection.source(), serial, eviction);
+            .insert(connection.source(), serial, socket);
         connection
     }
 
@@ -63,10 +65,8 @@ impl Connection {
             return;
         }
         let mut pools = self.pools();
-        if let Some(eviction) = pools.unverified.remove(self.source(), self.0.serial) {
-            pools
-                .verified
-                .insert(self.source(), self.0.serial, eviction);
+        if let Some(socket) = pools.unverified.remove(self.source(), self.0.serial) {
+            pools.verified.insert(self.source(), self.0.serial, socket);
         }
     }
 
@@ -83,12 +83,6 @@ impl Connection {
 
     pub(crate) fn is_verified(&self) -> bool {
         self.0.is_verified.load(Ordering::Relaxed)
-    }
-
-    /// If not, a later eviction wakes the waker.
-    pub(crate) fn is_evicted(&self, waker: &Waker) -> bool {
-        self.0.eviction.waker.register(waker);
-        self.0.eviction.is_due.load(Ordering::Acquire)
     }
 
     pub(crate) fn close(&self) {

@@ -6,6 +6,7 @@
 mod connection;
 mod listener;
 mod pool;
+mod socket;
 mod stream;
 #[cfg(test)]
 mod tests;

@@ -9,11 +9,12 @@ use tokio::net::TcpListener;
 
 use crate::connection::Pools;
 use crate::pool::Pool;
+use crate::socket::Socket;
 use crate::{Connection, FairStream, PortLimits};
 
 /// The pause after `accept` has failed. Without file descriptors, it would fail again at once.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
-/// Other tasks run after this many connections, so that new ones are served and evicted ones are closed.
+/// Other tasks run after this many connections, so that new ones are served before they are evicted.
 const ACCEPT_BATCH: u64 = 8;
 
 /// A TCP listener that shares its connections fairly between sources.
@@ -66,10 +67,14 @@ impl FairListener {
                     // Messages are written whole, so Nagle's algorithm only delays them. A broken socket fails later.
                     let _ = socket.set_nodelay(true);
                     self.accepted += 1;
-                    return FairStream::new(
-                        socket,
-                        Connection::open(peer, self.accepted, Arc::clone(&self.pools)),
+                    let socket = Arc::new(Socket::new(socket));
+                    let connection = Connection::open(
+                        Arc::clone(&socket),
+                        peer,
+                        self.accepted,
+                        Arc::clone(&self.pools),
                     );
+                    return FairStream::new(socket, connection);
                 }
                 Err(error) => {
                     tracing::warn!(%error, "a connection could not be accepted");

@@ -1,10 +1,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use futures::task::AtomicWaker;
 use nix::sys::resource::{Resource, getrlimit};
 use tandem_limits::{Shares, Source};
+
+use crate::socket::Socket;
 
 /// The most connections of strangers at one port, however many files may be open.
 const MOST_UNVERIFIED: usize = 2_048;
@@ -40,20 +40,13 @@ impl Default for PortLimits {
     }
 }
 
-/// Tells the task of a connection to close it.
-#[derive(Default)]
-pub(crate) struct Eviction {
-    pub(crate) is_due: AtomicBool,
-    pub(crate) waker: AtomicWaker,
-}
-
 /// Connections that compete with each other, by their serial numbers.
 pub(crate) struct Pool {
     port: &'static str,
     most: usize,
     most_per_source: usize,
     shares: Shares<u64>,
-    evictions: HashMap<u64, Arc<Eviction>>,
+    sockets: HashMap<u64, Arc<Socket>>,
 }
 
 impl Pool {
@@ -63,30 +56,29 @@ impl Pool {
             most,
             most_per_source,
             shares: Shares::default(),
-            evictions: HashMap::new(),
+            sockets: HashMap::new(),
         }
     }
 
     /// Adds a connection, and evicts another one if a limit is exceeded.
-    pub(crate) fn insert(&mut self, source: Source, serial: u64, eviction: Arc<Eviction>) {
+    pub(crate) fn insert(&mut self, source: Source, serial: u64, socket: Arc<Socket>) {
         self.shares.insert(source, serial);
-        self.evictions.insert(serial, eviction);
+        self.sockets.insert(serial, socket);
         let evicted = if self.shares.count(source) > self.most_per_source {
             self.shares.oldest_of(source).map(|oldest| (source, oldest))
         } else {
             self.shares
                 .largest()
-                .filter(|_| self.evictions.len() > self.most)
+                .filter(|_| self.sockets.len() > self.most)
         };
-        if let Some(eviction) = evicted.and_then(|(source, serial)| self.remove(source, serial)) {
-            eviction.is_due.store(true, Ordering::Release);
-            eviction.waker.wake();
+        if let Some(socket) = evicted.and_then(|(source, serial)| self.remove(source, serial)) {
+            socket.close();
             tandem_telemetry::instruments::connection_limited(self.port);
         }
     }
 
-    pub(crate) fn remove(&mut self, source: Source, serial: u64) -> Option<Arc<Eviction>> {
+    pub(crate) fn remove(&mut self, source: Source, serial: u64) -> Option<Arc<Socket>> {
         self.shares.remove(source, serial);
-        self.evictions.remove(&serial)
+        self.sockets.remove(&serial)
     }
 }

@@ -1,14 +1,15 @@
 use std::io::{self, ErrorKind};
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
 use tokio::time::{Instant, Sleep, sleep};
 use tonic::transport::server::Connected;
 
 use crate::Connection;
+use crate::socket::Socket;
 
 /// How long a new connection may stay silent.
 const FIRST_OCTET_TIMEOUT: Duration = Duration::from_secs(20);
@@ -17,13 +18,13 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// A TCP stream whose reads and writes fail once it is evicted, or has been silent for too long without being verified.
 pub struct FairStream {
-    socket: TcpStream,
+    socket: Arc<Socket>,
     connection: Connection,
     idle: Pin<Box<Sleep>>,
 }
 
 impl FairStream {
-    pub(crate) fn new(socket: TcpStream, connection: Connection) -> Self {
+    pub(crate) fn new(socket: Arc<Socket>, connection: Connection) -> Self {
         Self {
             socket,
             connection,
@@ -35,13 +36,6 @@ impl FairStream {
     #[must_use]
     pub fn connection(&self) -> &Connection {
         &self.connection
-    }
-
-    fn open_socket(&mut self, context: &Context<'_>) -> io::Result<Pin<&mut TcpStream>> {
-        match self.connection.is_evicted(context.waker()) {
-            true => Err(ErrorKind::ConnectionAborted.into()),
-            false => Ok(Pin::new(&mut self.socket)),
-        }
     }
 }
 
@@ -65,7 +59,9 @@ impl AsyncRead for FairStream {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let read = self.open_socket(context)?.poll_read(context, buffer);
+        let read = self
+            .socket
+            .poll(context, |socket, context| socket.poll_read(context, buffer));
         if self.connection.is_verified() {
             return read;
         }
@@ -83,31 +79,36 @@ impl AsyncRead for FairStream {
 
 impl AsyncWrite for FairStream {
     fn poll_write(
-        mut self: Pin<&mut Self>,
+        self: Pin<&mut Self>,
         context: &mut Context<'_>,
         octets: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.open_socket(context)?.poll_write(context, octets)
+        self.socket.poll(context, |socket, context| {
+            socket.poll_write(context, octets)
+        })
     }
 
     fn poll_write_vectored(
-        mut self: Pin<&mut Self>,
+        self: Pin<&mut Self>,
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        self.open_socket(context)?
-            .poll_write_vectored(context, slices)
+        self.socket.poll(context, |socket, context| {
+            socket.poll_write_vectored(context, slices)
+        })
     }
 
     fn is_write_vectored(&self) -> bool {
-        self.socket.is_write_vectored()
+        true
     }
 
-    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.open_socket(context)?.poll_flush(context)
+    fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.socket
+            .poll(context, |socket, context| socket.poll_flush(context))
     }
 
-    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.socket).poll_shutdown(context)
+    fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.socket
+            .poll(context, |socket, context| socket.poll_shutdown(context))
     }
 }
