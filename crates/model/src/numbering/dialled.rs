@@ -12,6 +12,8 @@ const TECHNICAL_PREFIX_DIGITS: usize = 9;
 const E164_DIGITS: usize = 15;
 /// The fewest digits of a number that is sought behind an unknown prefix. Shorter endings often match by chance.
 const SOUGHT_DIGITS: usize = 11;
+/// The digit with which most private exchanges reach the public network.
+const OUTSIDE_LINE: char = '9';
 /// International prefixes that providers accept in any country, longest first.
 const COMMON_PREFIXES: [&str; 3] = ["0011", "011", "00"];
 
@@ -57,10 +59,10 @@ impl DialledNumber {
         }
         let keyed = on_keypad(&text);
         if !parts.contains(&keyed.as_str()) {
-            dialled.seek_surcharges(&keyed, plan);
+            dialled.seek_surcharges(&keyed, plan, parts.is_empty());
         }
         for part in &parts {
-            dialled.seek_surcharges(part, plan);
+            dialled.seek_surcharges(part, plan, true);
         }
         if parts.is_empty() {
             parts.extend(Some(keyed.as_str()).filter(is_number));
@@ -92,7 +94,7 @@ impl DialledNumber {
         })
     }
 
-    fn seek_surcharges(&mut self, part: &str, home: Option<&'static Plan>) {
+    fn seek_surcharges(&mut self, part: &str, home: Option<&'static Plan>, may_have_prefix: bool) {
         let digits = part.trim_start_matches('+');
         let has_plus = digits.len() < part.len();
         if !has_plus && digits.len() <= EXTENSION_DIGITS {
@@ -101,6 +103,10 @@ impl DialledNumber {
         let mut readings: Vec<_> = Reading::international(digits).into_iter().collect();
         if !has_plus || readings.is_empty() {
             readings.extend(behind_prefix(digits, home));
+            let outside = digits
+                .strip_prefix(OUTSIDE_LINE)
+                .filter(|rest| rest.len() >= SOUGHT_DIGITS);
+            readings.extend(behind_prefix(outside.unwrap_or_default(), home));
             readings.extend(home.map(|plan| Reading {
                 plan,
                 national: digits,
@@ -110,7 +116,7 @@ impl DialledNumber {
             Some(reading) => has_plus || reading.has_possible_length(),
             None => has_plus && digits.len() < E164_DIGITS && !digits.starts_with('0'),
         };
-        if !is_understood {
+        if may_have_prefix && !is_understood {
             let starts =
                 (SOUGHT_DIGITS..=E164_DIGITS).filter_map(|length| digits.len().checked_sub(length));
             let endings = starts.filter_map(|start| Reading::international(digits.get(start..)?));

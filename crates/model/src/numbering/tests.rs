@@ -18,7 +18,7 @@ const NOT_LISTED: Result<(), ReasonCode> = Err(ReasonCode::DestinationNotAllowed
 fn surcharged_numbers_in_any_spelling() {
     let anywhere = "+19005550123 19005550123 0019005550123 01119005550123 +1(900)555-0123 %2B1%39005550123 \
         +1900555012399 +4409098790123 +00449098790123 1234#19005550123 77*+449098790123 *6719005550123 \
-        9011881612345678 9990119005550123 1-900-FLOWERS 1900*5550123 +19005550123;npdi 9005550123;phone-context=+1 \
+        901119005550123 9990119005550123 1-900-FLOWERS 1900*5550123 +19005550123;npdi 9005550123;phone-context=+1 \
         +870773111632 +8821612345678 881612345678 +979123456789 +19005550123#+15550100 x19005550123";
     for home in ["", "US", "DE", "GB"] {
         assert_all(&[], home, anywhere, PREMIUM);
@@ -35,7 +35,7 @@ fn ordinary_numbers_by_default() {
     for home in ["", "US", "DE"] {
         assert_all(&[], home, numbers, Ok(()));
     }
-    assert_all(&[], "US", "8705550123 9795550123", Ok(()));
+    assert_all(&[], "US", "8705550123 9795550123 1234#393123456789", Ok(()));
 }
 
 #[test]
