@@ -78,6 +78,7 @@ impl Gateway {
         self.with_leg(slot, Media::start);
         let call = &mut self.calls[slot];
         call.failover.reinvite = None;
+        self.services.resume_usage(call);
         self.services.plane.copies().confirm(&call.id);
         if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
             inbound.ask_pin();

@@ -140,6 +140,12 @@ impl Services {
         self.note_outcome(&transfer.sponsor, &call.id, checked)
     }
 
+    /// Goes on counting a call that this process has taken over.
+    pub(crate) fn resume_usage(&self, call: &LiveCall) {
+        let budgets = self.toll_policy(call, &call.sponsor()).budgets();
+        self.plane.usage().resume(&call.id, &budgets);
+    }
+
     fn toll_policy<'a>(&self, call: &'a LiveCall, sponsor: &'a Sponsor) -> TollPolicy<'a> {
         match &call.side {
             Side::Outbound(outbound) => TollPolicy {

@@ -101,7 +101,7 @@ fn premium_numbers_leave_by_no_field() {
         json!({"sip_call_to": "9005550123", "sip_number": "+4930123", "destination": {"country": "DE"}}),
         json!({"sip_call_to": PREMIUM, "sip_trunk_id": "", "trunk": {"hostname": host}}),
         json!({"sip_request_uri": {"raw": uri}}),
-        json!({"sip_to_header": {"raw": format!("<{uri}>")}}),
+        json!({"sip_to_header": {"raw": uri}}),
         json!({"to_user_override": PREMIUM}),
         json!({"headers": {"to": format!("<{uri}>")}}),
     ] {
