@@ -1,6 +1,7 @@
 //! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
 
+mod pause;
 mod receive;
 mod shared;
 #[cfg(test)]
@@ -29,7 +30,6 @@ use crate::port_table::{LatePackets, PortTable};
 use crate::ports::{KEEP_TIME, Ports};
 use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
-use crate::relay_link::RelayLink;
 use crate::shared_port::SharedPort;
 use crate::stats::StatsDelta;
 use crate::tick_clock::{Tick, TickClock};
@@ -76,6 +76,8 @@ pub(crate) struct Engine {
     /// Empty slots are not skipped before this time.
     active_until: Instant,
     sweep_at: Instant,
+    /// Set after a pause: received audio is dropped until then.
+    backlog_until: Option<Instant>,
     /// Counts not yet added to the shared metrics.
     unreported: StatsDelta,
     /// Set when the engine stops: the latest time at which it ends.
@@ -114,6 +116,7 @@ impl Engine {
             table: PortTable::new(shard)?,
             active_until: Instant::now(),
             sweep_at: Instant::now(),
+            backlog_until: None,
             shared_ports: Vec::new(),
             received: ReceiveBatch::default(),
             unsent: SendBatch::default(),
@@ -138,7 +141,9 @@ impl Engine {
             slot = self.skip_empty_slots(slot, &mut clock);
             std::thread::sleep(clock.wait(Instant::now()));
             let began = Instant::now();
+            let behind = clock.behind(began);
             let tick = clock.tick(began);
+            self.recover_from_pause(behind, &mut ready, began);
             self.take_commands(began);
             if self.may_stop(began) {
                 return self.close_all();
@@ -294,9 +299,15 @@ impl Engine {
 
     /// Relays the leg's audio to and from another node.
     fn attach(&mut self, id: LegId, end: RelayEnd, now: Instant) {
-        let relay = Box::new(RelayLink::new(Some(end), None, now));
-        self.with(id, |leg| leg.relay = Some(relay));
-        self.place(id, Place::Relayed);
+        let mut is_at_gateway = false;
+        self.with(id, |leg| {
+            leg.attach(end, now);
+            is_at_gateway = leg.sockets.is_some();
+        });
+        // On the room's node, the leg has a new gateway and stays in its mix.
+        if is_at_gateway {
+            self.place(id, Place::Relayed);
+        }
     }
 
     fn begin(&mut self, leg: Leg) {
@@ -345,6 +356,7 @@ impl Engine {
             sockets.batch = Some(self.unsent.clone());
             self.table.insert(sockets, index);
         }
+        leg.has_backlog &= self.backlog_until.is_some();
         self.index_by_leg.insert(leg.id, index);
         self.slots[index % SLOTS].solos.push(index);
         self.legs[index] = Some(leg);
@@ -380,7 +392,9 @@ impl Engine {
             return;
         }
         // The link to the former room's node would time out, and end the call.
-        leg.relay.take_if(|_| old == Place::Relayed);
+        if old == Place::Relayed {
+            leg.detach(Instant::now());
+        }
         match old {
             Place::Alone | Place::Echo | Place::Relayed => {
                 remove(&mut self.slots[index % SLOTS].solos, index)

@@ -101,6 +101,8 @@ pub(crate) struct Leg {
     pub(crate) is_muted: bool,
     /// The peer hears silence instead of the mix.
     pub(crate) is_deaf: bool,
+    /// The audio that arrives now has waited during a pause of this node, and is dropped.
+    pub(crate) has_backlog: bool,
     clock: Clock,
     stats: LegStats,
     /// The last payload type reported as not negotiated.
@@ -169,6 +171,7 @@ impl Leg {
             is_open: false,
             is_muted: false,
             is_deaf: false,
+            has_backlog: false,
             clock: Clock::new(
                 config.media_timeout,
                 defaults,
@@ -207,6 +210,7 @@ impl Leg {
             is_open: true,
             is_muted: false,
             is_deaf: false,
+            has_backlog: false,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),
             other_payload_type: None,

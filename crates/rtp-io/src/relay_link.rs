@@ -1,5 +1,5 @@
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::{RtpHeader, RtpPacket};
 
@@ -35,6 +35,11 @@ impl RelayLink {
     /// Notes that the other node has sent something.
     pub(crate) fn mark_received(&mut self, now: Instant) {
         self.received_at = now;
+    }
+
+    /// The time since the other node sent something.
+    pub(crate) fn silence(&self, now: Instant) -> Duration {
+        now.saturating_duration_since(self.received_at)
     }
 
     /// Relays a packet of the caller unchanged: the jitter buffer is on the room's node.
@@ -82,7 +87,7 @@ impl RelayLink {
             };
             self.send(&keep_alive, &[]);
         }
-        let is_lost = now.saturating_duration_since(self.received_at) >= RELAY_TIMEOUT;
+        let is_lost = self.silence(now) >= RELAY_TIMEOUT;
         is_lost && !std::mem::replace(&mut self.is_lost, is_lost)
     }
 }

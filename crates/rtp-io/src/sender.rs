@@ -331,6 +331,19 @@ impl RtpSender {
         self.offsets = None;
     }
 
+    /// Leaves a gap in the timestamps for a time without packets (RFC 3550 §5.1). Otherwise the peer would take all later
+    /// packets for late.
+    pub(crate) fn skip_time(&mut self, time: std::time::Duration) {
+        let frames = usize::try_from(time.as_millis() / 20).unwrap_or(0);
+        self.advance_timestamp(frames.saturating_mul(self.codec.frame_ticks().into()));
+        self.is_silent = true;
+    }
+
+    /// The next forwarded packet continues this stream, whichever numbers it has.
+    pub(crate) fn forget_source(&mut self) {
+        self.offsets = None;
+    }
+
     /// Discards audio that does not fill a packet.
     fn drop_pending(&mut self) {
         self.advance_timestamp(self.pending.ticks());

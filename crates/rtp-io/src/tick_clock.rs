@@ -62,9 +62,14 @@ impl TickClock {
             .saturating_duration_since(now)
     }
 
+    /// The time by which the next slot is overdue.
+    pub(crate) fn behind(&self, now: Instant) -> Duration {
+        now.saturating_duration_since(self.due)
+    }
+
     /// Takes the next slot, which may be overdue.
     pub(crate) fn tick(&mut self, now: Instant) -> Tick {
-        let behind = now.saturating_duration_since(self.due);
+        let behind = self.behind(now);
         if behind > MAX_CATCH_UP {
             self.due = now;
         }

@@ -149,6 +149,9 @@ impl Leg {
         if !self.is_open || self.is_muted || !self.stream.direction.receives() {
             return Received::NotReceiving;
         }
+        if self.has_backlog {
+            return Received::Audio;
+        }
         let relay = self.relay.as_mut().filter(|_| self.place == Place::Relayed);
         if kind == Kind::Noise {
             match relay {

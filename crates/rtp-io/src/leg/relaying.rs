@@ -1,13 +1,41 @@
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 
 use super::{Leg, Place};
 use crate::reception::Reception;
-use crate::relay::{self, Frame, MediaFormat, RelayedFrame};
+use crate::relay::{self, Frame, MediaFormat, RelayEnd, RelayedFrame};
+use crate::relay_link::RelayLink;
+
+/// A longer time without a packet of the room is a gap in the caller's audio.
+const LONGEST_PACKET_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Relaying between the caller's gateway and the room's node.
 impl Leg {
+    /// Relays over a new session, in place of an earlier one.
+    pub(crate) fn attach(&mut self, end: RelayEnd, now: Instant) {
+        let events = self.relay.take().and_then(|old| old.events);
+        self.relay = Some(Box::new(RelayLink::new(Some(end), events, now)));
+        self.sender.forget_source();
+    }
+
+    /// On the caller's gateway: ends the session with the room's node.
+    pub(crate) fn detach(&mut self, now: Instant) {
+        let silence = self.relay.take().map(|relay| relay.silence(now));
+        if let Some(gap) = silence.filter(|silence| *silence > LONGEST_PACKET_INTERVAL) {
+            self.sender.skip_time(gap);
+        }
+    }
+
+    /// Continues after a pause of this node, which does not count as silence of the other node.
+    pub(crate) fn skip_pause(&mut self, pause: Duration, now: Instant) {
+        self.has_backlog = true;
+        self.sender.skip_time(pause);
+        if let Some(relay) = &mut self.relay {
+            relay.mark_received(now);
+        }
+    }
+
     /// The codec and packet time that the caller accepts.
     pub(super) fn format(&self) -> MediaFormat {
         MediaFormat {
@@ -44,6 +72,9 @@ impl Leg {
     pub(crate) fn receive_relayed(&mut self, arrived: &RelayedFrame, now: Instant) {
         let Some(relay) = &mut self.relay else { return };
         relay.mark_received(now);
+        if self.has_backlog {
+            return;
+        }
         let frame = &arrived.frame;
         // Only the leg on the caller's gateway has sockets.
         if self.sockets.is_some() {

@@ -101,9 +101,17 @@ struct Shared {
     is_over: AtomicBool,
 }
 
+/// An end of a session.
+#[derive(Clone, Copy)]
+enum Side {
+    Gateway,
+    Room,
+}
+
 struct Session {
     leg: LegId,
     opener: Opener,
+    received_at: Option<Instant>,
 }
 
 /// This node's end of a session. The leg owns it; dropping it ends the session.
@@ -182,13 +190,18 @@ impl Relay {
         self.shared.locked().len()
     }
 
+    /// The time since the last packet of a session; `None` before the first one, and for an unknown session.
+    #[must_use]
+    pub fn silence(&self, session: u64) -> Option<Duration> {
+        Some(self.shared.locked().get(&session)?.received_at?.elapsed())
+    }
+
     /// On the caller's gateway: relays the leg's audio to and from the room's node. Has no effect on a closed leg.
     ///
     /// # Errors
     /// [`NoSession`].
     pub fn attach(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
-        let RelayKeys { up, down } = session.keys;
-        let end = self.shared.begin(leg, session, &up, &down)?;
+        let end = self.shared.begin(leg, session, Side::Gateway)?;
         self.media.attach(leg, Box::new(end));
         Ok(())
     }
@@ -205,9 +218,8 @@ impl Relay {
         cookie: u64,
         events: Arc<dyn MediaEvents>,
     ) -> Result<LegId, NoSession> {
-        let RelayKeys { up, down } = session.keys;
         let leg = self.media.next_leg();
-        let end = self.shared.begin(leg, session, &down, &up)?;
+        let end = self.shared.begin(leg, session, Side::Room)?;
         let relayed = RelayedLeg {
             end: Some(end),
             codec,
@@ -216,6 +228,16 @@ impl Relay {
         };
         self.media.open_relayed(leg, Box::new(relayed));
         Ok(leg)
+    }
+
+    /// On the room's node: continues a leg of [`Self::open`] with another session, and ends its former one.
+    ///
+    /// # Errors
+    /// [`NoSession`].
+    pub fn reopen(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
+        let end = self.shared.begin(leg, session, Side::Room)?;
+        self.media.attach(leg, Box::new(end));
+        Ok(())
     }
 }
 
@@ -234,20 +256,40 @@ impl Shared {
         self: &Arc<Self>,
         leg: LegId,
         session: &RelaySession,
-        send_key: &[u8; 16],
-        receive_key: &[u8; 16],
+        side: Side,
     ) -> Result<RelayEnd, NoSession> {
+        // Both ends are here after this node has taken over a call of one of its rooms. They then need different ids.
+        let down_id = if session.peer == self.announced {
+            !session.id
+        } else {
+            session.id
+        };
+        let (up, down) = (
+            (session.id, &session.keys.up),
+            (down_id, &session.keys.down),
+        );
+        let ((send_id, send_key), (id, receive_key)) = match side {
+            Side::Gateway => (up, down),
+            Side::Room => (down, up),
+        };
         let mut sessions = self.locked();
-        if sessions.len() >= SESSION_BOUND || sessions.contains_key(&session.id) {
+        if sessions.len() >= SESSION_BOUND || sessions.contains_key(&id) {
             return Err(NoSession);
         }
         let opener = Opener::new(receive_key);
-        sessions.insert(session.id, Session { leg, opener });
+        sessions.insert(
+            id,
+            Session {
+                leg,
+                opener,
+                received_at: None,
+            },
+        );
         Ok(RelayEnd {
             shared: Arc::clone(self),
-            id: session.id,
+            id,
             peer: session.peer,
-            sealer: Sealer::new(send_key, session.id),
+            sealer: Sealer::new(send_key, send_id),
         })
     }
 
@@ -280,6 +322,7 @@ impl Shared {
         let Some(frame) = session.opener.open(packet) else {
             return count(&self.counters.refused);
         };
+        session.received_at = Some(at);
         let leg = session.leg;
         drop(sessions);
         if !media.deliver(

@@ -1,0 +1,40 @@
+//! Recovery from a pause of the whole process, such as SIGSTOP or the live migration of its machine.
+//!
+//! The sockets then hold seconds of audio. These packets still count, and their keys are reported, but they are not played.
+
+use std::time::{Duration, Instant};
+
+use nix::sys::epoll::EpollEvent;
+
+use super::{Engine, MAX_READY};
+
+/// A slot that is this late follows a pause. The jitter buffers absorb shorter backlogs.
+const PAUSE: Duration = Duration::from_millis(400);
+/// Calls of [`Engine::read`] that empty the full buffer of a socket.
+const BACKLOG_READS: usize = 128;
+/// Time for the relay, the WebRTC thread and other shards to pass on their backlogs.
+const OTHER_THREADS_TIME: Duration = Duration::from_millis(40);
+
+impl Engine {
+    /// Begins or ends the dropping of a backlog, before a slot that is late by `behind`.
+    pub(super) fn recover_from_pause(
+        &mut self,
+        behind: Duration,
+        ready: &mut [EpollEvent],
+        now: Instant,
+    ) {
+        if behind >= PAUSE {
+            for leg in self.legs.iter_mut().flatten() {
+                leg.skip_pause(behind, now);
+            }
+            for _ in 0..BACKLOG_READS * self.legs.len().div_ceil(MAX_READY) {
+                self.read(ready, false);
+            }
+            self.backlog_until = Some(Instant::now() + OTHER_THREADS_TIME);
+        } else if self.backlog_until.take_if(|until| now >= *until).is_some() {
+            for leg in self.legs.iter_mut().flatten() {
+                leg.has_backlog = false;
+            }
+        }
+    }
+}
