@@ -116,7 +116,7 @@ impl Api {
     pub(crate) async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
         let event_id = context.event_id.as_ref();
         let is_repeat = event_id.is_some_and(|id| self.plane.has_recorded(id));
-        if is_repeat || !matches!(self.plane.leader(), Leader::At { .. }) {
+        if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());
         }
         context.caller.check(Grant::SipAdmin)?;

@@ -48,6 +48,8 @@ pub(crate) struct Context {
     pub(crate) deadline: Option<Instant>,
     /// Whether another node has forwarded the request. Then it is not forwarded again.
     pub(crate) is_forwarded: bool,
+    /// Whether a follower serves the write, only to learn whether its leader could read it.
+    pub(crate) is_trial: bool,
 }
 
 impl Context {
@@ -129,6 +131,7 @@ impl Context {
             has_idempotency_key: !key.is_empty(),
             deadline: None,
             is_forwarded: false,
+            is_trial: false,
         })
     }
 }

@@ -167,6 +167,9 @@ Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
     }
 }
 
+/// The `reason` of a change that a member cannot read.
+pub(crate) const UPGRADE_NEEDED: &str = "upgrade-needed";
+
 impl From<ExecuteError> for ApiError {
     fn from(error: ExecuteError) -> Self {
         match error {
@@ -180,8 +183,17 @@ impl From<ExecuteError> for ApiError {
             ExecuteError::NotApplied(NotApplied::TooLarge { .. }) => {
                 Self::invalid(error.to_string()).with("applied", "no")
             }
+            ExecuteError::NotApplied(NotApplied::UpgradeNeeded { node, .. }) => {
+                Self::new(Code::FailedPrecondition, error.to_string())
+                    .with("reason", UPGRADE_NEEDED)
+                    .with("node_id", node.to_string())
+                    .with("applied", "no")
+            }
             ExecuteError::NotApplied(
-                NotApplied::NotLeader { .. } | NotApplied::NoQuorum | NotApplied::Stopped,
+                NotApplied::NotLeader { .. }
+                | NotApplied::NoQuorum
+                | NotApplied::Stopped
+                | NotApplied::DiskFull,
             ) => Self::not_applied(error.to_string()),
             ExecuteError::Unknown(_) => Self::unknown(error.to_string()),
         }

@@ -29,13 +29,16 @@ use crate::decider::{Decider, Raft, SUBMISSION_QUEUE, recorded};
 use crate::history::{History, Index};
 use crate::member::Member;
 use crate::network::Network;
-use crate::open::{check_journal, disk, lead, open_log, raft_config, raft_error};
+use crate::open::{
+    abstain_while_full, check_journal, disk, lead, open_log, raft_config, raft_error,
+};
 use crate::peers::Peers;
+use crate::schema::{MemberLevels, SchemaLevel};
 use crate::service::{NodeContext, Service};
 use crate::snapshot::SnapshotDir;
 use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
 use crate::status::{self, Role, Status};
-use crate::store::{Gap, Identity, Journal, OpenGuard, SimulatedDisk, WriterHandle};
+use crate::store::{DiskSpace, Gap, Identity, Journal, OpenGuard, SimulatedDisk, WriterHandle};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
 use crate::types::NodeId;
 
@@ -91,8 +94,9 @@ pub struct Consensus {
 pub struct ConsensusOwner {
     raft: Raft,
     published: Arc<Published>,
-    /// The decider, and the tasks that fetch missing revisions and index the journal.
-    tasks: [JoinHandle<()>; 3],
+    /// The decider, and the tasks that fetch missing revisions, index the journal, store schema levels and watch the disk.
+    tasks: [JoinHandle<()>; 5],
+    space: Arc<DiskSpace>,
     writer: WriterHandle,
     /// Closes when Raft has stopped.
     raft_stopped: watch::Receiver<()>,
@@ -152,6 +156,7 @@ impl Consensus {
             Arc::clone(&published),
             QUORUM_TIMEOUT_ELECTIONS * config.timing.election_max,
         );
+        context.space.allow_waiting(true);
         let index = Arc::new(Index::default());
         let owner = ConsensusOwner {
             raft: context.raft.clone(),
@@ -160,7 +165,10 @@ impl Consensus {
                 tokio::spawn(decider.run()),
                 tokio::spawn(backfill::run(Arc::clone(&context), network)),
                 tokio::spawn(Arc::clone(&index).maintain(Arc::clone(&context.journal))),
+                tokio::spawn(Arc::clone(&context.levels).store_changes()),
+                tokio::spawn(abstain_while_full(Arc::clone(&context))),
             ],
+            space: Arc::clone(&context.space),
             writer,
             raft_stopped,
             closed,
@@ -186,6 +194,7 @@ impl Consensus {
         let journal = Journal::open(&config.dir.join("journal"), open);
         let journal = Arc::new(journal.map_err(disk("the journal"))?);
         let log = log.with_journal(&journal);
+        let space = log.space();
         let snapshots = SnapshotDir::open(config.dir.join("snapshot"));
         let snapshots = snapshots.map_err(disk("the snapshot"))?;
         let published = Arc::new(Published::new());
@@ -195,6 +204,7 @@ impl Consensus {
             Arc::clone(&observer),
             Snapshots {
                 dir: snapshots.clone(),
+                space: Arc::clone(&space),
                 after: config.retention.snapshot_after,
                 node: config.node_id,
                 simulated_disk,
@@ -221,6 +231,8 @@ impl Consensus {
             raft,
             journal,
             snapshots,
+            space,
+            levels: Arc::new(MemberLevels::open(&config.dir, config.node_id)),
             cluster,
             node: config.node_id,
             leader_contact: Arc::default(),
@@ -305,6 +317,9 @@ impl Consensus {
             // Raft reports its failure before it closes its queue. A write in between would have an unknown outcome.
             return Err(SubmitError::NotApplied(NotApplied::Stopped));
         }
+        if self.context.space.is_full() {
+            return Err(SubmitError::NotApplied(NotApplied::DiskFull));
+        }
         let span = spans::command();
         let (proposal, answer) = proposal(event_id, span.clone(), decide);
         let sent = self.submissions.send(proposal).await;
@@ -329,6 +344,11 @@ impl Consensus {
                 self.context.leader_contact.elapsed()
             }
         };
+        if self.context.space.is_full() {
+            status
+                .stopped
+                .get_or_insert_with(|| NotApplied::DiskFull.to_string());
+        }
         let missing = self.context.journal.gaps().borrow().first();
         status.journal_missing = missing.map(|gap| (Revision(gap.first), Revision(gap.last)));
         status
@@ -361,6 +381,22 @@ impl Consensus {
         let leader = status::leader(&metrics)?;
         let member = metrics.membership_config.membership().get_node(&leader)?;
         Some((leader, member.clone()))
+    }
+
+    /// Notes the level that another member reports. As leader, this node records no change that a member cannot read;
+    /// a member without a report counts as [`SchemaLevel::FIRST`].
+    pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
+        self.context.levels.set(node, level);
+    }
+
+    /// Checks an envelope against the level that a member has reported.
+    ///
+    /// # Errors
+    /// [`NotApplied::UpgradeNeeded`].
+    pub fn check_readable(&self, node: NodeId, envelope: &Envelope) -> Result<(), NotApplied> {
+        self.context
+            .levels
+            .check(std::iter::once(node), &codec::encode(envelope))
     }
 
     /// Watches the applied revision.
@@ -473,6 +509,7 @@ impl ConsensusOwner {
     /// Stops the decider and closes the log. Afterwards another process may open the log. Drop all other handles
     /// before; their submissions fail with `Stopped`.
     pub async fn shutdown(self) {
+        self.space.allow_waiting(false);
         let Self {
             raft,
             tasks,

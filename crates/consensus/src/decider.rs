@@ -22,9 +22,10 @@ use tokio::time::{Instant, sleep_until};
 use tracing::Span;
 
 use crate::codec;
+use crate::schema::MemberLevels;
 use crate::service::NodeContext;
 use crate::state_machine::{Published, StateMachine, blocking};
-use crate::store::Journal;
+use crate::store::{DiskSpace, Journal};
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
 use crate::types::{Group, LogId, Record, TypeConfig};
 
@@ -69,6 +70,8 @@ pub(crate) struct Decider {
     submissions: Submissions,
     published: Arc<Published>,
     journal: Arc<Journal>,
+    space: Arc<DiskSpace>,
+    levels: Arc<MemberLevels>,
     /// How long a leader may decide without contact to a majority.
     quorum_timeout: Duration,
     /// The catalog with all pending changes applied.
@@ -187,6 +190,8 @@ impl Decider {
             submissions,
             published,
             journal: Arc::clone(&context.journal),
+            space: Arc::clone(&context.space),
+            levels: Arc::clone(&context.levels),
             quorum_timeout,
             speculative,
             in_flight: VecDeque::new(),
@@ -294,9 +299,7 @@ impl Decider {
         }
         let record = Record::new(envelope);
         let bytes = record.bytes.len();
-        if bytes > MAX_ENVELOPE_BYTES {
-            let max = MAX_ENVELOPE_BYTES;
-            let reason = NotApplied::TooLarge { bytes, max };
+        if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
         }
         self.speculative.apply(&record.envelope);
@@ -307,6 +310,23 @@ impl Decider {
         batch.add(proposal, Arc::clone(&record.envelope), WaitsFor::Written);
         batch.bytes += bytes;
         batch.records.push(record);
+    }
+
+    /// Fails unless every member can receive and read the envelope.
+    fn check_envelope(&self, envelope: &[u8]) -> Result<(), NotApplied> {
+        let (bytes, max) = (envelope.len(), MAX_ENVELOPE_BYTES);
+        if bytes > max {
+            return Err(NotApplied::TooLarge { bytes, max });
+        }
+        let membership = Arc::clone(
+            &self
+                .raft
+                .server_metrics()
+                .borrow_watched()
+                .membership_config,
+        );
+        self.levels
+            .check(membership.nodes().map(|(id, _)| *id), envelope)
     }
 
     /// Writes a batch to the log, as one entry.
@@ -391,10 +411,15 @@ impl Decider {
     /// Answers the oldest waiting submitters with [`Unknown::NoQuorum`]. Their batch stays pending, as later decisions
     /// depend on it.
     fn give_up(&mut self) {
+        let cause = if self.space.is_full() {
+            Unknown::DiskFull
+        } else {
+            Unknown::NoQuorum
+        };
         let waiting = self.in_flight.get_mut(self.given_up);
         for decision in waiting.into_iter().flat_map(|batch| &mut batch.decisions) {
             if let Some(proposal) = decision.proposal.take() {
-                proposal.answer(Err(Failure::Unknown(Unknown::NoQuorum)));
+                proposal.answer(Err(Failure::Unknown(cause)));
             }
         }
         self.given_up += 1;

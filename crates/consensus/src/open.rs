@@ -11,6 +11,7 @@ use tandem_model::Revision;
 use crate::config::{ConsensusConfig, OpenError, Retention, Timing};
 use crate::decider::Raft;
 use crate::member::Member;
+use crate::service::NodeContext;
 use crate::store::{
     Identity, Journal, Log, MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, WriterHandle,
 };
@@ -84,6 +85,9 @@ pub(crate) fn raft_config(
         purge_batch_size: retention.kept,
         replication_lag_threshold: retention.lag,
         enable_pre_vote: Some(true),
+        // A leader without a quorum must pause its heartbeats. Otherwise the followers that it still reaches refuse to
+        // vote, and the others may never form a majority. The pause covers a lease, an election timeout and the vote.
+        quorum_loss_probe_interval: Some(millis(3 * timing.election_max)),
         enable_leader_restore: Some(false),
         ..Config::default()
     };
@@ -103,6 +107,15 @@ pub(crate) async fn lead(raft: &Raft, node_id: NodeId) -> Result<(), OpenError> 
     led.map_err(raft_error)?;
     let read = raft.ensure_linearizable(ReadPolicy::ReadIndex).await;
     read.map(|_| ()).map_err(raft_error)
+}
+
+/// Leaves the lead to other voters while this node's disk is full. Runs until it is aborted.
+pub(crate) async fn abstain_while_full(context: Arc<NodeContext>) {
+    for is_full in [true, false].into_iter().cycle() {
+        context.space.until_full_is(is_full).await;
+        context.raft.runtime_config().elect(!is_full);
+        context.raft.runtime_config().heartbeat(!is_full);
+    }
 }
 
 pub(crate) fn disk(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {

@@ -21,7 +21,7 @@ pub mod wire {
 
 /// The schema version that this release writes, and the highest that it reads.
 ///
-/// A later release with a newer schema must write this version until every member reads the newer one.
+/// Only for changes that rule out a mixed cluster. New fields and events raise the [`SchemaLevel`](crate::SchemaLevel).
 pub const SCHEMA: u32 = 1;
 
 /// Identifies the caller and the called node. Part of every call.

@@ -13,10 +13,11 @@ use tokio::time::Instant;
 use crate::codec::raft;
 use crate::decider::Raft;
 use crate::peers::{Hello, Peer, PeerError, Replies, Reply, SCHEMA, wire};
+use crate::schema::MemberLevels;
 use crate::snapshot::SnapshotDir;
 use crate::state_machine::blocking;
 use crate::store::entry::vote_to_wire;
-use crate::store::{Cursor, Journal};
+use crate::store::{Cursor, DiskSpace, Journal};
 use crate::transfer::Incoming;
 use crate::types::NodeId;
 
@@ -31,6 +32,8 @@ pub(crate) struct NodeContext {
     pub(crate) raft: Raft,
     pub(crate) journal: Arc<Journal>,
     pub(crate) snapshots: SnapshotDir,
+    pub(crate) space: Arc<DiskSpace>,
+    pub(crate) levels: Arc<MemberLevels>,
     pub(crate) cluster: Arc<str>,
     pub(crate) node: NodeId,
     /// When this node last received a message of the leader.

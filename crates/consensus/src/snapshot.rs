@@ -110,6 +110,12 @@ impl SnapshotDir {
         self.adopt(&next)
     }
 
+    /// Frees the space of a snapshot that could not be written.
+    pub(crate) fn remove_incomplete(&self) {
+        // The file may not exist. Otherwise the next snapshot replaces it.
+        let _ = fs::remove_file(self.next_path());
+    }
+
     /// Whether the file is this node's current snapshot.
     pub(crate) fn is_current(&self, file: &SnapshotFile) -> bool {
         *file.path == *self.file().path

@@ -16,7 +16,7 @@ use tokio::sync::watch;
 use crate::codec;
 use crate::recent::{EVENT_IDS, Envelopes, EventIds};
 use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
-use crate::store::{Journal, SimulatedDisk};
+use crate::store::{DiskSpace, Journal, SimulatedDisk};
 use crate::types::{
     Applied, Entry, Group, LogId, NodeId, Record, SnapshotMeta, StoredMembership, TypeConfig,
 };
@@ -94,6 +94,7 @@ const MAX_APPLIED_TOGETHER: usize = 64;
 #[derive(Clone)]
 pub(crate) struct Snapshots {
     pub(crate) dir: SnapshotDir,
+    pub(crate) space: Arc<DiskSpace>,
     /// Minimum number of envelopes between two snapshots, for small catalogs.
     pub(crate) after: u64,
     /// This node's id, which selects its snapshot interval.
@@ -110,16 +111,17 @@ impl Snapshots {
         due + due * (self.node % SNAPSHOT_INTERVALS) / SNAPSHOT_INTERVALS
     }
 
-    /// Runs a closure that writes a snapshot.
+    /// Runs a closure that writes a snapshot, again while the disk is full.
     async fn write<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&SnapshotDir) -> io::Result<T> + Send + 'static,
+        work: impl Fn(&SnapshotDir) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
         if let Some(simulated_disk) = &self.simulated_disk {
             simulated_disk.begin().await?;
         }
-        let dir = self.dir.clone();
-        let written = blocking(move || work(&dir)).await?;
+        let (dir, space) = (self.dir.clone(), Arc::clone(&self.space));
+        let attempt = move || work(&dir).inspect_err(|_| dir.remove_incomplete());
+        let written = blocking(move || space.retry(attempt)).await?;
         if let Some(simulated_disk) = &self.simulated_disk {
             simulated_disk.end().await?;
         }
@@ -355,7 +357,7 @@ impl RaftSnapshotBuilder<TypeConfig> for Builder {
         let written = move |dir: &SnapshotDir| {
             // Raft purges the log after a snapshot, so that the journal must be durable before.
             journal.sync()?;
-            dir.write(&meta, &catalog, event_ids)
+            dir.write(&meta, &catalog, event_ids.clone())
         };
         let snapshot = self.snapshots.write(written).await?;
         Ok(Snapshot {
@@ -414,6 +416,7 @@ mod tests {
         let due = |node, objects| {
             let snapshots = Snapshots {
                 dir: SnapshotDir::open(dir.path().to_owned()).expect("a directory"),
+                space: Arc::new(DiskSpace::new(dir.path())),
                 after: 10_000,
                 node,
                 simulated_disk: None,

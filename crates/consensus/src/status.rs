@@ -50,7 +50,8 @@ pub struct Status {
     pub heard_leader: Option<Duration>,
     /// The first and the last revision that the journal still has to fetch from other nodes.
     pub journal_missing: Option<(Revision, Revision)>,
-    /// Why the log has stopped, for example because of a disk error; `None` while it runs.
+    /// Why the log has stopped, for example because of a disk error; `None` while it runs. After a full
+    /// disk it continues by itself.
     pub stopped: Option<String>,
 }
 

@@ -50,6 +50,20 @@ pub enum NotApplied {
     /// The node is stopping or has stopped.
     #[error("this node is shutting down")]
     Stopped,
+    /// This node cannot store the change.
+    #[error("the disk of storage.dir is full: free some space, and changes resume")]
+    DiskFull,
+    /// A member would stop at the change, or drop a part of it.
+    #[error(
+        "node {node} runs an earlier release, or has not reported its release, and cannot read {field}: \
+         upgrade and start that node, or remove it with `tandem cluster remove {node}`"
+    )]
+    UpgradeNeeded {
+        /// The member with the lowest schema level.
+        node: NodeId,
+        /// The first part of the change that is too new, by its name in `tandem.events.v1`.
+        field: &'static str,
+    },
     /// The envelope exceeds the limit of the log; split the change.
     #[error("the change has {bytes} bytes, and the maximum is {max}: split it")]
     TooLarge {
@@ -69,6 +83,9 @@ pub enum Unknown {
     /// A majority has not confirmed the entry in time, but still may.
     #[error("a majority of the voters did not confirm it in time")]
     NoQuorum,
+    /// The entry waits for room on this node's disk.
+    #[error("the disk of storage.dir is full")]
+    DiskFull,
     /// The event was recorded, but this node is still fetching its envelope from another node.
     #[error("it was recorded as revision {0}, which this node has not fetched yet")]
     Fetching(Revision),

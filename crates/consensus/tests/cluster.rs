@@ -338,3 +338,32 @@ async fn changes_stream_survives_leader_change() {
     cluster.stop_all().await;
     assert!(rest.next().await.is_none(), "it ends with the log");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn replayed_vote_is_refused() {
+    let cluster = Cluster::grpc().with_voters(1).await;
+    cluster.record(1, 1..=5).await;
+    let hello = Hello {
+        cluster: "test".into(),
+        from: 2,
+        to: 1,
+        schema: SCHEMA,
+    };
+    let peer = Channels::new(None).peer(hello, &cluster.nodes[&1].member, Purpose::Heartbeat);
+    // The request of a candidate that lost the last election. Neither its log nor the lease speaks against it.
+    let term = cluster.node(1).status().term;
+    let request = wire::VoteRequest {
+        vote: Some(wire::Vote {
+            term,
+            node_id: 2,
+            committed: false,
+        }),
+        last: Some(wire::LogId { term, index: 1_000 }),
+        pre_vote: false,
+        leadership_transfer: true,
+    };
+    assert!(!peer.vote(request).await.expect("answered").granted);
+    let after = cluster.node(1).status();
+    assert_eq!((after.term, after.leader), (term, Some(1)));
+    cluster.stop_all().await;
+}

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tandem_consensus::peers::{PeerError, Purpose};
 use tandem_consensus::rpc::{self, Channels, RaftServer};
-use tandem_consensus::{Member, MembershipError, NodeId, Status, Timing};
+use tandem_consensus::{Member, MembershipError, NodeId, SchemaLevel, Status, Timing};
 use tandem_telemetry::spans;
 use tokio::time::timeout;
 
@@ -55,6 +55,16 @@ impl ControlPlane {
                 address: member.address,
             },
         }
+    }
+
+    /// The leader, if it runs a release that knows fewer settings than this one.
+    #[must_use]
+    pub fn older_leader(&self) -> Option<NodeId> {
+        let Leader::At { node, .. } = self.leader() else {
+            return None;
+        };
+        let (pulse, _) = self.pulse_of(node)?;
+        (pulse.schema_level < SchemaLevel::own()).then_some(node)
     }
 
     /// The state of the log and of the cluster's members.

@@ -356,6 +356,19 @@ impl ControlPlane {
                 Ok(envelope)
             }
         };
+        if let Some(leader) = self
+            .older_leader()
+            .filter(|_| !self.has_recorded(&event_id))
+        {
+            // That leader cannot tell which changes are too new for it.
+            let envelope = decide(&self.catalog()).ok();
+            let too_new = envelope
+                .and_then(|envelope| self.consensus().check_readable(leader, &envelope).err());
+            let not_leader = NotApplied::NotLeader {
+                leader: Some(leader),
+            };
+            return Err(ExecuteError::NotApplied(too_new.unwrap_or(not_leader)));
+        }
         let recorded = self.inner.consensus.submit_once(event_id, decide).await;
         let recorded = recorded.map_err(|error| match error {
             SubmitError::Refused(refusal) => ExecuteError::Refused(refusal),

@@ -163,7 +163,7 @@ impl Api {
             uptime_s: pulse.uptime.map(|uptime| uptime.as_secs()),
             disk_free_bytes: pulse.disk.map(|disk| disk.free_bytes),
             disk_total_bytes: pulse.disk.map(|disk| disk.total_bytes),
-            schema_level: None,
+            schema_level: Some(pulse.schema_level.number()),
         })
     }
 

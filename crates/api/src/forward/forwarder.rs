@@ -15,7 +15,7 @@ use super::leader_client::LeaderClient;
 use super::message::{LONGEST_ANSWER, MethodName, read_answer, request, unreachable};
 use crate::ApiError;
 use crate::call::{Call, Reply};
-use crate::error::Applied;
+use crate::error::{Applied, UPGRADE_NEEDED};
 
 /// The default time limit for finding a node that decides a request.
 pub(crate) const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
@@ -74,6 +74,9 @@ impl Forwarder {
                 )),
                 Leader::Here => here(call.clone()).await,
                 Leader::At { node, address } => {
+                    if self.plane.older_leader().is_some() {
+                        check_readable(call.clone(), &here).await?;
+                    }
                     tokio::select! {
                         reply = self.to_leader(&address, method, &call) => reply,
                         // The request may hang for a long time although another node leads by now.
@@ -104,7 +107,7 @@ impl Forwarder {
     }
 
     /// Forwards a request to a node that need not lead. The stream to the leader stays open.
-    pub(super) async fn to_node(
+    pub(crate) async fn to_node(
         &self,
         address: &str,
         method: MethodName<'_>,
@@ -137,6 +140,26 @@ impl Forwarder {
         while matches!(self.plane.leader(), Leader::At { node, .. } if node == leader) {
             sleep(FORWARD_BACKOFF).await;
         }
+    }
+}
+
+/// Tries a write on this node first, because a leader with an earlier release would silently drop fields that it does not
+/// know. Other results of the trial do not count: this node's catalog may be behind.
+async fn check_readable<F: Future<Output = Result<Reply, ApiError>>>(
+    mut call: Call,
+    here: impl Fn(Call) -> F,
+) -> Result<(), ApiError> {
+    call.context.is_trial = true;
+    match here(call).await {
+        Err(error)
+            if error
+                .meta
+                .get("reason")
+                .is_some_and(|reason| reason == UPGRADE_NEEDED) =>
+        {
+            Err(error)
+        }
+        Ok(_) | Err(_) => Ok(()),
     }
 }
 

@@ -13,7 +13,7 @@ use prost::Message;
 use tandem_model::OutboundTrunkSpec;
 use tandem_provisioning::{Envelope, Event};
 
-pub(crate) use self::outline::Outline;
+pub(crate) use self::outline::{Outline, take_field};
 use crate::generated::events as wire;
 
 /// The version of the schema that this release writes, and the highest that it reads.

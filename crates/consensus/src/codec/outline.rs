@@ -91,15 +91,17 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
 }
 
 /// Removes the first field of a message, and returns its number and its encoded value.
-fn take_field<'a>(message: &mut &'a [u8]) -> Result<(usize, &'a [u8]), DecodeError> {
+pub(crate) fn take_field<'a>(message: &mut &'a [u8]) -> Result<(usize, &'a [u8]), DecodeError> {
     // The wire types of protobuf.
     const VARINT: usize = 0;
     const I64: usize = 1;
     const LEN: usize = 2;
+    const I32: usize = 5;
     let tag = decode_length_delimiter(&mut *message)?;
     let length = match tag & 0b111 {
         VARINT => 1 + message.iter().take_while(|byte| **byte >= 0x80).count(),
         I64 => 8,
+        I32 => 4,
         LEN => decode_length_delimiter(&mut *message)?,
         _ => return Err(MALFORMED),
     };

@@ -21,6 +21,7 @@ use tokio::sync::{Notify, watch};
 
 use super::cursor::Cursor;
 use super::gaps::{Gap, Gaps};
+use super::space::lacks_room;
 use super::{OpenGuard, sync_dir};
 
 /// Size at which a new file is started. Reading from a revision scans at most one file.
@@ -139,7 +140,14 @@ impl Journal {
         if waiting < PENDING_BYTES && !self.is_broken.load(Ordering::Acquire) {
             return Ok(());
         }
-        self.flush()
+        // On a full disk, the log's writer repeats the flush, and takes no entries until then.
+        self.flush().or_else(|error| {
+            if lacks_room(&error) {
+                Ok(())
+            } else {
+                Err(error)
+            }
+        })
     }
 
     /// Writes the buffered records to the file, without syncing it.
@@ -159,6 +167,12 @@ impl Journal {
         let written = current.add(&self.dir, &pending);
         if is_full {
             self.file_finished.notify_one();
+        }
+        if written.as_ref().is_err_and(lacks_room) && current.file.set_len(current.bytes).is_ok() {
+            let mut newer = self.pending();
+            newer.bytes.splice(..0, pending.bytes);
+            newer.last = newer.last.max(pending.last);
+            return written;
         }
         self.is_broken.store(written.is_err(), Ordering::Release);
         written
@@ -393,195 +407,4 @@ pub(crate) fn broken() -> io::Error {
 }
 
 #[cfg(test)]
-mod tests {
-    use tempfile::tempdir;
-    use tokio::sync::mpsc;
-
-    use super::*;
-
-    fn open(dir: &Path) -> Journal {
-        let (open, _) = mpsc::channel(1);
-        Journal::open(dir, open).expect("opens")
-    }
-
-    fn envelopes(count: usize, bytes: usize) -> Vec<Bytes> {
-        let envelopes = (0..count).map(|number| vec![number as u8; bytes].into());
-        envelopes.collect()
-    }
-
-    #[test]
-    fn read_across_files() {
-        let dir = tempdir().expect("a directory");
-        let journal = open(dir.path());
-        let written = envelopes(60, 1 << 19);
-        for (index, envelope) in written.iter().enumerate() {
-            let revision = Revision(index as u64 + 1);
-            journal
-                .append(revision, std::slice::from_ref(envelope))
-                .expect("appended");
-        }
-        assert!(files_of(dir.path()).expect("readable").len() > 3);
-        drop(journal);
-
-        let journal = open(dir.path());
-        assert_eq!(journal.last(), Revision(60));
-        for (from, limit) in [
-            (1, 60),
-            (0, 3),
-            (17, 2),
-            (18, 30),
-            (60, 9),
-            (61, 9),
-            (40, 0),
-        ] {
-            let found = journal.read(Revision(from), limit).expect("readable");
-            let start = (from.max(1) as usize - 1).min(60);
-            let expected = &written[start..(start + limit).min(60)];
-            assert!(
-                found.iter().map(|(_, bytes)| bytes).eq(expected),
-                "from {from}"
-            );
-            assert!(
-                found
-                    .iter()
-                    .map(|(revision, _)| revision.0)
-                    .eq((from.max(1)..).take(expected.len()))
-            );
-        }
-    }
-
-    #[test]
-    fn incomplete_end_is_removed() {
-        let dir = tempdir().expect("a directory");
-        let written = envelopes(3, 20);
-        open(dir.path())
-            .append(Revision(1), &written)
-            .expect("appended");
-        let path = path_of(dir.path(), 1);
-        let whole = fs::read(&path).expect("readable");
-        for length in 0..whole.len() {
-            fs::write(&path, &whole[..length]).expect("torn");
-            let journal = open(dir.path());
-            let kept = (length / (HEAD_BYTES + 20)) as u64;
-            assert_eq!(journal.last(), Revision(kept));
-            journal.append(Revision(1), &written).expect("appended");
-            journal.flush().expect("written");
-            assert_eq!(fs::read(&path).expect("readable"), whole);
-        }
-    }
-
-    #[test]
-    fn gaps_survive_restart_until_filled() {
-        let dir = tempdir().expect("a directory");
-        let journal = open(dir.path());
-        let written = envelopes(20, 20);
-        journal
-            .append(Revision(1), &written[..4])
-            .expect("appended");
-        journal.begin_after(Revision(12)).expect("begun");
-        journal
-            .append(Revision(13), &written[12..])
-            .expect("appended");
-        let revisions = |journal: &Journal, from| -> Vec<u64> {
-            let found = journal.read(Revision(from), 100).expect("readable");
-            found.iter().map(|(revision, _)| revision.0).collect()
-        };
-        assert_eq!(revisions(&journal, 2), [2, 3, 4]);
-        assert_eq!(revisions(&journal, 5), [0; 0]);
-        assert_eq!(revisions(&journal, 12), [0; 0]);
-        assert!(revisions(&journal, 13).into_iter().eq(13..=20));
-        assert!(journal.fill(6, &written[5..6]).is_err(), "not the first");
-        assert!(journal.fill(5, &written[4..13]).is_err(), "too many");
-        journal.fill(5, &written[4..8]).expect("filled");
-        assert_eq!(
-            journal.gaps().borrow().first(),
-            Some(Gap { first: 9, last: 12 })
-        );
-        drop(journal);
-
-        let journal = open(dir.path());
-        assert_eq!(journal.last(), Revision(20));
-        assert!(revisions(&journal, 1).into_iter().eq(1..=8));
-        journal.fill(9, &written[8..12]).expect("filled");
-        assert_eq!(journal.gaps().borrow().first(), None);
-        let found = journal.read(Revision(1), 100).expect("readable");
-        assert!(found.iter().map(|(_, bytes)| bytes).eq(&written));
-        let few = Cursor::at(Revision(3)).read(&journal, 100, 50);
-        let few = few.expect("readable");
-        assert_eq!(few.len(), 3, "the one that reaches the bound is the last");
-    }
-
-    #[test]
-    fn appends_are_buffered() {
-        let dir = tempdir().expect("a directory");
-        let journal = open(dir.path());
-        let file_bytes = || fs::metadata(path_of(dir.path(), 1)).expect("a file").len();
-        let written = envelopes(2, PENDING_BYTES / 2);
-        journal
-            .append(Revision(1), &written[..1])
-            .expect("appended");
-        assert_eq!((journal.last(), file_bytes()), (Revision(1), 0));
-        journal
-            .append(Revision(2), &written[1..])
-            .expect("appended");
-        assert!(file_bytes() > PENDING_BYTES as u64);
-        journal
-            .append(Revision(3), &written[..1])
-            .expect("appended");
-        let found = journal.read(Revision(3), 9).expect("readable");
-        assert_eq!(found, [(Revision(3), written[0].clone())]);
-        journal
-            .append(Revision(4), &written[..1])
-            .expect("appended");
-        drop(journal);
-        assert_eq!(open(dir.path()).last(), Revision(4));
-    }
-
-    #[test]
-    fn consecutive_snapshots_leave_no_empty_file() {
-        let dir = tempdir().expect("a directory");
-        let journal = open(dir.path());
-        let files = || files_of(dir.path()).expect("readable");
-        journal.begin_after(Revision(4)).expect("begun");
-        assert_eq!(files(), [5]);
-        journal.begin_after(Revision(9)).expect("begun");
-        assert_eq!(files(), [10]);
-        let written = envelopes(12, 20);
-        journal
-            .append(Revision(10), &written[9..])
-            .expect("appended");
-        journal.begin_after(Revision(20)).expect("begun");
-        assert_eq!(files(), [10, 21]);
-        drop(journal);
-
-        let journal = open(dir.path());
-        assert_eq!(journal.last(), Revision(20));
-        journal.fill(1, &written[..9]).expect("filled");
-        let found = journal.read(Revision(1), 100).expect("readable");
-        assert!(found.iter().map(|(_, bytes)| bytes).eq(&written));
-        assert_eq!(
-            journal.gaps().borrow().first(),
-            Some(Gap {
-                first: 13,
-                last: 20
-            })
-        );
-    }
-
-    #[test]
-    fn corruption_and_gaps_are_detected() {
-        let dir = tempdir().expect("a directory");
-        let journal = open(dir.path());
-        journal
-            .append(Revision(1), &envelopes(3, 20))
-            .expect("appended");
-        journal.flush().expect("written");
-        assert!(journal.append(Revision(5), &envelopes(1, 20)).is_err());
-
-        let path = path_of(dir.path(), 1);
-        let mut bytes = fs::read(&path).expect("readable");
-        bytes[HEAD_BYTES + 3] ^= 1;
-        fs::write(&path, bytes).expect("written");
-        assert!(journal.read(Revision(1), 3).is_err());
-    }
-}
+mod tests;

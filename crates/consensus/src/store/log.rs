@@ -3,10 +3,11 @@
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::{self, JoinHandle};
 
+use arc_swap::ArcSwapOption;
 use bytes::Bytes;
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
@@ -18,7 +19,7 @@ use super::pieces::Kind;
 use super::simulated_disk::SimulatedDisk;
 use super::tail::{Tail, size};
 use super::writer::{Done, Op, Writer};
-use super::{Identity, Journal};
+use super::{DiskSpace, Identity, Journal};
 use super::{LOG_CACHE_BYTES, WRITER_QUEUE, entry};
 use crate::state_machine::blocking;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
@@ -36,13 +37,29 @@ const ENTRIES_A_STEP: u64 = 32;
 
 /// State that the log's handles share with its writer.
 pub(super) struct Shared {
-    pub(super) durable: Durable,
+    /// `None` while the database is being opened again.
+    durable: ArcSwapOption<Durable>,
+    dir: PathBuf,
+    pub(super) space: Arc<DiskSpace>,
     tail: Mutex<Tail>,
     /// The journal, which the log's writer also writes.
     pub(super) journal: OnceLock<Arc<Journal>>,
+    open: OpenGuard,
 }
 
 impl Shared {
+    pub(super) fn durable(&self) -> io::Result<Arc<Durable>> {
+        self.durable.load_full().ok_or_else(stopped)
+    }
+
+    /// Recovers the database as a restart does, because sled refuses all writes after a failed one.
+    pub(super) fn reopen(&self) -> io::Result<()> {
+        self.durable.store(None);
+        self.durable
+            .store(Some(recover(&self.dir, self.open.clone())?));
+        Ok(())
+    }
+
     pub(super) fn tail(&self) -> MutexGuard<'_, Tail> {
         // Poisoning can be ignored: each method of the tail is a single operation.
         self.tail.lock().unwrap_or_else(PoisonError::into_inner)
@@ -93,17 +110,16 @@ impl Log {
         open: OpenGuard,
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> io::Result<(Self, WriterHandle)> {
-        let durable = Durable::open(dir, LOG_CACHE_BYTES, open)?;
-        if let Some(torn) = ENTRIES.torn(durable.tree())? {
-            durable.apply(torn)?;
-            durable.sync()?;
-        }
+        let durable = recover(dir, open.clone())?;
         let tail = read_tail(&durable)?;
         let first = ENTRIES.first(durable.tree())?;
         let purge_upto = tail.purged.map(|purged| purged.index);
         let purge_upto = purge_upto.filter(|upto| first.is_some_and(|first| first <= *upto));
         let shared = Arc::new(Shared {
-            durable,
+            durable: ArcSwapOption::new(Some(durable)),
+            dir: dir.to_owned(),
+            space: Arc::new(DiskSpace::new(dir)),
+            open,
             tail: Mutex::new(tail),
             journal: OnceLock::new(),
         });
@@ -125,6 +141,10 @@ impl Log {
             dropped: watch::Sender::new(()),
         };
         Ok((log, running))
+    }
+
+    pub(crate) fn space(&self) -> Arc<DiskSpace> {
+        Arc::clone(&self.shared.space)
     }
 
     /// Closes when the log is dropped, which means that Raft has stopped.
@@ -159,7 +179,9 @@ impl Log {
     /// The first index that is still on disk.
     #[cfg(test)]
     pub(super) fn first_on_disk(&self) -> Option<u64> {
-        ENTRIES.first(self.shared.durable.tree()).expect("readable")
+        ENTRIES
+            .first(self.shared.durable().expect("open").tree())
+            .expect("readable")
     }
 
     async fn ask(&self, op: impl FnOnce(Done) -> Op) -> io::Result<()> {
@@ -171,6 +193,16 @@ impl Log {
     async fn send(&self, op: Op) -> io::Result<()> {
         self.ops.send(op).await.map_err(|_| stopped())
     }
+}
+
+/// Opens the database, and removes an entry that was only written in part.
+fn recover(dir: &Path, open: OpenGuard) -> io::Result<Arc<Durable>> {
+    let durable = Durable::open(dir, LOG_CACHE_BYTES, open)?;
+    if let Some(torn) = ENTRIES.torn(durable.tree())? {
+        durable.apply(torn)?;
+        durable.sync()?;
+    }
+    Ok(Arc::new(durable))
 }
 
 fn read_tail(durable: &Durable) -> io::Result<Tail> {
@@ -224,7 +256,9 @@ impl RaftLogReader<TypeConfig> for LogReader {
         if from >= boundary {
             return Ok(newest);
         }
-        let mut entries = read(&self.shared.durable, from, boundary - 1)?;
+        // The database is unusable while the writer waits, and an error would stop Raft.
+        self.shared.space.until_full_is(false).await;
+        let mut entries = read(&*self.shared.durable()?, from, boundary - 1)?;
         entries.extend(newest);
         Ok(entries)
     }

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! <dir>/identity          node id and cluster name; written when the node first becomes part of a cluster
+//! <dir>/schema-levels     the schema level that each member reported last
 //! <dir>/log/              sled: the Raft log, the vote, the committed and the purged log id
 //! <dir>/journal/          all envelopes by revision, never deleted, and their index
 //! <dir>/snapshot/catalog  the catalog at one log id, with a checksum
@@ -18,6 +19,7 @@ mod log;
 mod log_tests;
 mod pieces;
 mod simulated_disk;
+mod space;
 #[cfg(test)]
 mod suite_tests;
 mod tail;
@@ -30,6 +32,7 @@ pub(crate) use identity::Identity;
 pub(crate) use journal::Journal;
 pub(crate) use log::{Log, WriterHandle};
 pub use simulated_disk::SimulatedDisk;
+pub(crate) use space::DiskSpace;
 
 /// The maximum number of entries in one sync, as it determines sled's memory usage.
 pub(crate) const MAX_ENTRIES_A_SYNC: usize = 1_000;

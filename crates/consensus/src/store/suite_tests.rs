@@ -32,6 +32,7 @@ impl StoreBuilder<TypeConfig, Log, StateMachine, TempDir> for Builder {
         let journal = Journal::open(&dir.path().join("journal"), open).expect("a journal");
         let snapshots = Snapshots {
             dir: SnapshotDir::open(dir.path().join("snapshot")).expect("a directory"),
+            space: log.space(),
             after: 0,
             node: 1,
             simulated_disk: None,

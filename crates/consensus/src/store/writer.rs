@@ -62,8 +62,8 @@ impl Writer {
         }
     }
 
-    /// Runs until the log is dropped. After an I/O error, nothing more is written or acknowledged: the content of the
-    /// disk is then unknown until the log is opened again.
+    /// Runs until the log is dropped. After an I/O error other than a full disk, nothing more is written or
+    /// acknowledged: the content of the disk is then unknown until the log is opened again.
     pub(super) fn run(mut self) {
         if let Err(error) = self.write_all() {
             self.fail(error);
@@ -116,7 +116,7 @@ impl Writer {
 
     fn write_all(&mut self) -> io::Result<()> {
         while let Some(ops) = self.next_ops()? {
-            let written = catch_panic(|| self.write(&ops));
+            let written = self.with_room(|writer| writer.write(&ops));
             for op in ops {
                 self.answer(op, &written);
             }
@@ -125,8 +125,24 @@ impl Writer {
         }
         let mut changes = Changes::default();
         self.stage_committed(&mut changes);
-        self.shared.durable.apply(changes)?;
-        self.shared.durable.sync()
+        self.shared.durable()?.apply(changes)?;
+        self.shared.durable()?.sync()
+    }
+
+    /// Repeats a write until the disk has room for it. Writing the same keys again does no harm.
+    fn with_room(&mut self, write: impl Fn(&mut Self) -> io::Result<()>) -> io::Result<()> {
+        let shared = Arc::clone(&self.shared);
+        let committed = self.committed;
+        let mut has_failed = false;
+        shared.space.retry(|| {
+            catch_panic(|| {
+                if std::mem::replace(&mut has_failed, true) {
+                    shared.reopen()?;
+                    self.committed = committed;
+                }
+                write(self)
+            })
+        })
     }
 
     /// Waits for operations, up to the limit of one sync, and deletes purged entries while it waits.
@@ -153,7 +169,7 @@ impl Writer {
             match self.ops.try_recv() {
                 Ok(op) => return Ok(Some(op)),
                 Err(TryRecvError::Disconnected) => return Ok(None),
-                Err(TryRecvError::Empty) => catch_panic(|| self.delete_purged())?,
+                Err(TryRecvError::Empty) => self.with_room(Self::delete_purged)?,
             }
         }
         Ok(self.ops.blocking_recv())
@@ -168,19 +184,20 @@ impl Writer {
         }
         self.stage_committed(&mut changes);
         if must_be_atomic {
-            self.shared.durable.apply(changes)?;
+            self.shared.durable()?.apply(changes)?;
         } else {
             // The batch is acknowledged only when all of it is durable, so that a partly written one does no harm.
-            self.shared.durable.apply_in_order(changes)?;
+            self.shared.durable()?.apply_in_order(changes)?;
         }
-        self.shared.durable.sync()?;
+        self.shared.durable()?.sync()?;
         self.delete_purged()
     }
 
     /// Writes the journal after the answers were sent, so that no request waits for it.
     fn flush_journal(&self) {
         let journal = self.shared.journal.get();
-        if let Some(Err(error)) = journal.map(|journal| journal.flush()) {
+        if let Some(Err(error)) = journal.map(|journal| self.shared.space.retry(|| journal.flush()))
+        {
             // The next append fails with the same error and stops the node.
             tracing::error!(%error, "the journal cannot be written");
         }
@@ -210,8 +227,9 @@ impl Writer {
             Op::SaveVote { vote, .. } => changes.insert(VOTE_KEY, entry::encode_vote(vote)),
             Op::TruncateFrom { index, .. } => {
                 // Earlier appends must be in the tree, so that they are found and removed.
-                self.shared.durable.apply(std::mem::take(&mut changes))?;
-                let tree = self.shared.durable.tree();
+                self.shared.durable()?.apply(std::mem::take(&mut changes))?;
+                let durable = self.shared.durable()?;
+                let tree = durable.tree();
                 ENTRIES.remove_from(tree, &mut changes, *index)?;
             }
             Op::Purge { upto, .. } => {
@@ -228,13 +246,14 @@ impl Writer {
             return Ok(());
         };
         let mut changes = Changes::default();
-        let tree = self.shared.durable.tree();
+        let durable = self.shared.durable()?;
+        let tree = durable.tree();
         let deleted = ENTRIES.remove_first(tree, &mut changes, upto, PURGE_CHUNK_KEYS)?;
-        self.shared.durable.apply(changes)?;
+        self.shared.durable()?.apply(changes)?;
         if deleted < PURGE_CHUNK_KEYS {
             self.purge_upto = None;
         }
-        self.shared.durable.sync()
+        self.shared.durable()?.sync()
     }
 
     fn answer(&self, op: Op, written: &io::Result<()>) {

@@ -58,7 +58,7 @@ async fn inject_fault(simulation: &Arc<Simulation>, rng: &mut StdRng) {
         Some(leader) if rng.random_bool(0.4) => leader,
         Some(_) | None => victim,
     };
-    match rng.random_range(0..12) {
+    match rng.random_range(0..13) {
         0 => cut(simulation, victim, &ids, true, true),
         1 => cut(simulation, victim, &ids, true, false),
         2 => cut(simulation, victim, &ids, false, true),
@@ -98,11 +98,23 @@ async fn inject_fault(simulation: &Arc<Simulation>, rng: &mut StdRng) {
             });
         }
         9 => simulation.disk(victim, disk::State::Failed),
+        10 => isolate_behind_bridge(simulation, victim),
         _ => {
             // The change may be refused or have an unknown result, as for an operator. The next change starts from the
             // present membership.
             let _ = timeout(MEMBERSHIP_TIMEOUT, change_members(simulation, rng, victim)).await;
         }
+    }
+}
+
+/// Leaves `victim` one link, to a bridge, and cuts another node off. Of five voters, the remaining two need the bridge's
+/// vote, which it refuses for as long as a leading victim sends heartbeats.
+pub(crate) fn isolate_behind_bridge(simulation: &Simulation, victim: NodeId) {
+    let mut others = simulation.ids();
+    others.retain(|id| *id != victim);
+    if let [_bridge, lost, rest @ ..] = &others[..] {
+        cut(simulation, *lost, &simulation.ids(), true, true);
+        cut(simulation, victim, rest, true, true);
     }
 }
 

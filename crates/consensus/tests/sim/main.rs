@@ -100,6 +100,33 @@ fn invariants_hold_under_random_faults() {
     );
 }
 
+#[test]
+fn leader_that_reaches_one_follower_is_replaced() {
+    /// Waits until a leader has recorded a trunk, and returns that leader.
+    async fn write(simulation: &Simulation, trunks: std::ops::Range<u64>) -> u64 {
+        for trunk in trunks {
+            sleep(Duration::from_millis(500)).await;
+            if let Some(leader) = simulation.leader()
+                && let Some(node) = simulation.node(leader)
+                && node.submit(load::create_trunk(trunk)).await.is_ok()
+            {
+                return leader;
+            }
+        }
+        panic!("no leader has a quorum");
+    }
+    simulated(async {
+        let simulation = Simulation::new(1, Retention::default());
+        simulation.create_cluster(5).await;
+        let old = write(&simulation, 0..60).await;
+        faults::isolate_behind_bridge(&simulation, old);
+        assert_ne!(write(&simulation, 60..120).await, old);
+        for id in simulation.ids() {
+            simulation.kill(id).await;
+        }
+    });
+}
+
 /// A disk with a fixed time for each write. Counts the writes.
 struct Writes {
     each: Duration,

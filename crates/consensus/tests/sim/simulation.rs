@@ -72,16 +72,14 @@ pub(crate) struct Simulation {
 }
 
 impl Simulation {
-    /// Runs a schedule and checks the invariants.
-    pub(crate) async fn run(seed: u64) -> Statistics {
+    pub(crate) fn new(seed: u64, retention: Retention) -> Arc<Self> {
         let memory = Path::new("/dev/shm");
         let dir = if memory.is_dir() {
             TempDir::new_in(memory)
         } else {
             TempDir::new()
         };
-        let mut rng = StdRng::seed_from_u64(seed);
-        let simulation = Arc::new(Self {
+        Arc::new(Self {
             seed,
             net: Net::new(seed),
             recorder: Recorder::default(),
@@ -89,10 +87,16 @@ impl Simulation {
             down: Mutex::default(),
             lives: AtomicU64::new(0),
             ids: AtomicU64::new(0),
-            retention: retention(&mut rng),
+            retention,
             over: AtomicBool::new(false),
             dir: dir.expect("a directory"),
-        });
+        })
+    }
+
+    /// Runs a schedule and checks the invariants.
+    pub(crate) async fn run(seed: u64) -> Statistics {
+        let mut rng = StdRng::seed_from_u64(seed);
+        let simulation = Self::new(seed, retention(&mut rng));
         simulation.create_cluster(rng.random_range(3..=5)).await;
         let sampler = tokio::spawn(sample(Arc::clone(&simulation)));
         let clients =
@@ -115,7 +119,7 @@ impl Simulation {
         statistics
     }
 
-    async fn create_cluster(&self, voters: u64) {
+    pub(crate) async fn create_cluster(&self, voters: u64) {
         let ids: Vec<NodeId> = (0..voters).map(|_| self.next_id()).collect();
         for id in &ids {
             self.start(*id).await;

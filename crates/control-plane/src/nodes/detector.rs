@@ -118,6 +118,7 @@ impl ControlPlane {
     }
 
     fn accept_pulse(&self, node: NodeId, pulse: Pulse) {
+        self.consensus().set_schema_level(node, pulse.schema_level);
         let incarnation = pulse.incarnation;
         self.nodes().store_heartbeat(node, pulse, Instant::now());
         self.nodes()

@@ -1,5 +1,6 @@
 use std::time::Duration;
 
+use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::Load;
 use tandem_model::{CountryCode, Region, Revision};
 use tandem_wire::internal as wire;
@@ -29,6 +30,7 @@ pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
         staleness: pulse.staleness_ms.map(Duration::from_millis),
         version: pulse.version.clone(),
         incarnation: Incarnation(pulse.incarnation),
+        schema_level: SchemaLevel::new(pulse.schema_level),
         uptime: (pulse.incarnation != 0).then_some(Duration::from_secs(pulse.uptime_s)),
         disk: (pulse.disk_total_bytes > 0).then_some(DiskUsage {
             free_bytes: pulse.disk_free_bytes,

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use tandem_consensus::{Member, NodeId};
+use tandem_consensus::{Member, NodeId, SchemaLevel};
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
 use tandem_model::{CountryCode, Region, Revision};
 use tokio::sync::watch;
@@ -47,7 +47,7 @@ pub struct Pulse {
     pub load: Load,
     /// Whether the node has caught up with the log and accepts calls.
     pub is_ready: bool,
-    /// Whether the node is shutting down.
+    /// Whether the node is drained or shutting down.
     pub is_draining: bool,
     /// The last revision that the node has applied.
     pub revision: Revision,
@@ -56,10 +56,22 @@ pub struct Pulse {
     /// The release that the node runs; empty if that release does not report it.
     pub version: String,
     pub incarnation: Incarnation,
+    /// The stored settings that the node can read.
+    pub schema_level: SchemaLevel,
     /// The time since the start of the process; `None` from earlier releases.
     pub uptime: Option<Duration>,
     /// `None` from earlier releases, and before the first measurement.
     pub disk: Option<DiskUsage>,
+}
+
+/// Whether a node takes new calls and rooms.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Admission {
+    #[default]
+    Open,
+    /// Closed until an operator opens it again, or the node restarts.
+    Drained,
+    ShuttingDown,
 }
 
 /// The file system of a node's data directory.
@@ -81,7 +93,7 @@ struct Inner {
     own: Mutex<NodeFacts>,
     cpu_permille: AtomicU32,
     is_ready: AtomicBool,
-    is_draining: AtomicBool,
+    admission: watch::Sender<Admission>,
     /// The last heartbeat of each other member.
     heartbeats: Mutex<HashMap<NodeId, LastHeartbeat>>,
     liveness: watch::Sender<BTreeMap<NodeId, Liveness>>,
@@ -122,7 +134,31 @@ impl Nodes {
 
     /// Marks this node as shutting down, so that other nodes send it no more calls.
     pub fn drain(&self) {
-        self.inner.is_draining.store(true, Ordering::Relaxed);
+        self.inner.admission.send_replace(Admission::ShuttingDown);
+    }
+
+    /// Drains this node at an operator's request, or ends that. Returns the new state: a shutdown cannot be undone.
+    pub fn set_drained(&self, is_drained: bool) -> Admission {
+        self.inner.admission.send_modify(|admission| {
+            *admission = match (*admission, is_drained) {
+                (Admission::ShuttingDown, _) => Admission::ShuttingDown,
+                (Admission::Open | Admission::Drained, true) => Admission::Drained,
+                (Admission::Open | Admission::Drained, false) => Admission::Open,
+            };
+        });
+        *self.inner.admission.borrow()
+    }
+
+    /// Whether this node is drained or shutting down.
+    #[must_use]
+    pub fn is_draining(&self) -> bool {
+        *self.inner.admission.borrow() != Admission::Open
+    }
+
+    /// Watches whether this node takes new work.
+    #[must_use]
+    pub fn watch_admission(&self) -> watch::Receiver<Admission> {
+        self.inner.admission.subscribe()
     }
 
     /// Sets this node's processor use, in thousandths of the machine's capacity.
@@ -182,10 +218,11 @@ impl ControlPlane {
             facts,
             load,
             is_ready: own.is_ready.load(Ordering::Relaxed),
-            is_draining: own.is_draining.load(Ordering::Relaxed),
+            is_draining: self.nodes().is_draining(),
             revision: self.revision(),
             staleness: self.staleness(),
             incarnation: own.process.incarnation,
+            schema_level: SchemaLevel::own(),
             uptime: Some(own.process.started_at.elapsed()),
             disk: *lock(&own.disk),
         }
@@ -278,6 +315,7 @@ mod tests {
             revision: Revision(1),
             staleness: None,
             incarnation: Incarnation(1),
+            schema_level: SchemaLevel::own(),
             uptime: None,
             disk: None,
         }

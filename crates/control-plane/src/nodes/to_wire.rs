@@ -22,7 +22,7 @@ pub(super) fn pulse(pulse: &Pulse) -> wire::PulseReply {
         staleness_ms: pulse.staleness.map(millis),
         version: pulse.version.clone(),
         incarnation: pulse.incarnation.0,
-        schema_level: 0,
+        schema_level: pulse.schema_level.number(),
         uptime_s: pulse.uptime.unwrap_or_default().as_secs(),
         disk_free_bytes: pulse.disk.map_or(0, |disk| disk.free_bytes),
         disk_total_bytes: pulse.disk.map_or(0, |disk| disk.total_bytes),

@@ -1,0 +1,171 @@
+//! ```text
+//! line = type, key, name, content
+//! key = the number of a field, or the number or text of an enumerated value
+//! content = "message:" type | "enum:" type | "text:" type | "-"
+//! ```
+//!
+//! The keys of the type `Attribute` are beginnings of `name=value`, for settings that are stored as attributes.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use prost::Message as _;
+use prost::encoding::decode_varint;
+
+use super::SchemaLevel;
+use crate::codec::take_field;
+use crate::generated::events::Pair;
+
+pub(super) static LEDGER: LazyLock<Ledger> =
+    LazyLock::new(|| Ledger::parse(include_str!("ledger.txt")));
+
+/// The level at which each field and value was added.
+pub(super) struct Ledger {
+    /// By type, then by key.
+    lines: HashMap<&'static str, HashMap<&'static str, Line>>,
+    pub(super) level: SchemaLevel,
+}
+
+struct Line {
+    level: SchemaLevel,
+    name: &'static str,
+    content: &'static str,
+}
+
+impl Ledger {
+    fn parse(text: &'static str) -> Self {
+        let mut lines: HashMap<_, HashMap<_, _>> = HashMap::new();
+        let mut level = SchemaLevel(0);
+        for line in text.lines() {
+            let mut words = line.split(' ');
+            let [owner, key, name, content] =
+                std::array::from_fn(|_| words.next().unwrap_or_default());
+            level.0 += 1;
+            lines.entry(owner).or_default().insert(
+                key,
+                Line {
+                    level,
+                    name,
+                    content,
+                },
+            );
+        }
+        Self { lines, level }
+    }
+
+    /// Checks an encoded message of the type `owner`. The error names the first part that `reader` does not know.
+    pub(super) fn check(
+        &self,
+        owner: &'static str,
+        mut message: &[u8],
+        reader: SchemaLevel,
+    ) -> Result<(), &'static str> {
+        if owner == "Pair" {
+            self.check_attribute(&Pair::decode(message).or(Err(owner))?, reader)?;
+        }
+        while !message.is_empty() {
+            let (number, mut value) = take_field(&mut message).or(Err(owner))?;
+            match self
+                .known(owner, &number.to_string(), reader)?
+                .content
+                .split_once(':')
+            {
+                Some(("message", inner)) => self.check(inner, value, reader)?,
+                Some(("text", values)) => {
+                    self.known(values, &String::from_utf8_lossy(value), reader)?;
+                }
+                Some(("enum", values)) => {
+                    // A repeated field has several values.
+                    while let Ok(number) = decode_varint(&mut value) {
+                        self.known(values, &number.to_string(), reader)?;
+                    }
+                }
+                Some(_) | None => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn check_attribute(&self, pair: &Pair, reader: SchemaLevel) -> Result<(), &'static str> {
+        let text = format!("{}={}", pair.key, pair.value);
+        let mut settings = self.lines.get("Attribute").into_iter().flatten();
+        let too_new =
+            settings.find(|(prefix, line)| line.level > reader && text.starts_with(**prefix));
+        too_new.map_or(Ok(()), |(_, line)| Err(line.name))
+    }
+
+    fn known(
+        &self,
+        owner: &'static str,
+        key: &str,
+        reader: SchemaLevel,
+    ) -> Result<&Line, &'static str> {
+        let line = self
+            .lines
+            .get(owner)
+            .and_then(|lines| lines.get(key))
+            .ok_or(owner)?;
+        if line.level > reader {
+            return Err(line.name);
+        }
+        Ok(line)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn attributes_with_a_new_meaning_have_levels() {
+        let is_readable = |key: &str, value: &str, reader| {
+            let pair = Pair {
+                key: key.into(),
+                value: value.into(),
+            };
+            LEDGER.check("Pair", &pair.encode_to_vec(), reader).is_ok()
+        };
+        assert!(is_readable(
+            "tandem.wait.fallback",
+            "room:a",
+            SchemaLevel::FIRST
+        ));
+        assert!(!is_readable(
+            "tandem.wait.fallback",
+            "account:a",
+            SchemaLevel::FIRST
+        ));
+        assert!(!is_readable(
+            "tandem.ring.accounts",
+            "a",
+            SchemaLevel::FIRST
+        ));
+        assert!(is_readable("tandem.ring.accounts", "a", SchemaLevel::own()));
+    }
+
+    #[test]
+    fn nested_fields_and_values_have_levels() {
+        let ledger = Ledger::parse(
+            "A 1 inner message:A\nA 2 colours enum:Colour\nA 3 word text:Word\nColour 1 red -\n\
+             A 4 count -\nColour 2 blue -\nWord x ex -",
+        );
+        let cases: [(&[u8], _, _); 4] = [
+            (&[0x0a, 2, 0x20, 9], "count", 5),
+            (&[0x10, 2], "blue", 6),
+            (&[0x12, 2, 1, 2], "blue", 6),
+            (&[0x1a, 1, b'x'], "ex", 7),
+        ];
+        for (message, name, level) in cases {
+            assert_eq!(
+                ledger.check("A", message, SchemaLevel(level - 1)),
+                Err(name)
+            );
+            assert_eq!(ledger.check("A", message, SchemaLevel(level)), Ok(()));
+        }
+        assert_eq!(
+            ledger.check("A", &[0x28, 1], ledger.level),
+            Err("A"),
+            "not in the ledger"
+        );
+    }
+}

@@ -1,0 +1,95 @@
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::watch;
+
+use super::{LEDGER, SchemaLevel};
+use crate::state_machine::blocking;
+use crate::{NodeId, NotApplied};
+
+/// The pause after the levels could not be stored.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+
+/// The level that each other member reported last. Every node stores its own copy, so that a member that is down still
+/// counts as upgraded after restarts and changes of the leader.
+pub(crate) struct MemberLevels {
+    own: NodeId,
+    /// Has a line with id and level for each member.
+    path: PathBuf,
+    levels: watch::Sender<BTreeMap<NodeId, SchemaLevel>>,
+}
+
+impl MemberLevels {
+    /// Without a readable file, all members count as old until they report.
+    pub(crate) fn open(dir: &Path, own: NodeId) -> Self {
+        let path = dir.join("schema-levels");
+        let text = fs::read_to_string(&path).unwrap_or_default();
+        let levels = text.lines().filter_map(|line| {
+            let (node, level) = line.split_once(' ')?;
+            Some((node.parse().ok()?, SchemaLevel::new(level.parse().ok()?)))
+        });
+        Self {
+            own,
+            path,
+            levels: watch::Sender::new(levels.collect()),
+        }
+    }
+
+    pub(crate) fn set(&self, node: NodeId, level: SchemaLevel) {
+        self.levels
+            .send_if_modified(|levels| levels.insert(node, level) != Some(level));
+    }
+
+    /// Fails if one of the members cannot read an encoded envelope.
+    pub(crate) fn check(
+        &self,
+        members: impl Iterator<Item = NodeId>,
+        envelope: &[u8],
+    ) -> Result<(), NotApplied> {
+        let level_of = |node| {
+            self.levels
+                .borrow()
+                .get(&node)
+                .copied()
+                .unwrap_or(SchemaLevel::FIRST)
+        };
+        let others = members.filter(|node| *node != self.own);
+        match others.map(|node| (level_of(node), node)).min() {
+            Some((level, node)) if level < SchemaLevel::own() => LEDGER
+                .check("Envelope", envelope, level)
+                .map_err(|field| NotApplied::UpgradeNeeded { node, field }),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// Writes the file after each change, until it is aborted.
+    pub(crate) async fn store_changes(self: Arc<Self>) {
+        let mut changes = self.levels.subscribe();
+        // A member may have reported before this task began.
+        if !changes.borrow().is_empty() {
+            changes.mark_changed();
+        }
+        while changes.changed().await.is_ok() {
+            let levels = Arc::clone(&self);
+            if let Err(error) = blocking(move || levels.store()).await {
+                tracing::warn!(%error, "the schema levels of the members could not be stored");
+                tokio::time::sleep(RETRY_INTERVAL).await;
+                changes.mark_changed();
+            }
+        }
+    }
+
+    fn store(&self) -> std::io::Result<()> {
+        let levels = self.levels.borrow().clone();
+        let lines = levels
+            .iter()
+            .map(|(node, level)| format!("{node} {}\n", level.number()));
+        let next = self.path.with_extension("new");
+        fs::write(&next, lines.collect::<String>())?;
+        File::open(&next)?.sync_data()?;
+        fs::rename(next, &self.path)
+    }
+}
