@@ -17,8 +17,6 @@ const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
 const RECLAIM_TIMEOUT: Duration = Duration::from_millis(500);
 /// The maximum number of assignments of one job, so that an agent that always crashes is not started for ever.
 pub(crate) const MAX_ASSIGNMENTS: u32 = 5;
-/// The value of LiveKit's `JRP_NEVER`.
-pub(crate) const RESTART_NEVER: i32 = 1;
 
 /// The work of one agent in one room.
 #[derive(Clone, Debug)]
@@ -113,7 +111,8 @@ impl Job {
     }
 
     pub(crate) fn may_restart(&self) -> bool {
-        self.dispatch.agent.restart_policy != RESTART_NEVER && self.assignments < MAX_ASSIGNMENTS
+        self.dispatch.agent.restart_policy != Dispatch::RESTART_NEVER
+            && self.assignments < MAX_ASSIGNMENTS
     }
 
     pub(crate) fn enter(&mut self, state: JobState, now: Instant) {

@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use tandem_model::{AgentDispatch, DispatchId, ParticipantSid};
+use tandem_room::Dispatch;
 
 use crate::JobFault;
-use crate::job::{JOIN_TIMEOUT, MAX_ASSIGNMENTS, RESTART_NEVER};
+use crate::job::{JOIN_TIMEOUT, MAX_ASSIGNMENTS};
 
 /// How long a dispatch may have no job. livekit-server lists a new job up to 5 s late.
 const LISTING_DELAY: Duration = Duration::from_millis(5_500);
@@ -152,7 +153,7 @@ impl Supervisor {
             .entry(listed.id.clone())
             .or_insert(WatchedDispatch {
                 first_listed_at: now,
-                may_restart: listed.agent.restart_policy != RESTART_NEVER,
+                may_restart: listed.agent.restart_policy != Dispatch::RESTART_NEVER,
                 has_had_agent: false,
             });
         let has_job = !listed.identities.is_empty();

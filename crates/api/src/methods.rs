@@ -214,6 +214,8 @@ methods! {
         Leader "ClusterDemote" => cluster_demote,
         Leader "ClusterRemove" => cluster_remove,
         Leader "ClusterTransferLeader" => cluster_transfer_leader,
+        AnyNode "Drain" => drain,
+        AnyNode "Undrain" => undrain,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use tandem_model::Attributes;
-use tandem_rooms::{ParticipantSink, RoomEvent, RoomUpdate};
+use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate};
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
@@ -75,6 +75,13 @@ impl ParticipantSink for RoomEventForwarder {
             let _ = self
                 .command_sender
                 .post(GatewayCommand::Key(self.slot.number(), key));
+        }
+    }
+
+    fn room_moved(&self, checkpoint: Checkpoint) {
+        let command = GatewayCommand::RoomMoved(self.slot.number(), Box::new(checkpoint));
+        if self.command_sender.post(command).is_err() {
+            tracing::error!("a caller could not follow its room to another node");
         }
     }
 

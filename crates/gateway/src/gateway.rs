@@ -95,6 +95,8 @@ pub enum GatewayCommand {
     Media(u64, MediaEvent),
     /// An event of a participant.
     Room(u64, RoomEvent),
+    /// The room of a participant has moved from this node to another.
+    RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
     /// Play a DTMF key that another participant has sent.
     Key(u64, char),
     /// The last attributes of a participant that is being removed from a room of this node.
@@ -135,6 +137,8 @@ pub enum GatewayCommand {
     Trunks(Vec<TrunkPlan>),
     /// Accept no new calls, and remove all registrations.
     Drain,
+    /// Refuse new calls, or accept them again, at an operator's request.
+    SetDraining(bool),
     /// End all calls.
     HangUpAll,
     /// Reply when every BYE has its response, or can get none any more.
@@ -391,6 +395,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::Room(cookie, event) => {
                 self.handle_room_event(Slot::of(cookie), event, endpoint, now);
             }
+            GatewayCommand::RoomMoved(cookie, state) => self.follow_room(Slot::of(cookie), *state),
             GatewayCommand::Key(cookie, key) => self.play_key(Slot::of(cookie), key),
             GatewayCommand::LastAttributes(cookie, attributes) => {
                 if let Some(call) = self.calls.get_mut(Slot::of(cookie)) {
@@ -433,6 +438,7 @@ impl TransactionUser for Gateway {
                     monitor.drain(endpoint, now);
                 }
             }
+            GatewayCommand::SetDraining(is_draining) => self.is_draining = is_draining,
             GatewayCommand::AwaitByes(waiter) => self.byes.notify_when_done(waiter),
             GatewayCommand::HangUpAll => self.hang_up_all(endpoint, now),
         }

@@ -4,11 +4,12 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_model::ReasonCode;
-use tandem_rooms::{NotEntered, RemovalReason, RoomEvent};
+use tandem_rooms::{Checkpoint, NotEntered, RemovalReason, RoomEvent};
 use tandem_sip_proto::Endpoint;
 
+use crate::forwarders::sink;
 use crate::gateway::Gateway;
-use crate::live::Slot;
+use crate::live::{RoomParticipant, Slot};
 
 impl Gateway {
     pub(crate) fn handle_room_event(
@@ -41,6 +42,18 @@ impl Gateway {
             self.suspend(slot);
         }
         self.feed(slot, input, endpoint, now);
+    }
+
+    /// Enters the call's room again, on the node that it has moved to.
+    pub(crate) fn follow_room(&mut self, slot: Slot, checkpoint: Checkpoint) {
+        let sink = sink(slot, &self.command_sender);
+        if let Some(call) = self.calls.get_mut(slot)
+            && let Some(leg) = call.media.leg
+        {
+            let (audio, now) = (call.relayed_audio(), tandem_control_plane::now());
+            let participant = self.cluster.reenter(checkpoint, (leg, audio), sink, now);
+            call.participant = participant.map(RoomParticipant::Remote);
+        }
     }
 
     /// The gateway plays this, because its music for a waiting caller would replace a sound from the room's node.

@@ -153,6 +153,7 @@ impl Net {
                 id: node.id,
                 address: node.peers.to_string(),
                 is_alive: true,
+                is_reachable: true,
             });
             node.cluster.set_nodes(known.collect());
         }
@@ -448,18 +449,17 @@ fn room_across_gateways() {
 }
 
 #[test]
-fn node_loss_ends_only_calls_of_its_rooms() {
+fn node_loss_ends_no_call_at_other_gateways() {
     let mut net = Net::of(3);
-    let lost = Phone::call(&net.nodes[0], "1", "100", 440.0);
+    let moved = Phone::call(&net.nodes[0], "1", "100", 440.0);
     let mut kept = [
         Phone::call(&net.nodes[0], "2", "200", 440.0),
         Phone::call(&net.nodes[1], "3", "200", 1000.0),
     ];
     talk(&mut kept, Duration::from_millis(200));
     net.nodes[2].kill();
-    let reason = lost.expect_bye();
-    assert!(reason.contains("room-lost"), "{reason}");
     wait_for_two_way_audio(&mut kept);
     // The other nodes were not told of the loss: the next node in order takes over the room.
-    Phone::call(&net.nodes[1], "4", "100", 440.0);
+    let later = Phone::call(&net.nodes[1], "4", "100", 1000.0);
+    wait_for_two_way_audio(&mut [moved, later]);
 }

@@ -54,6 +54,7 @@ fn room_nodes(plane: &ControlPlane) -> Vec<RoomNode> {
             id,
             address: status.member.address,
             is_alive: is_reachable && !is_draining,
+            is_reachable,
         }
     });
     nodes.collect()

@@ -1,9 +1,10 @@
 //! The server for other nodes, and the connections to them.
 
 use std::net::{SocketAddr, ToSocketAddrs as _};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT};
+use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_node::config::Config;
@@ -25,6 +26,13 @@ const CLUSTER: &str = "tandem-cluster";
 
 /// Name in every node's certificate. Nodes verify the authority, not the host.
 const NODE_NAME: &str = "tandem-node";
+
+/// How long a client may leave a ping unanswered. A node that pauses for less keeps the streams of its callers, WebRTC
+/// clients and agent workers.
+const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// How long a client may hold a connection without showing a certificate.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// TLS settings for connections between nodes; empty without `[cluster.tls]`.
 pub(crate) struct Credentials {
@@ -63,7 +71,12 @@ impl Credentials {
             .domain_name(NODE_NAME);
         Ok(Self {
             client: Some(client),
-            server: Some(ServerTlsConfig::new().identity(identity).client_ca_root(ca)),
+            server: Some(
+                ServerTlsConfig::new()
+                    .identity(identity)
+                    .client_ca_root(ca)
+                    .timeout(HANDSHAKE_TIMEOUT),
+            ),
         })
     }
 

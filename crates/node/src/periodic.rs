@@ -1,9 +1,11 @@
 //! Work that is due once a second: metrics, expired rooms and call records, and changed certificates.
 
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::ControlPlane;
+use tandem_control_plane::nodes::DiskUsage;
 use tandem_control_plane::trunks::{RegistrationStage, TargetHealth, TrunkStates};
 use tandem_node::certificates::Reloader;
 use tandem_rooms::Rooms;
@@ -25,6 +27,7 @@ pub(crate) struct NodeParts {
     pub(crate) media: Media,
     pub(crate) plane: ControlPlane,
     pub(crate) call_retention: Duration,
+    pub(crate) data_dir: PathBuf,
     pub(crate) capture: Capture,
     pub(crate) reloader: Option<Reloader>,
     pub(crate) turn: Option<Turn>,
@@ -47,6 +50,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         media,
         plane,
         call_retention,
+        data_dir,
         capture,
         mut reloader,
         turn,
@@ -59,6 +63,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         release_freed_memory();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
         plane.nodes().set_cpu(cpu.permille());
+        measure_disk(&data_dir, &plane);
         if let Some(reloader) = &mut reloader {
             reloader.check();
         }
@@ -105,6 +110,17 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
 fn release_freed_memory() {
     const BLOCK_BYTES: usize = 1 << 20;
     drop(std::hint::black_box(Vec::<u8>::with_capacity(BLOCK_BYTES)));
+}
+
+fn measure_disk(dir: &Path, plane: &ControlPlane) {
+    if let Ok(disk) = nix::sys::statvfs::statvfs(dir) {
+        let usage = DiskUsage {
+            free_bytes: disk.blocks_available().saturating_mul(disk.fragment_size()),
+            total_bytes: disk.blocks().saturating_mul(disk.fragment_size()),
+        };
+        instruments::disk_free(usage.free_bytes);
+        plane.nodes().set_disk(usage);
+    }
 }
 
 fn update_trunk_metrics(states: &TrunkStates) {

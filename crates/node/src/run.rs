@@ -1,6 +1,7 @@
 //! A running node: assembled from its configuration, and drained before it stops.
 
 mod banner;
+mod drain;
 mod failover;
 mod livekit;
 mod own_ports;
@@ -188,6 +189,7 @@ async fn build(config: &Config) -> Result<Node> {
     plane.nodes().set_ready();
     let parts = NodeParts {
         call_retention: config.limits.call_retention,
+        data_dir: config.storage.dir.clone(),
         metrics,
         rooms: rooms_here,
         media: media.clone(),
@@ -497,9 +499,14 @@ async fn wait_for_stop(node: &Node) -> Result<(StopReason, Option<String>)> {
     // Without certificates to reload, SIGHUP ends the node together with its terminal.
     let hangup = node.tls.as_ref().map(|_| signal(SignalKind::hangup()));
     let mut hangup = hangup.transpose()?;
+    // With a handler, a file size limit fails the write like a full disk, and does not end the process.
+    let _file_too_large = signal(SignalKind::from_raw(nix::libc::SIGXFSZ))?;
+    let drains = drain::follow_admission(&node.plane, &node.rooms, node.sip.command_sender());
+    tokio::pin!(drains);
     let mut log_stopped = None;
     loop {
         tokio::select! {
+            () = &mut drains => unreachable!("the control plane outlives this loop"),
             () = next_signal(&mut hangup) => node.tls.iter().for_each(reload),
             _ = terminate.recv() => return Ok((StopReason::Drain, log_stopped)),
             _ = interrupt.recv() => return Ok((StopReason::Now, log_stopped)),

@@ -16,6 +16,11 @@ pub struct Dispatch {
     pub created_at: Timestamp,
 }
 
+impl Dispatch {
+    /// The restart policy of an agent that gets one job only: LiveKit's `JRP_NEVER`.
+    pub const RESTART_NEVER: i32 = 1;
+}
+
 /// The facts of a room from which the jobs of its agents follow.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RoomSnapshot {

@@ -314,6 +314,25 @@ impl Room {
         }
     }
 
+    /// The settings with which another node can create this room again, without agents that must not restart.
+    #[must_use]
+    pub fn config(&self) -> RoomConfig {
+        let info = self.info();
+        let agents = self.dispatches.iter().map(|dispatch| &dispatch.agent);
+        RoomConfig {
+            empty_timeout_s: info.empty_timeout_s,
+            departure_timeout_s: info.departure_timeout_s,
+            max_participants: info.max_participants,
+            metadata: info.metadata,
+            agents: agents
+                .filter(|agent| agent.restart_policy != Dispatch::RESTART_NEVER)
+                .cloned()
+                .collect(),
+            egress: self.egress.clone(),
+            ..RoomConfig::default()
+        }
+    }
+
     /// The participants, sorted by the time they joined.
     #[must_use]
     pub fn participants(&self) -> Vec<ParticipantInfo> {

@@ -8,6 +8,7 @@ use tandem_room::{
     Permissions, Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures,
     TrackInfo, TrackKind, TrackSource,
 };
+use tokio::sync::watch;
 
 use crate::recorders::{RecorderSink, Recorders};
 use crate::router::{IdMap, MediaRouter};
@@ -33,6 +34,8 @@ pub(crate) struct HostedRoom {
     with_subjects: Arc<ChangedRooms>,
     /// `None` while there is no recorder.
     recorders: Option<Recorders>,
+    /// `None` until a caller of another node joins.
+    watchers: Option<watch::Sender<()>>,
 }
 
 /// How many messages of API clients are remembered.
@@ -56,6 +59,7 @@ impl HostedRoom {
             observer: None,
             with_subjects,
             recorders: None,
+            watchers: None,
         }
     }
 
@@ -66,6 +70,18 @@ impl HostedRoom {
 
     pub(crate) fn state(&self) -> &Room {
         &self.state
+    }
+
+    pub(crate) fn watch(&mut self) -> watch::Receiver<()> {
+        self.watchers.get_or_insert_default().subscribe()
+    }
+
+    /// Stops the events for a participant.
+    pub(crate) fn take_sink(
+        &mut self,
+        participant: &ParticipantSid,
+    ) -> Option<Arc<dyn ParticipantSink>> {
+        self.sink_by_participant.remove(participant)
     }
 
     /// Whether the room must be discarded.
@@ -171,6 +187,9 @@ impl HostedRoom {
             }
         }
         self.follow_with_recorders();
+        if let Some(watchers) = &self.watchers {
+            watchers.send_replace(());
+        }
         result
     }
 

@@ -1,3 +1,4 @@
+mod checkpoint;
 mod dispatches;
 mod observer;
 pub(crate) mod recording;
@@ -21,6 +22,7 @@ use crate::hosted_room::HostedRoom;
 use crate::router::MediaRouter;
 use crate::{Bridge, ChangedRooms, Data, ParticipantSink, RoomUpdate};
 
+pub use checkpoint::Checkpoint;
 pub use observer::RoomObserver;
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.

@@ -5,6 +5,8 @@ use tandem_model::{Attributes, ParticipantSid, ReasonCode, TrackId};
 use tandem_room::{Departure, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
+use crate::Checkpoint;
+
 /// Receives the events of a participant. Called from any thread, while the room is locked: it must not block or call
 /// back into [`Rooms`](crate::Rooms).
 pub trait ParticipantSink: Send + Sync {
@@ -19,6 +21,10 @@ pub trait ParticipantSink: Send + Sync {
 
     /// Called for changes that only participants with signalling see, and for messages. Ignored by default.
     fn room_update(&self, _update: &RoomUpdate) {}
+
+    /// The room continues on another node, where the participant must join again: a caller with
+    /// [`Cluster::reenter`](crate::Cluster::reenter). No event follows. Ignored by default.
+    fn room_moved(&self, _checkpoint: Checkpoint) {}
 }
 
 /// A visible change in a room, or a message.
@@ -104,7 +110,7 @@ pub enum RoomEvent {
     },
     /// The participant could not join a room on another node.
     NotEntered(NotEntered),
-    /// The node of the room is lost, and the participant with it.
+    /// The node of the room is lost, and no other node has taken the participant.
     Lost,
 }
 

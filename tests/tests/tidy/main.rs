@@ -248,7 +248,7 @@ fn files_and_functions_stay_small() {
             ]
             .iter()
             .any(|start| line.trim_start().starts_with(start));
-            if is_function && begun.is_none() && !line.trim_end().ends_with(';') {
+            if is_function && begun.is_none() && !line.trim_end().ends_with([';', '}']) {
                 begun = Some((number, indent));
             } else if let Some((start, outer)) = begun
                 && indent == outer

@@ -129,7 +129,11 @@ fn agent_that_never_answers_probes_stays() {
 
 #[test]
 fn only_failures_restart_and_only_by_policy() {
-    for (has_failed, policy, restarts) in [(true, 0, 1), (false, 0, 0), (true, RESTART_NEVER, 0)] {
+    for (has_failed, policy, restarts) in [
+        (true, 0, 1),
+        (false, 0, 0),
+        (true, Dispatch::RESTART_NEVER, 0),
+    ] {
         let mut room = Room::new("parrot");
         room.dispatch.agent.restart_policy = policy;
         let mut room = room.join();

@@ -12,7 +12,7 @@ use crate::call::Call;
 use crate::context::Context;
 use crate::{Answer, Api, ApiError, Code};
 
-type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
+pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
 
 /// How long to wait for the leader's view of the members.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
@@ -138,7 +138,7 @@ impl Api {
         Err(ApiError::new(Code::FailedPrecondition, text))
     }
 
-    fn status(&self) -> wire::ClusterStatusResponse {
+    pub(super) fn status(&self) -> wire::ClusterStatusResponse {
         let status = self.plane.status();
         let members = status.members.iter();
         let members = members.map(|(id, member)| wire::ClusterMember {

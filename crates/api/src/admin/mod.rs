@@ -5,6 +5,7 @@ mod call_list;
 pub(crate) mod calls;
 pub(crate) mod changes_to_wire;
 mod cluster;
+mod drain;
 mod hang_up;
 pub(crate) mod ready;
 pub(crate) mod regions;

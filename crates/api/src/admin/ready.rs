@@ -31,7 +31,7 @@ impl Readiness {
         if let Some(cause) = self.api.plane.status().stopped {
             return Some(format!("the log has stopped: {cause}"));
         }
-        if self.is_draining.load(Ordering::Relaxed) {
+        if self.is_draining.load(Ordering::Relaxed) || self.api.plane.nodes().is_draining() {
             return Some("draining".to_owned());
         }
         let missing_step = self.catching_up.missing_step(&self.api).await;

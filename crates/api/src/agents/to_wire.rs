@@ -58,6 +58,10 @@ pub(super) fn claims(
         ("metadata", json!(response.participant_metadata)),
         ("attributes", json!(attributes)),
         ("kind", json!("agent")),
+        (
+            crate::signal::ROOM_SIDS,
+            json!({ job.room.name.as_str(): job.room.sid.as_str() }),
+        ),
         ("video", json!(video)),
     ];
     claims

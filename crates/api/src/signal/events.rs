@@ -2,8 +2,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use tandem_rooms::{
-    Channel, ParticipantSink, PeerEvent, PeerEvents, PeerId, RemovalReason, RoomEvent, RoomUpdate,
-    Rtc,
+    Channel, Checkpoint, ParticipantSink, PeerEvent, PeerEvents, PeerId, RemovalReason, RoomEvent,
+    RoomUpdate, Rtc,
 };
 use tokio::sync::mpsc;
 
@@ -18,6 +18,8 @@ pub(super) enum Event {
     Peer(PeerEvent),
     Room(RoomUpdate),
     Removed(RemovalReason),
+    /// The room continues on another node.
+    RoomMoved,
     /// The client has connected again.
     Resumed(Box<Transport>),
 }
@@ -63,6 +65,10 @@ impl ParticipantSink for EventSink {
         if let RoomEvent::Removed(reason) = event {
             self.post(Event::Removed(reason));
         }
+    }
+
+    fn room_moved(&self, _: Checkpoint) {
+        self.post(Event::RoomMoved);
     }
 
     fn room_update(&self, update: &RoomUpdate) {

@@ -36,3 +36,6 @@ const SERVER_VERSION: &str = "1.13.11";
 const PROTOCOL: i32 = 17;
 /// The longest message of a client, in octets.
 const LONGEST_MESSAGE: usize = 2 << 20;
+
+/// The claim that binds an agent's token to the instance of the room that has its job: a map from name to sid.
+pub(crate) const ROOM_SIDS: &str = "tandemRoomSids";

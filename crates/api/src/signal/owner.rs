@@ -107,6 +107,7 @@ impl Signal {
         {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
+        self.check_room_instance(&joiner)?;
         if message.reconnect {
             return Ok(Accepted::Returns {
                 sid: message.participant_sid.as_str().into(),
@@ -116,6 +117,21 @@ impl Signal {
         let config = parsed.room_config(&self.api)?;
         let session = self.join(joiner, request, config, client)?;
         Ok(Accepted::Joined(Box::new(session)))
+    }
+
+    /// Keeps the agent of a lost room out of its successor, which dispatches its own.
+    fn check_room_instance(&self, joiner: &Joiner) -> Result<(), Refusal> {
+        let sids = joiner.claims.get(super::ROOM_SIDS);
+        let Some(sid) = sids.and_then(|sids| sids.get(joiner.room.as_str())?.as_str()) else {
+            return Ok(());
+        };
+        let room = self.api.rooms.here().room(&joiner.room);
+        if room.is_some_and(|room| room.sid.as_str() == sid) {
+            return Ok(());
+        }
+        // Not 401: the agent should keep trying, as the room's node may only be paused.
+        let text = "the room of this agent's job has ended, or its node does not answer";
+        Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()))
     }
 
     /// Joins a client to a room of this node.

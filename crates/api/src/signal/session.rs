@@ -253,6 +253,7 @@ impl Session {
                 to_wire::disconnect_reason(reason),
                 Action::Disconnect,
             )),
+            Event::RoomMoved => Err(End::Leave(DisconnectReason::Migration, Action::Reconnect)),
             Event::Resumed(transport) => {
                 connection.resume(*transport);
                 self.resume(connection).await;

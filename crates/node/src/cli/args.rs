@@ -141,7 +141,7 @@ pub enum ClusterCommand {
     /// Create the certificates that nodes need to trust each other
     #[command(subcommand)]
     Cert(CertCommand),
-    /// Show the members with roles, regions, leader and lag
+    /// Show the members with roles, regions, leader, lag, version, uptime and free disk
     Status(View),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
@@ -158,6 +158,21 @@ pub enum ClusterCommand {
     Remove(MemberArgs),
     /// Transfer leadership to a voter
     TransferLeader(MemberArgs),
+    /// Make a node refuse new calls and rooms, while its current ones continue
+    Drain(DrainArgs),
+    /// Let a drained node take calls and rooms again
+    Undrain(DrainArgs),
+}
+
+/// Arguments of `cluster drain` and `cluster undrain`.
+#[derive(Clone, Debug, Args)]
+pub struct DrainArgs {
+    /// Id of the node [default: the node at --url]
+    #[arg(value_name = "ID")]
+    pub id: Option<u64>,
+    /// Connection to any node of the cluster, and output options.
+    #[command(flatten)]
+    pub common: Common,
 }
 
 /// Arguments of `cluster join`.

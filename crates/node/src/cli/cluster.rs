@@ -3,9 +3,11 @@
 use std::io::Write;
 use std::time::{Duration, Instant};
 
+use chrono::TimeDelta;
 use serde_json::{Value, json};
 
-use super::args::{ClusterCommand, Common, JoinArgs, MemberArgs, Output};
+use super::age::span;
+use super::args::{ClusterCommand, Common, DrainArgs, JoinArgs, MemberArgs, Output};
 use super::progress::Progress;
 use super::table::{Column, record};
 use super::{Client, Fault, cert, show};
@@ -24,10 +26,13 @@ const MEMBERS: &[Column] = &[
     ("COUNTRIES", "countries"),
     ("ADDRESS", "address"),
     ("HTTP", "http"),
+    ("VERSION", "load.version"),
+    ("UPTIME", "uptime"),
+    ("DISK FREE", "disk_free"),
 ];
 
 const WIDE: &[Column] = &[
-    ("VERSION", "load.version"),
+    ("SCHEMA", "load.schema_level"),
     ("CALL LIMIT", "load.most_calls"),
     ("CPU ‰", "load.cpu_permille"),
 ];
@@ -53,6 +58,10 @@ pub(super) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
             show(&common.output, &status, out, |_| {
                 "the cluster is created, with this node as its first voter\n".to_owned()
             })
+        }
+        ClusterCommand::Drain(args) => drain(&args, "Drain", "takes no new calls and rooms", out),
+        ClusterCommand::Undrain(args) => {
+            drain(&args, "Undrain", "takes calls and rooms again", out)
         }
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
@@ -86,6 +95,15 @@ fn change_member(
     })?;
     show(&args.common.output, &status, out, |_| {
         format!("node {} {done}\n", args.id)
+    })
+}
+
+fn drain(args: &DrainArgs, method: &str, done: &str, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = json!({ "node_id": args.id.unwrap_or(0) });
+    let status = call_admin(&args.common.connection, method, &request)?;
+    let id = args.id.unwrap_or_else(|| number(&status["node_id"]));
+    show(&args.common.output, &status, out, |_| {
+        format!("node {id} {done}\n")
     })
 }
 
@@ -163,9 +181,27 @@ fn render(output: &Output, status: &Value) -> String {
         own.remove("members")
     });
     let mut text = record(&own);
-    if let Some(Value::Array(members)) = members {
+    if let Some(Value::Array(mut members)) = members {
+        members.iter_mut().for_each(add_readable_figures);
         text.push('\n');
         text.push_str(&output.table(MEMBERS, WIDE, &members));
     }
     text
+}
+
+/// Adds the cells for uptime and disk, if the member reports them.
+fn add_readable_figures(member: &mut Value) {
+    let [uptime, free, total] = ["uptime_s", "disk_free_bytes", "disk_total_bytes"]
+        .map(|name| member["load"].get(name).map(number));
+    if let Some(uptime) = uptime.and_then(|seconds| TimeDelta::try_seconds(seconds.cast_signed())) {
+        member["uptime"] = span(uptime).into();
+    }
+    if let (Some(free), Some(total @ 1..)) = (free, total) {
+        let percent = free.saturating_mul(100) / total;
+        member["disk_free"] = match free >> 30 {
+            gibibytes @ 10.. => format!("{gibibytes}GiB ({percent}%)"),
+            _ => format!("{}MiB ({percent}%)", free >> 20),
+        }
+        .into();
+    }
 }

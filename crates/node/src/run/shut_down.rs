@@ -5,6 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tandem_consensus::Role as RaftRole;
 use tandem_control_plane::ControlPlane;
+use tandem_control_plane::nodes::HEARTBEAT_EXPIRY;
 use tandem_gateway::GatewayCommand;
 use tandem_sip_io::CommandSender;
 use tokio::sync::oneshot;
@@ -29,7 +30,7 @@ pub(super) async fn shut_down(
     };
     tracing::info!(calls = node.plane.calls().live(), "draining");
     node.api.drain();
-    node.rooms.drain();
+    node.rooms.set_draining(true);
     node.plane.nodes().drain();
     transfer_leadership(&node.plane).await;
     if !post_to_each(&command_sender, || GatewayCommand::Drain) {
@@ -100,15 +101,20 @@ fn post_to_each(
         > 0
 }
 
-/// Transfers leadership to the voter with the most log entries, which saves the cluster an election.
-async fn transfer_leadership(plane: &ControlPlane) {
+/// Transfers leadership to the ready voter with the most log entries, which saves the cluster an election.
+pub(super) async fn transfer_leadership(plane: &ControlPlane) {
     let status = plane.status();
     if status.state != RaftRole::Leader {
         return;
     }
     let others = status.members.iter();
     let voters = others.filter(|(id, member)| member.is_voter && **id != status.node_id);
-    let Some((next, _)) = voters.max_by_key(|(_, member)| member.matched_index) else {
+    let is_ready = |id: u64| {
+        let heard = plane.pulse_of(id);
+        heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
+    };
+    let Some((next, _)) = voters.max_by_key(|(id, member)| (is_ready(**id), member.matched_index))
+    else {
         return;
     };
     if let Err(error) = plane.transfer_leader(*next).await {

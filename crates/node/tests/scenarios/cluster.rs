@@ -1,7 +1,9 @@
 //! Clusters of several processes, connected with TLS.
 
+mod maintenance;
 mod regions;
 mod replication;
+mod room_loss;
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};
@@ -13,7 +15,9 @@ use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 
 use crate::outbound::Provider;
-use crate::support::{Net, Phone, TANDEM, TIMEOUT, post, talk_until, twirp_write, until};
+use crate::support::{
+    Net, Phone, TANDEM, TIMEOUT, post, send_request, talk_until, twirp_write, until,
+};
 
 /// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
 static CLUSTER_LOCK: Mutex<()> = Mutex::new(());
@@ -214,6 +218,30 @@ impl Cluster {
             .map(|(_, status)| status)
     }
 
+    /// Calls a Twirp method until it succeeds.
+    fn ask(&self, node: usize, method: &str, request: &Value) -> Value {
+        until(method, || {
+            let (status, answer) =
+                post(self.http(node), &format!("/twirp/{method}"), request).ok()?;
+            (status == 200).then_some(answer)
+        })
+    }
+
+    /// The text of a page such as `/readyz`.
+    fn page(&self, node: usize, path: &str) -> String {
+        let (_, text) = send_request(self.http(node), "GET", path, "", "").expect("it answers");
+        text.as_str().unwrap_or_default().to_owned()
+    }
+
+    /// Waits until exactly one node has a room.
+    fn room_host(&self) -> usize {
+        until("one node has the room", || {
+            let has_room = |node: &usize| self.page(*node, "/metrics").contains("tandem_rooms 1");
+            let hosts: Vec<_> = (0..3).filter(has_room).collect();
+            (hosts.len() == 1).then(|| hosts[0])
+        })
+    }
+
     fn revision(&self, node: usize) -> Option<u64> {
         number(&self.status(node)?["revision"])
     }
@@ -283,7 +311,7 @@ fn make_rule(cluster: &Cluster, node: usize, name: &str) {
 const KNOWN_WITHIN: Duration = Duration::from_secs(10);
 
 /// Calls the room `meeting` until every node knows all callers. On a busy machine, nodes that have not heard of each
-/// other may each open such a room. These rooms stay separate until they end, so all phones then call again.
+/// other may each open such a room. If these rooms do not merge in time, all phones call again.
 pub(crate) fn call_one_room(cluster: &Cluster, callers: impl Fn() -> Vec<Phone>) -> Vec<Phone> {
     until("all are in one room", || {
         let mut phones = callers();

@@ -16,7 +16,7 @@ use tandem_wire::internal::room_notice::Notice;
 use tonic::Status;
 
 use crate::hosted_room::caller_track;
-use crate::{ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo};
+use crate::{Checkpoint, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo};
 
 fn broken(what: &str) -> Status {
     Status::invalid_argument(format!("{what} is malformed"))
@@ -84,12 +84,24 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Recorded(_) => Some(RoomEvent::Recorded),
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),
         Notice::Removed(removed) => Some(RoomEvent::Removed(removal_reason(removed))),
-        Notice::Entered(_) | Notice::Elsewhere(_) | Notice::Full(_) | Notice::Key(_) => None,
-        Notice::Checkpoint(_) => None,
+        Notice::Entered(_)
+        | Notice::Elsewhere(_)
+        | Notice::Full(_)
+        | Notice::Key(_)
+        | Notice::Checkpoint(_) => None,
     }
 }
 
-fn removal_reason(removed: wire::Removed) -> RemovalReason {
+/// `None` if a part is missing or malformed.
+pub(crate) fn checkpoint(room: &RoomName, checkpoint: wire::Checkpoint) -> Option<Checkpoint> {
+    Some(Checkpoint {
+        room: room.clone(),
+        config: config(checkpoint.settings?),
+        participant: participant(checkpoint.participant?).ok()?,
+    })
+}
+
+pub(crate) fn removal_reason(removed: wire::Removed) -> RemovalReason {
     match removed.why {
         1 => RemovalReason::BridgeEnded,
         2 => RemovalReason::DuplicateIdentity,

@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use tonic::{Request, Status};
 
 use super::view::RoomNode;
-use super::{Cluster, FIND_TIMEOUT, LocalNode, MAX_LATER_NODES, REQUEST_TIMEOUT};
+use super::{FIND_TIMEOUT, LocalNode, MAX_LATER_NODES};
 use crate::Rooms;
 
 /// The node that hosts a room, or is to create it.
@@ -43,7 +43,7 @@ impl LocalNode {
         let local_rank = order.iter().position(|node| node.id == self.id);
         let before = local_rank.unwrap_or(order.len());
         let (earlier, others) = order.split_at(before);
-        let later = others.iter().skip(1).filter(|node| node.is_alive);
+        let later = others.iter().skip(1).filter(|node| node.is_reachable);
         let later_count = if is_settled { 0 } else { MAX_LATER_NODES };
         let asked = earlier.iter().chain(later.clone().take(later_count));
         let answers = self.ask_all(asked, room).await;
@@ -59,7 +59,9 @@ impl LocalNode {
             (None, Some(first_earlier)) => RoomLocation::Elsewhere(first_earlier.id),
             (None, None) if self.is_draining() => {
                 let mut next = later;
-                let next = next.next().map_or(self.id, |node| node.id);
+                let next = next
+                    .find(|node| node.is_alive)
+                    .map_or(self.id, |node| node.id);
                 RoomLocation::Elsewhere(next)
             }
             (None, None) => RoomLocation::Here,
@@ -119,59 +121,5 @@ impl LocalNode {
             None => {}
         }
         Ok(holder)
-    }
-}
-
-impl Cluster {
-    /// Reports the rooms that this node hosts in place of another to their owner nodes, and deletes expired reports of
-    /// others. Call it once a second.
-    pub async fn report_rooms(&self) {
-        let Some(local) = &self.local else { return };
-        let now = Instant::now();
-        local.reported_hosts().retain(|_, (_, reported_at)| {
-            now.saturating_duration_since(*reported_at) < super::REPORT_VALIDITY
-        });
-        let mut reports = JoinSet::new();
-        for (node, rooms) in local.misplaced_rooms(&self.rooms) {
-            let Ok(mut client) = local.connections.client(&node) else {
-                continue;
-            };
-            let held = wire::HeldRequest {
-                from: local.id,
-                rooms,
-                created_unix_nanos: Vec::new(),
-            };
-            let request = local.request(node.id, held);
-            reports.spawn(async move {
-                // An owner that is away receives the next report after its return.
-                let response: Result<Result<_, Status>, _> =
-                    tokio::time::timeout(REQUEST_TIMEOUT, client.held(request)).await;
-                drop(response);
-            });
-        }
-        reports.join_all().await;
-    }
-}
-
-impl LocalNode {
-    /// The rooms on this node for which an earlier node in their order is alive, grouped by that node.
-    fn misplaced_rooms(&self, rooms: &Rooms) -> Vec<(RoomNode, Vec<String>)> {
-        let mut misplaced_rooms: Vec<(RoomNode, Vec<String>)> = Vec::new();
-        let view = self.view();
-        if view.nodes().len() < 2 {
-            return misplaced_rooms;
-        }
-        for info in rooms.list_rooms(&[]) {
-            let order = view.order(info.name.as_str());
-            let earlier = order.into_iter().take_while(|node| node.id != self.id);
-            for node in earlier.filter(|node| node.is_alive) {
-                let name = info.name.as_str().to_owned();
-                match misplaced_rooms.iter_mut().find(|(other, _)| *other == node) {
-                    Some((_, names)) => names.push(name),
-                    None => misplaced_rooms.push((node, vec![name])),
-                }
-            }
-        }
-        misplaced_rooms
     }
 }

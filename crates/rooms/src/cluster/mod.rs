@@ -2,12 +2,16 @@
 //!
 //! Each room has an owner node: the first one alive in an order that follows from the room's name (`view.rs`). The
 //! owner decides which node hosts the room: itself or another (`locate.rs`). A node with a caller asks the owner to
-//! admit the caller, and relays the audio to the host (`client.rs`). `service.rs` is the server for both requests.
+//! admit the caller, and relays the audio to the host (`join_task.rs`). `service.rs` is the server for both requests,
+//! and `relayed.rs` serves an admitted caller.
 
 mod client;
 mod dial;
 mod from_wire;
+mod join_task;
 mod locate;
+mod relayed;
+mod reports;
 mod requests;
 mod service;
 mod to_wire;
@@ -19,16 +23,22 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::RoomName;
-use tandem_rtp_io::{Media, Relay};
+use tandem_model::{RoomName, Timestamp};
+use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal::rooms_server::RoomsServer;
 use tokio::runtime::Handle;
+use tokio::sync::watch;
 
-use crate::{Backend, Join, JoinError, Joined, ParticipantHandle, Rooms};
+use crate::{
+    Backend, Checkpoint, Join, JoinError, Joined, ParticipantHandle, ParticipantKind,
+    ParticipantSink, Rooms,
+};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
 use dial::Connections;
 pub use dial::{Dial, PlainDial};
+use join_task::JoinTask;
+use relayed::Resumable;
 pub use requests::NodeUnreachable;
 pub use service::Service;
 pub use view::RoomNode;
@@ -70,6 +80,10 @@ struct LocalNode {
     reported_hosts: Mutex<HashMap<RoomName, (u64, Instant), RandomState>>,
     /// Participants here whose calls are on other nodes, by relay session.
     remote_handles: Mutex<HashMap<u64, ParticipantHandle, RandomState>>,
+    /// The same participants, for gateways that continue their calls.
+    resumable: Resumable,
+    /// The ids of the nodes that do not answer.
+    unreachable: watch::Sender<Vec<u64>>,
     is_draining: AtomicBool,
 }
 
@@ -114,6 +128,8 @@ impl Cluster {
             view: RwLock::new(View::new(Instant::now())),
             reported_hosts: Mutex::default(),
             remote_handles: Mutex::default(),
+            resumable: Resumable::default(),
+            unreachable: watch::Sender::default(),
             is_draining: AtomicBool::new(false),
         };
         Self {
@@ -141,9 +157,20 @@ impl Cluster {
     /// Sets the nodes that may host rooms, including this one if it may, and which of them are alive. Call it on each
     /// change.
     pub fn set_nodes(&self, nodes: Vec<RoomNode>) {
-        if let Some(local) = &self.local {
-            let mut view = local.view.write().unwrap_or_else(PoisonError::into_inner);
-            view.set(nodes, Instant::now());
+        let Some(local) = &self.local else { return };
+        let unreachable = nodes.iter().filter(|node| !node.is_reachable);
+        let unreachable: Vec<u64> = unreachable.map(|node| node.id).collect();
+        local
+            .view
+            .write()
+            .unwrap_or_else(PoisonError::into_inner)
+            .set(nodes, Instant::now());
+        if *local.unreachable.borrow() != unreachable {
+            // Their reports would send callers back to them.
+            local
+                .reported_hosts()
+                .retain(|_, (host, _)| !unreachable.contains(host));
+            local.unreachable.send_replace(unreachable);
         }
     }
 
@@ -158,11 +185,11 @@ impl Cluster {
         Some(RoomsServer::new(service))
     }
 
-    /// Stops creating rooms on this node. Existing rooms stay until they end; new ones are created by the next node in
-    /// order. Other nodes should also be told that this one is not alive.
-    pub fn drain(&self) {
+    /// Stops or resumes the creation of rooms on this node. Existing rooms stay until they end; new ones are created by
+    /// the next node in order. Other nodes should also be told that this one is not alive.
+    pub fn set_draining(&self, is_draining: bool) {
         if let Some(local) = &self.local {
-            local.is_draining.store(true, Ordering::Relaxed);
+            local.is_draining.store(is_draining, Ordering::Relaxed);
         }
     }
 
@@ -220,16 +247,53 @@ impl Cluster {
     }
 
     /// Joins a caller, whose leg is on this node, to a room. Never blocks.
+    ///
+    /// If the room has a relayed participant with the same identity and `sip.callID`, the caller continues as that
+    /// participant, and the others notice nothing.
     pub fn enter(&self, join: Join, audio: RelayedAudio) -> Entering {
         if let Some(backend) = &self.backend {
             return Entering::Later(backend.join(join));
         }
         match &self.local {
-            Some(local) if !local.decides_alone(&self.rooms, &join.room) => {
-                Entering::Later(RemoteParticipant::join(local, &self.rooms, join, audio))
+            Some(local)
+                if !local.decides_alone(&self.rooms, &join.room) || local.resumable.has(&join) =>
+            {
+                Entering::Later(JoinTask::spawn(local, &self.rooms, join, audio, None))
             }
             Some(_) | None => Entering::Now(self.rooms.join(join)),
         }
+    }
+
+    /// Joins a caller to its room again after [`ParticipantSink::room_moved`]. Never blocks. `None` on a single node,
+    /// whose rooms never move.
+    pub fn reenter(
+        &self,
+        checkpoint: Checkpoint,
+        (leg, audio): (LegId, RelayedAudio),
+        sink: Arc<dyn ParticipantSink>,
+        at: Timestamp,
+    ) -> Option<RemoteParticipant> {
+        let former = checkpoint.participant.clone();
+        let join = Join {
+            room: checkpoint.room.clone(),
+            identity: former.identity,
+            name: former.name,
+            metadata: former.metadata,
+            attributes: former.attributes,
+            kind: ParticipantKind::Sip,
+            leg: Some(leg),
+            client: None,
+            room_config: None,
+            sink,
+            at,
+        };
+        Some(JoinTask::spawn(
+            self.local.as_ref()?,
+            &self.rooms,
+            join,
+            audio,
+            Some(checkpoint),
+        ))
     }
 }
 

@@ -45,7 +45,7 @@ impl Cluster {
         let mut asking = JoinSet::new();
         for node in others
             .iter()
-            .filter(|node| node.id != local.id && node.is_alive)
+            .filter(|node| node.id != local.id && node.is_reachable)
         {
             let Ok(mut client) = local.connections.client(node) else {
                 continue;
@@ -212,7 +212,7 @@ impl Cluster {
             let owner: Vec<RoomNode> = view.owner(name.as_str()).cloned().into_iter().collect();
             (
                 owner,
-                view.is_settled(std::time::Instant::now()),
+                view.is_settled(std::time::Instant::now()) && !view.has_draining_node(),
                 view.nodes().to_vec(),
             )
         };
@@ -222,7 +222,7 @@ impl Cluster {
         // An owner that knows no host is believed only if hosts have had time to report to it.
         if !is_known && !(is_settled && (is_here || !answers.is_empty())) {
             answers = local
-                .ask_all(nodes.iter().filter(|node| node.is_alive), name)
+                .ask_all(nodes.iter().filter(|node| node.is_reachable), name)
                 .await;
         }
         let known = local.holder(name, std::time::Instant::now());
@@ -255,7 +255,7 @@ impl LocalNode {
     }
 
     /// Sends a request to a node and waits for [`REQUEST_TIMEOUT`] at most.
-    async fn ask<Q, A, F>(
+    pub(super) async fn ask<Q, A, F>(
         &self,
         node: &RoomNode,
         message: Q,

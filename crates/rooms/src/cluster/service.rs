@@ -2,27 +2,19 @@
 
 use std::sync::Arc;
 
-use tandem_model::{ReasonCode, Timestamp};
-use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, RelayKeys, RelaySession};
+use tandem_model::Timestamp;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
-use tracing::Instrument as _;
 
 use super::locate::RoomLocation;
+use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
 use super::{LocalNode, from_wire, to_wire};
-use crate::{
-    Data, Join, JoinError, Joined, ParticipantHandle, ParticipantKind, ParticipantSink,
-    RemovalReason, RoomEvent, RoomUpdate, Rooms,
-};
+use crate::{Data, ParticipantHandle, Rooms};
 
-/// Messages that may wait to be sent to the caller's node.
-const NOTICE_BOUND: usize = 64;
-/// Keys and faults leave this many places free for the other events, which are rare.
-const RESERVED_NOTICES: usize = 4;
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
 
@@ -32,190 +24,7 @@ pub struct Service {
     pub(super) local: Arc<LocalNode>,
 }
 
-/// A participant in a room here whose call is on another node. Dropping it leaves the room and closes the leg.
-struct RelayedParticipant {
-    local: Arc<LocalNode>,
-    rooms: Rooms,
-    session: u64,
-    leg: LegId,
-    /// `None` until the room has admitted the participant.
-    handle: Option<ParticipantHandle>,
-}
-
-/// An event that concerns a relayed participant.
-enum ParticipantEvent {
-    Key(char),
-    Heard,
-    Unattended,
-    Recorded,
-    Fault(ReasonCode),
-    Removed(RemovalReason),
-    /// No packets arrive from the caller's node any more.
-    RelayLost,
-}
-
-/// Forwards events of the room and the leg to the task of the participant.
-struct EventForwarder(mpsc::Sender<ParticipantEvent>);
-
-impl EventForwarder {
-    fn forward(&self, event: ParticipantEvent) {
-        if self.0.try_send(event).is_err() {
-            tracing::debug!("an event for a participant that has left was dropped");
-        }
-    }
-}
-
-impl ParticipantSink for EventForwarder {
-    fn room_event(&self, event: RoomEvent) {
-        match event {
-            RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
-            RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
-            RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
-            RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
-            RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
-            RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
-            RoomEvent::Entered { .. } | RoomEvent::NotEntered(_) | RoomEvent::Lost => {}
-        }
-    }
-
-    fn room_update(&self, update: &RoomUpdate) {
-        if let RoomUpdate::Data(data) = update
-            && let Some(key) = data.key
-            && self.0.capacity() > RESERVED_NOTICES
-        {
-            self.forward(ParticipantEvent::Key(key));
-        }
-    }
-}
-
-impl MediaEvents for EventForwarder {
-    fn media_event(&self, _: u64, event: MediaEvent) {
-        match event {
-            MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
-            MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => {}
-            MediaEvent::PromptDone(_) | MediaEvent::Dialled => {}
-            MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::OtherPayloadType(_) => {}
-            MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}
-            MediaEvent::Foreign(_) | MediaEvent::Report(_) | MediaEvent::AfterEnd { .. } => {}
-        }
-    }
-}
-
-impl Drop for RelayedParticipant {
-    fn drop(&mut self) {
-        if let Some(handle) = &self.handle {
-            self.local.remote_handles().remove(&self.session);
-            self.rooms.leave(handle);
-        }
-        self.local.media.close(self.leg);
-    }
-}
-
-impl RelayedParticipant {
-    /// Forwards events to the caller's node until the room or that node ends the participation.
-    async fn run(
-        self,
-        entered: wire::Entered,
-        mut events: mpsc::Receiver<ParticipantEvent>,
-        notices: mpsc::Sender<Result<wire::RoomNotice, Status>>,
-    ) {
-        let mut notice = Notice::Entered(entered);
-        loop {
-            let is_last = matches!(notice, Notice::Removed(_));
-            if notices.send(Ok(notice_of(notice))).await.is_err() || is_last {
-                return;
-            }
-            notice = tokio::select! {
-                () = notices.closed() => return,
-                next = events.recv() => match next {
-                    Some(ParticipantEvent::Key(key)) => Notice::Key(key.into()),
-                    Some(ParticipantEvent::Heard) => Notice::Heard(wire::Heard {}),
-                    Some(ParticipantEvent::Unattended) => Notice::Unattended(wire::Done {}),
-                    Some(ParticipantEvent::Recorded) => Notice::Recorded(wire::Done {}),
-                    Some(ParticipantEvent::Fault(reason)) => Notice::Fault(reason.code().into()),
-                    Some(ParticipantEvent::Removed(why)) => Notice::Removed(to_wire::removed(why)),
-                    Some(ParticipantEvent::RelayLost) | None => return,
-                },
-            };
-        }
-    }
-}
-
-fn notice_of(notice: Notice) -> wire::RoomNotice {
-    wire::RoomNotice {
-        notice: Some(notice),
-    }
-}
-
 impl Service {
-    /// Opens a leg for the caller and joins it to the room. Returns a message only if the room is full.
-    fn admit(
-        &self,
-        request: wire::EnterRequest,
-        traceparent: &str,
-        notices: mpsc::Sender<Result<wire::RoomNotice, Status>>,
-    ) -> Result<Option<Notice>, Status> {
-        let span = spans::room_participant(traceparent);
-        let (events, inbox) = mpsc::channel(NOTICE_BOUND);
-        let forwarder = Arc::new(EventForwarder(events));
-        let session = RelaySession {
-            id: request.session,
-            keys: RelayKeys {
-                up: rand::random(),
-                down: rand::random(),
-            },
-            peer: from_wire::address(&request.relay_address)?,
-        };
-        let codec = from_wire::codec(request.codec)?;
-        let leg = self.local.relay.open(&session, codec, 0, forwarder.clone());
-        let mut participant = RelayedParticipant {
-            local: Arc::clone(&self.local),
-            rooms: self.rooms.clone(),
-            session: session.id,
-            leg: leg.map_err(|error| Status::resource_exhausted(error.to_string()))?,
-            handle: None,
-        };
-        if request.suppresses_noise {
-            self.local.media.suppress_noise(participant.leg);
-        }
-        let join = Join {
-            room: from_wire::name(&request.room)?,
-            identity: request.identity.into(),
-            name: request.name.into(),
-            metadata: request.metadata.into(),
-            attributes: from_wire::attributes(request.attributes),
-            kind: ParticipantKind::Sip,
-            leg: Some(participant.leg),
-            client: None,
-            room_config: request
-                .settings
-                .map(|settings| Box::new(from_wire::config(settings))),
-            sink: forwarder,
-            at: Timestamp {
-                unix_nanos: request.at_unix_nanos,
-            },
-        };
-        let Joined { handle, heard, .. } = match self.rooms.join(join) {
-            Ok(joined) => joined,
-            Err(JoinError::Full { most }) => return Ok(Some(Notice::Full(wire::Full { most }))),
-        };
-        self.local
-            .remote_handles()
-            .insert(session.id, handle.clone());
-        let entered = wire::Entered {
-            heard,
-            participant_sid: handle.participant.to_string(),
-            relay_address: self.local.relay.address().to_string(),
-            key_up: session.keys.up.to_vec().into(),
-            key_down: session.keys.down.to_vec().into(),
-        };
-        participant.handle = Some(handle);
-        self.local
-            .runtime
-            .spawn(participant.run(entered, inbox, notices).instrument(span));
-        Ok(None)
-    }
-
     fn participant(&self, session: u64) -> Result<ParticipantHandle, Status> {
         let handle = self.local.remote_handles().get(&session).cloned();
         handle.ok_or_else(|| Status::not_found("no such session"))
@@ -244,16 +53,15 @@ impl wire::rooms_server::Rooms for Service {
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;
         let (notices, stream) = mpsc::channel(NOTICE_BOUND);
-        let answer = match self.local.decide(&self.rooms, &room).await {
-            RoomLocation::Elsewhere(node) => Some(Notice::Elsewhere(wire::Elsewhere { node })),
-            RoomLocation::Here => {
-                let traceparent = spans::sent_with(&metadata);
-                self.admit(request, traceparent, notices.clone())?
+        let entry = Entry { request, notices };
+        match self.local.decide(&self.rooms, &room).await {
+            RoomLocation::Elsewhere(node) => {
+                entry.answer(Notice::Elsewhere(wire::Elsewhere { node }))
             }
-        };
-        if let Some(answer) = answer {
-            // Cannot fail: the channel is new and empty.
-            let _ = notices.try_send(Ok(notice_of(answer)));
+            RoomLocation::Here => {
+                let span = spans::room_participant(spans::sent_with(&metadata));
+                RelayedParticipant::admit(&self.local, &self.rooms, entry, span)?;
+            }
         }
         Ok(Response::new(ReceiverStream::new(stream)))
     }
@@ -262,8 +70,13 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::LeaveRequest>,
     ) -> Result<Response<wire::Done>, Status> {
-        self.rooms
-            .leave(&self.participant(request.get_ref().session)?);
+        let handle = self
+            .local
+            .remote_handles()
+            .remove(&request.get_ref().session);
+        if let Some(handle) = handle {
+            self.rooms.leave(&handle);
+        }
         Ok(Response::new(wire::Done {}))
     }
 
@@ -323,13 +136,9 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::HeldRequest>,
     ) -> Result<Response<wire::HeldReply>, Status> {
-        let request = request.into_inner();
-        let now = std::time::Instant::now();
-        for room in &request.rooms {
-            self.local
-                .remember_host(from_wire::name(room)?, request.from, now);
-        }
-        Ok(Response::new(wire::HeldReply::default()))
+        self.local
+            .accept_report(&self.rooms, request.into_inner())
+            .map(Response::new)
     }
 
     async fn create_room(

@@ -4,7 +4,7 @@ use tandem_model::{Attributes, RoomConfig};
 use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
 use tandem_wire::internal as wire;
 
-use crate::{Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo};
+use crate::{Checkpoint, Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo};
 
 pub(crate) fn attributes<'a>(
     pairs: impl IntoIterator<Item = (&'a str, &'a str)>,
@@ -59,8 +59,15 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         attributes: attribute_map(&join.attributes),
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
-        sends_leave: false,
+        sends_leave: true,
         former: None,
+    }
+}
+
+pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
+    wire::Checkpoint {
+        participant: Some(participant(&checkpoint.participant)),
+        settings: Some(settings(&checkpoint.config)),
     }
 }
 

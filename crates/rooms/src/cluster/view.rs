@@ -13,8 +13,10 @@ pub struct RoomNode {
     pub id: u64,
     /// Host and port of the node-to-node gRPC listener.
     pub address: String,
-    /// Whether the node has recently been heard from. Other nodes are asked last.
+    /// Whether the node answers and creates rooms. Other nodes are asked last.
     pub is_alive: bool,
+    /// Whether the node answers. A draining node is reachable and keeps its rooms, but is not alive.
+    pub is_reachable: bool,
 }
 
 /// The nodes that may host rooms, as known to this node.
@@ -41,6 +43,13 @@ impl View {
     /// Whether every owner has had time to receive reports about its rooms on other nodes.
     pub(crate) fn is_settled(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.changed_at) >= SETTLE_TIME
+    }
+
+    /// Whether a node may host rooms that come before their owner in the order, and so are not reported to it.
+    pub(crate) fn has_draining_node(&self) -> bool {
+        self.nodes
+            .iter()
+            .any(|node| node.is_reachable && !node.is_alive)
     }
 
     pub(crate) fn node(&self, id: u64) -> Option<&RoomNode> {
@@ -94,6 +103,7 @@ mod tests {
             id,
             address: String::new(),
             is_alive: true,
+            is_reachable: true,
         };
         let mut view = View::new(Instant::now());
         view.set(ids.into_iter().map(node).collect(), Instant::now());

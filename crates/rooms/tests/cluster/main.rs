@@ -1,5 +1,6 @@
 //! Rooms in a cluster of several nodes.
 
+mod moves;
 mod support;
 
 use std::sync::{Arc, Barrier};
@@ -8,7 +9,7 @@ use support::{
     Membership, Node, Phone, Sink, audio, hear_each_other, join, known, nodes, room, room_owned_by,
     set_alive, wait_until,
 };
-use tandem_model::{RoomConfig, Timestamp};
+use tandem_model::{ReasonCode, RoomConfig, Timestamp};
 use tandem_rooms::{Entering, NotEntered, RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
 
@@ -85,7 +86,7 @@ fn concurrent_first_callers_create_one_room() {
 }
 
 #[test]
-fn lost_owner_ends_only_its_relayed_calls() {
+fn callers_of_a_lost_owner_meet_at_the_next_node() {
     let mut nodes = nodes(3);
     let (lost, kept) = (
         room_owned_by(&nodes[2], "lost"),
@@ -95,10 +96,12 @@ fn lost_owner_ends_only_its_relayed_calls() {
         Phone::call(&nodes[0], &kept, "a", Codec::Pcmu, 440.0).joined(),
         Phone::call(&nodes[1], &kept, "b", Codec::Pcmu, 1000.0).joined(),
     ];
-    let ends = Phone::call(&nodes[0], &lost, "c", Codec::Pcmu, 440.0).joined();
+    let moved = Phone::call(&nodes[0], &lost, "c", Codec::Pcmu, 440.0).joined();
     nodes[2].kill();
     wait_until("the caller of the lost room gets an event", || {
-        ends.sink.has(|event| event == RoomEvent::Lost)
+        moved
+            .sink
+            .has(|event| event == RoomEvent::Fault(ReasonCode::RoomMoved))
     });
     let [one, other] = &mut stays;
     hear_each_other([one, other], [440.0, 1000.0]);
@@ -112,7 +115,7 @@ fn lost_owner_ends_only_its_relayed_calls() {
     let there = |node: &Node| node.cluster.here().list_participants(&lost).len();
     assert!(matches!(
         (there(&nodes[0]), there(&nodes[1])),
-        (0, 2) | (2, 0)
+        (0, 3) | (3, 0)
     ));
     drop((again, later));
 }
@@ -165,7 +168,7 @@ fn returned_owner_redirects_to_the_existing_room() {
 }
 
 #[test]
-fn rooms_split_by_a_partition_stay_separate() {
+fn rooms_split_by_a_partition_stay_separate_until_reported() {
     let nodes = nodes(3);
     let name = room_owned_by(&nodes[0], "split");
     for (node, side) in nodes.iter().zip([&nodes[..1], &nodes[1..], &nodes[1..]]) {
@@ -206,7 +209,7 @@ fn draining_node_keeps_rooms_and_creates_none() {
         room_owned_by(&nodes[0], "new"),
     );
     let inside = Phone::call(&nodes[1], &old, "a", Codec::Pcmu, 440.0).joined();
-    nodes[0].cluster.drain();
+    nodes[0].cluster.set_draining(true);
     let callers = [1, 2].map(|node: usize| {
         let identity = node.to_string();
         [&old, &new]

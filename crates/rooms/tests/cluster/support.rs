@@ -133,6 +133,7 @@ pub(crate) fn known(nodes: &[Node], is_alive: impl Fn(u64) -> bool) -> Vec<RoomN
         id: node.id,
         address: node.address.to_string(),
         is_alive: is_alive(node.id),
+        is_reachable: is_alive(node.id),
     });
     known.collect()
 }
@@ -209,6 +210,18 @@ impl Phone {
         codec: Codec,
         hertz: f32,
     ) -> Self {
+        Self::call_with(node, codec, hertz, |leg, sink| {
+            join(room, identity, Some(leg), sink)
+        })
+    }
+
+    /// Like [`Self::call`], with any request to join.
+    pub(crate) fn call_with(
+        node: &Node,
+        codec: Codec,
+        hertz: f32,
+        join: impl FnOnce(LegId, &Arc<Sink>) -> Join,
+    ) -> Self {
         let socket = UdpSocket::bind((HOST, 0)).expect("a socket");
         socket.set_nonblocking(true).expect("a socket");
         let reservation = node.media.reserve(HOST, HOST).expect("a port");
@@ -226,7 +239,7 @@ impl Phone {
         let leg = node.media.open(reservation, config);
         node.media.start(leg);
         let sink = Arc::new(Sink::default());
-        let join = join(room, identity, Some(leg), &sink);
+        let join = join(leg, &sink);
         let membership = match node.cluster.enter(join, audio(codec)) {
             Entering::Now(joined) => {
                 let joined = joined.expect("joined");

@@ -1,7 +1,8 @@
 //! The log while nodes restart and strangers connect.
 
 use std::collections::BTreeSet;
-use std::net::SocketAddr;
+use std::io::Read as _;
+use std::net::{SocketAddr, TcpStream};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -9,7 +10,7 @@ use std::sync::{Arc, Mutex};
 use serde_json::json;
 
 use super::{Cluster, create_rule, make_rule};
-use crate::support::{post, twirp_write, until};
+use crate::support::{TIMEOUT, post, twirp_write, until};
 use crate::{sipp, tool};
 
 #[test]
@@ -171,6 +172,7 @@ fn killed_leaders_lose_no_acknowledged_write() {
 #[test]
 fn foreign_nodes_rejected() {
     let mut cluster = Cluster::start();
+    let mut silent = TcpStream::connect((cluster.ip(0), 7883)).expect("it listens");
     make_rule(&cluster, 0, "1");
     // One node has a certificate of another authority, the other belongs to another cluster.
     cluster.certificates("others", &["n3"]);
@@ -193,4 +195,9 @@ fn foreign_nodes_rejected() {
         assert_eq!(cluster.revision(stranger), Some(0));
         assert!(cluster.rules(stranger).is_empty());
     }
+    silent.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    assert_eq!(
+        silent.read(&mut [0]).expect("closed without a handshake"),
+        0
+    );
 }

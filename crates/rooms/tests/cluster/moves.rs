@@ -1,0 +1,75 @@
+//! Callers whose gateway or room continues on another node.
+
+use tandem_model::{RoomName, Timestamp};
+use tandem_rooms::{RemovalReason, RoomEvent};
+use tandem_rtp_proto::Codec;
+
+use crate::rooms_of;
+use crate::support::{
+    Node, Phone, hear_each_other, join, known, nodes, room_owned_by, set_alive, wait_until,
+};
+
+/// A caller whose call has the same id at every gateway.
+fn caller(node: &Node, room: &RoomName, hertz: f32, unix_nanos: u64) -> Phone {
+    let phone = Phone::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
+        let mut join = join(room, &hertz.to_string(), Some(leg), sink);
+        join.attributes
+            .insert("sip.callID".into(), join.identity.clone());
+        join.at = Timestamp { unix_nanos };
+        join
+    });
+    phone.joined()
+}
+
+#[test]
+fn next_gateway_continues_the_participant() {
+    let mut nodes = nodes(3);
+    let name = room_owned_by(&nodes[0], "kept");
+    let host = nodes[0].cluster.here().clone();
+    let mut other = caller(&nodes[0], &name, 1000.0, 1);
+    let mut first = caller(&nodes[1], &name, 440.0, 2);
+    hear_each_other([&mut first, &mut other], [440.0, 1000.0]);
+    let before = host.list_participants(&name);
+
+    nodes[1].kill();
+    let mut second = caller(&nodes[2], &name, 440.0, 3);
+    hear_each_other([&mut second, &mut other], [440.0, 1000.0]);
+    let mut third = caller(&nodes[0], &name, 440.0, 4);
+    wait_until("the replaced gateway cannot take the call back", || {
+        second
+            .sink
+            .has(|event| event == RoomEvent::Removed(RemovalReason::DuplicateIdentity))
+    });
+    hear_each_other([&mut third, &mut other], [440.0, 1000.0]);
+    assert_eq!(host.list_participants(&name), before);
+}
+
+#[test]
+fn younger_room_merges_into_the_older_one() {
+    let nodes = nodes(3);
+    for (times, remaining) in [([1, 2], [1, 0, 0]), ([2, 1], [0, 1, 0])] {
+        let name = room_owned_by(&nodes[0], &format!("split-{}", times[0]));
+        let [mut one, mut other] = [(0, 440.0), (1, 1000.0)].map(|(host, hertz): (usize, _)| {
+            for node in [host, 2] {
+                nodes[node]
+                    .cluster
+                    .set_nodes(known(&nodes[host..=host], |_| true));
+            }
+            caller(&nodes[2], &name, hertz, times[host])
+        });
+        assert_eq!(rooms_of(&nodes), [1, 1, 0]);
+        set_alive(&nodes, |_| true);
+        wait_until("one room has both callers", || {
+            nodes
+                .iter()
+                .for_each(|node| node.block_on(node.cluster.report_rooms()));
+            nodes
+                .iter()
+                .any(|node| node.cluster.here().counts() == (1, 2))
+        });
+        assert_eq!(rooms_of(&nodes), remaining);
+        hear_each_other([&mut one, &mut other], [440.0, 1000.0]);
+        drop((one, other));
+        wait_until("the room ends", || rooms_of(&nodes) == [0, 0, 0]);
+    }
+}
