@@ -24,7 +24,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The disk of {{ $labels.instance }} is full or has failed.
-          description: Free space or replace the disk, then restart the node.
+          description: Free space, and changes resume. After another fault, replace the disk and restart the node.
       - alert: TandemNodeCutOff
         expr: tandem_staleness_seconds > 5
         for: 1m
