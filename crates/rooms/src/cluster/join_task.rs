@@ -48,6 +48,10 @@ pub(super) struct JoinTask {
     /// The last state that the room has reported.
     checkpoint: Option<Checkpoint>,
     has_entered: bool,
+    /// Set once the room is on this node.
+    here: Option<LocalParticipant>,
+    /// Attributes that are on their way to the room's node.
+    unconfirmed: Vec<(String, String)>,
 }
 
 /// A successful join.
@@ -128,6 +132,8 @@ impl JoinTask {
             requested_at: Instant::now(),
             audio,
             has_entered: checkpoint.is_some(),
+            here: None,
+            unconfirmed: Vec::new(),
             checkpoint,
         };
         let (guard, dropped) = oneshot::channel();
@@ -143,10 +149,29 @@ impl JoinTask {
             _ = dropped => {}
             Err(last) = self.stay(&mut stream, joining) => return self.join.sink.room_event(last),
         }
+        self.send_last_attributes(stream.as_ref()).await;
         // The end of the stream alone would look like a failure of this node.
         if let Some(stream) = stream {
             self.send_change(&stream, Change::Depart(Departure::Left))
                 .await;
+        }
+    }
+
+    /// Delivers the attributes that the call has set just before its end. The room ends its other party by them.
+    async fn send_last_attributes(&mut self, stream: Option<&RoomStream>) {
+        let mut last = std::mem::take(&mut self.unconfirmed);
+        while let Ok(change) = self.link.changes.try_recv() {
+            if let Change::Attributes(pairs) = change {
+                last.extend(pairs);
+            }
+        }
+        if last.is_empty() {
+            return;
+        }
+        if let Some(participant) = &self.here {
+            participant.apply(Change::Attributes(last));
+        } else if let Some(stream) = stream {
+            self.send_change(stream, Change::Attributes(last)).await;
         }
     }
 
@@ -222,12 +247,12 @@ impl JoinTask {
         self.link
             .participant
             .get_or_init(|| handle.participant.clone());
-        let participant = LocalParticipant {
+        self.report_entry(heard);
+        let participant = self.here.insert(LocalParticipant {
             rooms: self.rooms.clone(),
             handle,
             keeps_leg: Arc::clone(&self.keeps_leg),
-        };
-        self.report_entry(heard);
+        });
         while let Some(change) = self.link.changes.recv().await {
             participant.apply(change);
         }
@@ -255,7 +280,12 @@ impl JoinTask {
                 Some(change) = self.link.changes.recv() => match change {
                     // The handle is dropped next, and `run` leaves the room.
                     Change::Depart(_) => {}
-                    Change::Attributes(_) | Change::Key(_) | Change::Agents(..) => {
+                    Change::Attributes(pairs) => {
+                        self.unconfirmed.clone_from(&pairs);
+                        self.send_change(stream, Change::Attributes(pairs)).await;
+                        self.unconfirmed.clear();
+                    }
+                    Change::Key(_) | Change::Agents(..) => {
                         self.send_change(stream, change).await;
                     }
                 },
