@@ -33,7 +33,11 @@ impl Site {
     fn empty() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let first = free_ports(10).next_multiple_of(2);
-        let node = serve_with(folder.path(), &format!("{first}-{}", first + 7), "");
+        let node = serve_with(
+            folder.path(),
+            &format!("{first}-{}", first + 7),
+            "refusals = \"detailed\"\n",
+        );
         Self {
             node,
             _folder: folder,
