@@ -40,6 +40,12 @@ impl<K: Copy + Eq + Hash, T> FairQueue<K, T> {
         self.turns.is_empty()
     }
 
+    /// The number of keys that wait for their turn.
+    #[must_use]
+    pub fn waiting_keys(&self) -> usize {
+        self.turns.len()
+    }
+
     /// Drops the item and returns `false` if it exceeds the capacity, or if its key already exceeds its share.
     pub fn push(&mut self, key: K, item: T, size: usize) -> bool {
         let share = self.capacity / DIVIDED_PART / self.turns.len().max(1);

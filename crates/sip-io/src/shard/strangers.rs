@@ -17,7 +17,10 @@ const MAX_OCTETS: usize = 16 << 20;
 /// The memory of a waiting datagram beside its own octets.
 const OVERHEAD_OCTETS: usize = 256;
 /// The most sources whose rate is remembered.
-const MAX_SOURCES: usize = 50_000;
+const MAX_SOURCES: usize = 100_000;
+/// While this many sources wait, the first datagram of another one is dropped. A real peer retransmits it, and then waits
+/// for less time than makes an INVITE late.
+const CROWD: usize = 1500;
 /// A source may save up its requests of this many seconds.
 const BURST_SECONDS: u32 = 10;
 /// Large input counts as one more request for each of these.
@@ -75,6 +78,19 @@ impl Strangers {
         !self.queue.is_empty()
     }
 
+    fn queue_datagram(&mut self, octets: Bytes, flow: Flow, arrived_at: Instant) {
+        let (sender, size) = (Sender::Datagrams(flow.peer.ip().into()), octets.len());
+        let has_room = self.queue.waiting_keys() < CROWD || self.rates.get(&sender).is_some();
+        let is_queued = self.charge(sender, as_requests(size), arrived_at)
+            && has_room
+            && self.queue.push(
+                sender,
+                Waiting::Datagram(octets, flow, arrived_at),
+                size + OVERHEAD_OCTETS,
+            );
+        self.dropped_datagrams += u64::from(!is_queued);
+    }
+
     fn charge(&mut self, sender: Sender, requests: u32, now: Instant) -> bool {
         self.rates.entry(sender).take_many(requests, self.rate, now)
     }
@@ -98,14 +114,7 @@ impl<T: TransactionUser> Shard<T> {
             }
             return self.route_datagram(octets, flow, arrived_at);
         }
-        let (strangers, size) = (&mut self.strangers, octets.len());
-        let is_queued = strangers.charge(sender, as_requests(size), arrived_at)
-            && strangers.queue.push(
-                sender,
-                Waiting::Datagram(octets, flow, arrived_at),
-                size + OVERHEAD_OCTETS,
-            );
-        strangers.dropped_datagrams += u64::from(!is_queued);
+        self.strangers.queue_datagram(octets, flow, arrived_at);
     }
 
     /// Reads the connection of a known peer, and pauses that of a stranger until its turn.
@@ -225,5 +234,28 @@ impl<T: TransactionUser> Shard<T> {
             self.strangers.closed_connections += 1;
             self.close(id, Failure::Unreachable, now);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+
+    use tandem_sip_proto::Transport;
+
+    use super::*;
+
+    #[test]
+    fn retransmission_passes_a_crowd_of_forged_sources() {
+        let mut strangers = Strangers::new(&Config::new(Vec::new()));
+        for host in (0..10_000).chain([5000]) {
+            let peer = (Ipv4Addr::from_bits(host), 5060).into();
+            strangers.queue_datagram(
+                Bytes::new(),
+                Flow::new(Transport::Udp, peer, peer),
+                Instant::now(),
+            );
+        }
+        assert_eq!(strangers.queue.waiting_keys(), CROWD + 1);
     }
 }
