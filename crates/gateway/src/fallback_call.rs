@@ -61,6 +61,7 @@ impl Gateway {
             call.hides_number(),
             catalog.revision(),
         );
+        request.limits.max_forwards = call.facts.hops_left;
         // Several callers may wait in one room, and equal identities would replace each other.
         request.participant.identity =
             format!("{}_{}", request.participant.identity, request.call).into();

@@ -508,6 +508,10 @@ fn facts(invite: &Message) -> Facts {
         called: user(invite.to()),
         caller_host: host.unwrap_or_default().into(),
         is_private: headers::asks_for_privacy(invite),
+        hops_left: invite
+            .max_forwards()
+            .and_then(Result::ok)
+            .map(|hops| hops.saturating_sub(1)),
         ..Facts::default()
     }
 }

@@ -108,6 +108,8 @@ pub(crate) struct Facts {
     pub(crate) instance: Option<Box<str>>,
     /// The bridge of a call that ends together with another one.
     pub(crate) bridge: Option<Box<str>>,
+    /// Max-Forwards for calls that continue this inbound one.
+    pub(crate) hops_left: Option<u8>,
 }
 
 impl Facts {

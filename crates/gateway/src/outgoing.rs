@@ -252,6 +252,7 @@ impl Gateway {
             ringing: self.config.max_duration,
             redirections: self.config.redirects.most,
             failover: self.config.failover.clone(),
+            max_forwards: request.limits.max_forwards,
             ..UacPolicy::default()
         };
         // The call has no slot yet, so `Self::invite` sets the owner.

@@ -33,6 +33,8 @@ use crate::{headers, toll};
 
 /// Maximum duration of a subscription, in seconds: longer than a call may ring.
 const SUBSCRIBED_FOR_S: u32 = 3600;
+/// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
+const MAX_TRANSFERS: u8 = 10;
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
 /// A pending or finished REFER.
@@ -103,6 +105,14 @@ impl LiveCall {
             .is_some_and(|referral| !referral.state_machine.is_over())
     }
 
+    /// The transfers that have led to this call.
+    fn transfers(&self) -> u8 {
+        match &self.side {
+            Side::Inbound(_) => 0,
+            Side::Outbound(outbound) => outbound.request.limits.transfers,
+        }
+    }
+
     /// The outbound trunk for calls that the peer requests by REFER.
     fn refer_trunk(&self) -> Option<&TrunkId> {
         let terms = match &self.side {
@@ -134,11 +144,11 @@ impl Gateway {
         let Some(slot) = self.find_or_refuse(refer, (tx, flow), endpoint, now) else {
             return;
         };
-        let (refer_request, request, resolver) = match self.referred_request(slot, refer, endpoint)
-        {
-            Ok(all) => all,
-            Err(refusal) => return Self::refuse_request(tx, refusal, &[], endpoint, now),
-        };
+        let (refer_request, mut request, resolver) =
+            match self.referred_request(slot, refer, endpoint) {
+                Ok(all) => all,
+                Err(refusal) => return Self::refuse_request(tx, refusal, &[], endpoint, now),
+            };
         let reply = Reply::new(202);
         let reply = match refer_request.wants_notify {
             true => reply,
@@ -147,6 +157,7 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
+        request.limits.transfers = call.transfers() + 1;
         let contact = call.contact();
         endpoint.respond(tx, &reply.header("Contact", &contact), now);
         let sequence = refer.cseq().map(|cseq| cseq.sequence).ok();
@@ -178,7 +189,10 @@ impl Gateway {
         let room = |call: &LiveCall| self.services.plane.calls().get(&call.id)?.room;
         let call = self.calls.get(slot).ok_or((481, ReasonCode::NoDialog))?;
         let trunk = call.refer_trunk().and_then(|id| catalog.outbound_trunk(id));
-        if !call.state_machine.is_answered() || (trunk.is_none() && call.facts.account.is_none()) {
+        if !call.state_machine.is_answered()
+            || call.transfers() >= MAX_TRANSFERS
+            || (trunk.is_none() && call.facts.account.is_none())
+        {
             return Err(refused);
         }
         let resolver = self.resolver.clone().ok_or(refused)?;

@@ -106,6 +106,7 @@ impl Invitation {
             body: self.body.clone(),
             owner,
             host: self.host.clone(),
+            max_forwards: None,
         }
     }
 }

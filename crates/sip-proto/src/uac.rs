@@ -37,6 +37,8 @@ pub struct UacPolicy {
     pub ringing: Duration,
     /// The number of redirections to follow, at most 5. 0 by default: a 3xx counts as a rejection.
     pub redirections: u8,
+    /// See [`OutgoingRequest::max_forwards`].
+    pub max_forwards: Option<u8>,
 }
 
 impl Default for UacPolicy {
@@ -47,6 +49,7 @@ impl Default for UacPolicy {
             response_timeout: Duration::from_millis(1200),
             ringing: Duration::from_secs(180),
             redirections: 0,
+            max_forwards: None,
         }
     }
 }
@@ -538,6 +541,7 @@ impl Uac {
         let mut invite = self
             .invitation
             .invite(self.sequence, flow, self.owner, self.features);
+        invite.max_forwards = self.policy.max_forwards;
         let uri = invite.uri.clone();
         add_credentials(self.digest.as_mut(), &mut invite, &uri);
         let tx = endpoint.request(&invite, flow, now);

@@ -366,5 +366,6 @@ fn limits(
     Ok(OutboundLimits {
         ringing_timeout,
         max_call_duration,
+        ..OutboundLimits::default()
     })
 }

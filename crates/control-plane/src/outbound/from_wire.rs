@@ -67,6 +67,8 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         limits: OutboundLimits {
             ringing_timeout: request.ringing_timeout_ms.map(Duration::from_millis),
             max_call_duration: request.max_call_duration_ms.map(Duration::from_millis),
+            max_forwards: request.max_forwards.and_then(|hops| hops.try_into().ok()),
+            transfers: request.transfers.try_into().unwrap_or(u8::MAX),
         },
         wait_until_answered: request.wait_until_answered,
         ends_with_asker: request.ends_with_asker,

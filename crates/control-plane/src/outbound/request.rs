@@ -115,13 +115,17 @@ pub struct OutboundParticipant {
     pub krisp_enabled: bool,
 }
 
-/// Timeouts of a call; `None` stands for the gateway's default.
+/// Limits of a call; `None` stands for the gateway's default.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct OutboundLimits {
     /// The time from the INVITE to the answer.
     pub ringing_timeout: Option<Duration>,
     /// The time from the answer to the end.
     pub max_call_duration: Option<Duration>,
+    /// Max-Forwards of the INVITE. A call that continues another one has a hop less, so that a loop ends (RFC 7332 §3).
+    pub max_forwards: Option<u8>,
+    /// The transfers that have led to this call.
+    pub transfers: u8,
 }
 
 /// A placed call.

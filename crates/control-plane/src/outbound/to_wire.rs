@@ -56,6 +56,8 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
             .map(|phones| phones.bindings.clone())
             .unwrap_or_default(),
         role: role(request.role).into(),
+        max_forwards: request.limits.max_forwards.map(u32::from),
+        transfers: request.limits.transfers.into(),
         rule_id: request
             .rule
             .as_ref()

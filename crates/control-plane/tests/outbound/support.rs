@@ -353,6 +353,8 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         limits: OutboundLimits {
             ringing_timeout: Some(Duration::from_millis(1_500)),
             max_call_duration: Some(Duration::from_secs(60)),
+            max_forwards: Some(12),
+            transfers: 3,
         },
         wait_until_answered: false,
         ends_with_asker: true,

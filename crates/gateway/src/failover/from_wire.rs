@@ -60,6 +60,7 @@ pub(super) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             bridge: entry
                 .as_ref()
                 .and_then(|entry| entry.attributes.get(BRIDGE_ATTRIBUTE).cloned()),
+            ..Facts::default()
         },
         dialog,
         trust: if media.is_admitted {

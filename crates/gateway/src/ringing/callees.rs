@@ -171,6 +171,7 @@ impl Callees<'_> {
         let mut request =
             request_into_room(id, dial, self.room.clone(), false, self.catalog.revision());
         request.limits.ringing_timeout = self.timeout;
+        request.limits.max_forwards = self.call.facts.hops_left;
         request.ends_with_asker = true;
         request.participant.play_dialtone = false;
         let bridge = self

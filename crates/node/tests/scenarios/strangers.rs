@@ -9,7 +9,7 @@ use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 use tempfile::TempDir;
 
-use crate::hostile::SDP;
+use crate::hostile::{Callee, SDP, ended};
 use crate::reason;
 use crate::receiver::Receiver;
 use crate::sip_threads::await_metric;
@@ -287,5 +287,58 @@ fn silent_and_flooding_connections_are_closed() {
             .err()
             .map(|error| error.kind());
         assert_ne!(error, Some(ErrorKind::WouldBlock));
+    }
+}
+
+fn outbound_trunk(node: &Node, address: SocketAddr, for_transfers: &Value) -> Value {
+    let trunk = json!({"address": address.to_string(), "numbers": ["+4930111"], "refer_trunk_id": for_transfers});
+    node.sip_api("CreateSIPOutboundTrunk", &json!({"trunk": trunk}))["sip_trunk_id"].clone()
+}
+
+#[test]
+fn loop_between_two_nodes_ends() {
+    let [(_first_data, first), (_second_data, second)] =
+        ["9560-9569", "9570-9579"].map(|rtp| start(rtp, "", ""));
+    for (node, next) in [(&first, &second), (&second, &first)] {
+        let attributes = json!({
+            "tandem.wait.timeout": "1s",
+            "tandem.wait.fallback": "number:+4930222",
+            "tandem.wait.trunk": outbound_trunk(node, next.sip, &Value::Null),
+        });
+        let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": attributes});
+        node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    }
+    let caller = Peer::new(&first, 9);
+    let invite = caller.request("INVITE", "<sip:400@node>", "");
+    caller.send(&invite.replace("Max-Forwards: 70", "Max-Forwards: 2"));
+    assert_eq!(ended(&second, 1)["final_status"], 483);
+}
+
+#[test]
+fn chain_of_transfers_ends() {
+    let ((_data, node), callee) = (start("9600-9639", "", ""), Callee::new());
+    let trunk = (0..12).fold(Value::Null, |next, _| {
+        outbound_trunk(&node, callee.address, &next)
+    });
+    node.sip_api(
+        "CreateSIPParticipant",
+        &json!({"sip_trunk_id": trunk, "sip_call_to": "+4930222", "room_name": "meeting"}),
+    );
+    for transfers in 0..=10 {
+        let invite = callee.expect("INVITE");
+        callee.answer(&invite, 200, "t", SDP);
+        let (ack, _) = callee.expect("ACK");
+        let [from, to, call_id] = [HeaderName::To, HeaderName::From, HeaderName::CallId]
+            .map(|name| String::from_utf8_lossy(ack.header(name).expect("a field")));
+        let own = callee.address;
+        let refer = format!(
+            "REFER sip:node SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{transfers}\r\nFrom: {from}\r\nTo: {to}\r\n\
+             Call-ID: {call_id}\r\nCSeq: 1 REFER\r\nContact: <sip:{own}>\r\nRefer-To: <sip:+4930333{transfers}@{own}>\r\n\r\n"
+        );
+        callee
+            .socket
+            .send_to(refer.as_bytes(), node.sip)
+            .expect("sent");
+        callee.expect_status(if transfers < 10 { 202 } else { 603 });
     }
 }

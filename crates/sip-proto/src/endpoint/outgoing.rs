@@ -11,6 +11,8 @@ use crate::{CSeq, Flow, HeaderName, HostName, Message, Method, Transmit, Transpo
 
 /// The maximum size of a request over UDP if TCP is available (RFC 3261 §18.1.1).
 pub const LARGE_OCTETS: usize = 1300;
+/// RFC 3261 §8.1.1.6.
+const MAX_FORWARDS: u8 = 70;
 
 /// A request to send. The endpoint adds Via, Max-Forwards and Content-Length.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -27,6 +29,8 @@ pub struct OutgoingRequest {
     pub owner: u64,
     /// The host name of this node in Via.
     pub host: HostName,
+    /// Max-Forwards, at most 70, which is also the default.
+    pub max_forwards: Option<u8>,
 }
 
 impl OutgoingRequest {
@@ -44,6 +48,7 @@ impl OutgoingRequest {
             body: None,
             owner: 0,
             host: HostName::default(),
+            max_forwards: None,
         }
     }
 
@@ -97,10 +102,15 @@ impl OutgoingRequest {
         self.uri.len() + fields.sum::<usize>()
     }
 
+    fn hops(&self) -> u8 {
+        self.max_forwards
+            .map_or(MAX_FORWARDS, |hops| hops.min(MAX_FORWARDS))
+    }
+
     pub(super) fn write(&self, branch: &str, flow: Flow) -> Bytes {
         let mut builder = Builder::request(self.method, &self.uri);
         builder.header("Via", self.via(branch, flow));
-        builder.header("Max-Forwards", "70");
+        builder.header("Max-Forwards", itoa::Buffer::new().format(self.hops()));
         for (name, value) in &self.headers {
             builder.header(name, value);
         }
@@ -123,7 +133,7 @@ impl OutgoingRequest {
     ) -> Bytes {
         let mut builder = Builder::request(method, &self.uri);
         builder.header("Via", self.via(branch, flow));
-        builder.header("Max-Forwards", "70");
+        builder.header("Max-Forwards", itoa::Buffer::new().format(self.hops()));
         let routes = self
             .headers
             .iter()

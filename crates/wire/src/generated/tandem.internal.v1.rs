@@ -96,6 +96,12 @@ pub struct PlaceRequest {
     pub role: i32,
     #[prost(message, optional, tag = "32")]
     pub sponsor: ::core::option::Option<Sponsor>,
+    /// Max-Forwards of the INVITE, if the call continues another one.
+    #[prost(uint32, optional, tag = "33")]
+    pub max_forwards: ::core::option::Option<u32>,
+    /// The transfers that have led to this call.
+    #[prost(uint32, tag = "34")]
+    pub transfers: u32,
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
