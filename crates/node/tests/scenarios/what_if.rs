@@ -57,7 +57,7 @@ fn drafts_are_tried_on_all_nodes() {
         until("the node has the rules", || {
             (admin(&cluster, node, "Explain", &call)["verdict"] == "enter").then_some(())
         });
-        for (to, status) in [("+4930100", 200), ("+4930200", 200), ("+4930300", 404)] {
+        for (to, status) in [("+4930100", 200), ("+4930200", 200), ("+4930300", 403)] {
             let id = format!("{node}{to}");
             assert_eq!(
                 Caller::at("127.0.0.1").call(cluster.sip(node), "+4940", to, &id),
