@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use ahash::RandomState;
 use slotmap::SlotMap;
-use tandem_call::{Input, PinPrompt};
+use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, CallId, ReasonCode};
 use tandem_rooms::{Cluster, RoomEvent, Rooms};
@@ -19,14 +19,14 @@ use tandem_rtp_io::{Media, MediaEvent};
 use tandem_sip_io::{CommandSender, LookupResult, Resolver, TransactionUser};
 use tandem_sip_proto::digest::NonceKeeper;
 use tandem_sip_proto::{
-    Deadlines, Endpoint, Event, Message, Method, RefusedNetworks, Reply, ServerTx,
+    Deadlines, Endpoint, Event, Flow, Message, Method, RefusedNetworks, Reply, ServerTx,
 };
 use tandem_sip_trace::Capture;
 use tokio::sync::oneshot;
 
 use crate::GatewayConfig;
 use crate::auth::StaleCredentials;
-use crate::dtmf::DtmfSource;
+
 use crate::edge::Edge;
 use crate::failover::{Failover, FailoverOrder};
 use crate::fallback_call::FallbackCalls;
@@ -219,7 +219,7 @@ impl Gateway {
         &mut self,
         tx: ServerTx,
         message: &Message,
-        flow: tandem_sip_proto::Flow,
+        flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -275,6 +275,22 @@ impl Gateway {
             .header("Supported", crate::SUPPORTED)
     }
 
+    /// Handles the ACK of a 200.
+    fn handle_accepted(
+        &mut self,
+        (tx, flow): (ServerTx, Flow),
+        ack: &Message,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let slot = self.slot_by_invite.get(&tx).copied();
+        let refusal = slot.and_then(|slot| self.handle_ack(slot, ack, flow));
+        self.feed_invite(tx, Input::Acked, endpoint, now);
+        if let (Some(slot), Some(refusal)) = (slot, refusal) {
+            self.feed(slot, refusal, endpoint, now);
+        }
+    }
+
     pub(crate) fn feed_invite(
         &mut self,
         tx: ServerTx,
@@ -314,12 +330,7 @@ impl TransactionUser for Gateway {
                 self.feed_invite(tx, Input::Cancelled, endpoint, now);
             }
             Event::Accepted { tx, message, flow } => {
-                let slot = self.slot_by_invite.get(&tx).copied();
-                let refusal = slot.and_then(|slot| self.handle_ack(slot, &message, flow));
-                self.feed_invite(tx, Input::Acked, endpoint, now);
-                if let (Some(slot), Some(refusal)) = (slot, refusal) {
-                    self.feed(slot, refusal, endpoint, now);
-                }
+                self.handle_accepted((tx, flow), &message, endpoint, now)
             }
             Event::AckTimedOut { tx } => self.feed_invite(tx, Input::AckTimedOut, endpoint, now),
             Event::ServerFailed { tx } => {
@@ -371,24 +382,6 @@ impl TransactionUser for Gateway {
 
     fn handle_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
         match command {
-            GatewayCommand::Media(cookie, MediaEvent::Closed(report)) => {
-                self.finish(Slot::of(cookie), Some(report))
-            }
-            GatewayCommand::Media(cookie, MediaEvent::AfterEnd { source, packets }) => {
-                self.media_after_end(Slot::of(cookie), source, packets, now);
-            }
-            GatewayCommand::Media(cookie, MediaEvent::Report(report)) => {
-                self.media_reported(Slot::of(cookie), &report);
-            }
-            GatewayCommand::Media(cookie, MediaEvent::Silent(silence)) => {
-                self.media_silent(Slot::of(cookie), silence, endpoint, now);
-            }
-            GatewayCommand::Media(cookie, MediaEvent::Returned) => {
-                self.media_returned(Slot::of(cookie))
-            }
-            GatewayCommand::Media(cookie, MediaEvent::OtherPayloadType(number)) => {
-                self.change_codec(Slot::of(cookie), number);
-            }
             GatewayCommand::Media(cookie, event) => {
                 self.handle_media_event(Slot::of(cookie), event, endpoint, now);
             }
@@ -444,7 +437,7 @@ impl TransactionUser for Gateway {
         }
     }
 
-    fn handle_keep_alive(&mut self, flow: tandem_sip_proto::Flow) {
+    fn handle_keep_alive(&mut self, flow: Flow) {
         let plane = &self.services.plane;
         plane.with_locations(|locations| locations.handle_keep_alive(flow));
     }
@@ -510,74 +503,5 @@ impl Gateway {
             let input = Input::HangupRequested(ReasonCode::Draining);
             self.feed(slot, input, endpoint, now);
         }
-    }
-
-    fn handle_media_event(
-        &mut self,
-        slot: Slot,
-        event: MediaEvent,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        if let Some(call) = self.calls.get_mut(slot) {
-            self.services.capture_media(call, event, now);
-            // A caller that sends media has received the 200.
-            if let (MediaEvent::Latched(_), Some(invite)) = (event, call.invite()) {
-                self.unconfirmed.remove(invite);
-            }
-        }
-        if matches!(event, MediaEvent::Latched(_)) {
-            self.confirm_by_media(slot, endpoint, now);
-        }
-        if let Some(pressed) = key_of_media(event) {
-            self.handle_key(slot, pressed, endpoint, now);
-        }
-        if let Some(input) = media_input(event) {
-            self.feed(slot, input, endpoint, now);
-        }
-    }
-}
-
-fn media_input(event: MediaEvent) -> Option<Input> {
-    use tandem_audio::Prompt;
-    match event {
-        MediaEvent::PromptDone(Prompt::EnterPin) => Some(Input::PromptPlayed(PinPrompt::EnterPin)),
-        MediaEvent::PromptDone(Prompt::WrongPin) => Some(Input::PromptPlayed(PinPrompt::WrongPin)),
-        MediaEvent::PromptDone(Prompt::Joining) => Some(Input::PromptPlayed(PinPrompt::Joining)),
-        MediaEvent::RelayLost => Some(Input::NotEntered(ReasonCode::RoomLost)),
-        MediaEvent::WebRtcFailed => Some(Input::HangupRequested(ReasonCode::WebRtcFailed)),
-        MediaEvent::Dialled => Some(Input::DtmfSent),
-        // Only the test phone plays it.
-        MediaEvent::PromptDone(Prompt::TestCall) => None,
-        // A key may arrive in two ways: see `Gateway::handle_key`.
-        MediaEvent::Digit(_)
-        | MediaEvent::DtmfDetected(_)
-        | MediaEvent::Closed(_)
-        | MediaEvent::Report(_)
-        | MediaEvent::AfterEnd { .. }
-        | MediaEvent::Foreign(_)
-        | MediaEvent::OtherPayloadType(_)
-        | MediaEvent::Silent(_)
-        | MediaEvent::Returned
-        | MediaEvent::Latched(_) => None,
-    }
-}
-
-fn key_of_media(event: MediaEvent) -> Option<(DtmfSource, char)> {
-    match event {
-        MediaEvent::Digit(key) => Some((DtmfSource::Events, key)),
-        MediaEvent::DtmfDetected(key) => Some((DtmfSource::Tone, key)),
-        MediaEvent::Latched(_)
-        | MediaEvent::Foreign(_)
-        | MediaEvent::Report(_)
-        | MediaEvent::AfterEnd { .. }
-        | MediaEvent::PromptDone(_)
-        | MediaEvent::Dialled
-        | MediaEvent::OtherPayloadType(_)
-        | MediaEvent::Silent(_)
-        | MediaEvent::Returned
-        | MediaEvent::RelayLost
-        | MediaEvent::WebRtcFailed
-        | MediaEvent::Closed(_) => None,
     }
 }

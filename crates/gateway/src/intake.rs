@@ -333,11 +333,6 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let Prepared {
-            media,
-            dialog,
-            session,
-        } = prepared;
         let sip_call_id = intake.invite.call_id().unwrap_or_default();
         let standing = self.standing(&intake, decision);
         let rules = header_rules(decision.trunk.as_deref(), rule);
@@ -351,7 +346,7 @@ impl Gateway {
         };
         let decided = Some(decision);
         let mut entry = record::record(&intake.id, sip_call_id, &facts, intake.flow, decided);
-        record::note_offer(&mut entry, &media, intake.flow);
+        record::note_offer(&mut entry, &prepared.media, intake.flow);
         if self.stale_credentials.take(sip_call_id) {
             entry.notice(ReasonCode::StaleProof);
         }
@@ -359,12 +354,12 @@ impl Gateway {
         self.services.note_repair(&intake.id, intake.invite);
         instruments::call_began();
         let config = self.call_config(decision.trunk.as_deref(), asks_pin, intake.flow);
-        let tag = intake.id.clone();
+        let (tag, refused) = (intake.id.clone(), endpoint.refused_networks());
         let new_call = |slot| LiveCall {
             id: intake.id,
             state_machine: Call::Inbound(InboundCall::new(config, now)),
             side: Side::Inbound(Box::new(Inbound {
-                dialog: dialog.with_refused_networks(endpoint.refused_networks()),
+                dialog: prepared.dialog.with_refused_networks(refused),
                 invite: Some(intake.tx),
                 reliable: Reliable::of(intake.invite, rand::random()),
                 trunk: decision.trunk.clone(),
@@ -375,8 +370,8 @@ impl Gateway {
             facts,
             peer_addresses: Vec::new(),
             has_sought_peer: false,
-            media,
-            session,
+            media: prepared.media,
+            session: prepared.session,
             dtmf: DtmfFilter::default(),
             participant: None,
             transfer: None,

@@ -25,6 +25,7 @@ mod invitation;
 mod live;
 mod liveness;
 mod login;
+mod media_events;
 mod media_peer;
 mod next_hop;
 mod offer;
