@@ -15,7 +15,7 @@ pub struct PortLimits {
     /// Connections that have not authenticated; 2,048 by default, and at most 1/16 of the limit of open files. Calls
     /// and the log then still get descriptors while all ports are full.
     pub unverified: usize,
-    /// Those of one address or IPv6 /64; [`Self::PER_SOURCE`] by default.
+    /// Such connections of one address or IPv6 /64; [`Self::PER_SOURCE`] by default.
     pub unverified_per_source: usize,
     /// Connections that have authenticated; half of the limit of open files by default.
     pub verified: usize,

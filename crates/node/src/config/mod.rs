@@ -15,6 +15,7 @@ mod reader;
 mod recordings;
 mod registrar;
 pub mod sections;
+mod sip_transport;
 mod siprec;
 mod strangers;
 pub mod values;
