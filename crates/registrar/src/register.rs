@@ -226,7 +226,8 @@ impl<'a> Register<'a> {
         self.contacts.iter().map(binding).collect()
     }
 
-    /// Whether requests may go to the address that a binding names. As in dialogs, only a route leads to another host.
+    /// Whether requests may go to the address that a binding names. They never go to another host: that could be a
+    /// provider that trusts this node, and Contact a number that the account may not call.
     fn may_follow(&self, binding: &Binding, refused: &RefusedNetworks) -> bool {
         let Flow {
             transport,
@@ -241,7 +242,7 @@ impl<'a> Register<'a> {
             return false;
         }
         if !self.path.is_empty() {
-            return hop.is_ipv4() == peer.is_ipv4() && !refused.contains(hop.ip());
+            return hop.ip() == peer.ip() && !refused.contains(hop.ip());
         }
         let via_port = via.port().unwrap_or(transport.default_port());
         let has_other_port =
