@@ -100,11 +100,12 @@ class Dialog:
         }, SDP if method == "INVITE" else "", self.peer)
         return self
 
-    def authorized(self, method, fields, password=PASSWORD):
+    def authorized(self, method, fields, password=PASSWORD, status=401):
         """Sends a request, and again with the answer to its challenge."""
         challenge = self.send(method, fields).final()
-        assert challenge.status == 401, challenge
-        realm, nonce = (re.search(f'{name}="(.*?)"', challenge["WWW-Authenticate"])[1] for name in ("realm", "nonce"))
+        assert challenge.status == status, challenge
+        offered = challenge["WWW-Authenticate"] or challenge["Proxy-Authenticate"]
+        realm, nonce = (re.search(f'{name}="(.*?)"', offered)[1] for name in ("realm", "nonce"))
         response = md5(md5(self.phone.user, realm, password), nonce, "00000001", "c", "auth", md5(method, self.uri))
         return self.send(method, {**fields, "Authorization": f'Digest username="{self.phone.user}", realm="{realm}", nonce="{nonce}", '
                                                              f'uri="{self.uri}", response="{response}", qop=auth, nc=00000001, cnonce="c"'})

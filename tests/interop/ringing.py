@@ -133,6 +133,13 @@ def test_strangers_learn_no_users():
     outside_call(ann.user).ends_with(404)
 
 
+def test_trunk_with_the_realm_of_accounts():
+    server, number = DeskPhone("carrier", account().node, STRANGER_HOST), rule({"tandem.wait.music": "default"})
+    write("CreateSIPInboundTrunk", {"trunk": {
+        "numbers": [number], "auth_username": server.user, "auth_password": PASSWORD, "auth_realm": "tandem"}})
+    server.dialog_to(number).authorized("INVITE", {}, status=407).ends_with(200).hang_up()
+
+
 def test_first_contact_to_answer_wins():
     desk, = phones(1)
     contacts = [desk] + [registered(DeskPhone(desk.user, next(turns))) for _ in range(2)]

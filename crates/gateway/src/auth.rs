@@ -131,7 +131,7 @@ impl Gateway {
             .collect()
     }
 
-    fn realm<'a>(&'a self, auth: &'a Auth) -> &'a str {
+    pub(crate) fn realm<'a>(&'a self, auth: &'a Auth) -> &'a str {
         let own = &*auth.realm;
         if own.is_empty() {
             &self.config.realm

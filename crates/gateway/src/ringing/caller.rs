@@ -37,8 +37,15 @@ impl Gateway {
                 .iter()
                 .any(|binding| binding.flow.peer.ip() == source)
         };
+        // A trunk may have the same realm as accounts.
+        let trunk_realm = decision
+            .trunk
+            .as_ref()
+            .filter(|_| decision.verdict == Verdict::Challenge)
+            .map(|trunk| self.realm(&trunk.spec.auth).as_bytes());
         (is_refused && !is_provider && !self.config.hide_unmatched)
-            || Self::account_credentials(intake.invite).is_some()
+            || Self::account_credentials(intake.invite)
+                .is_some_and(|credentials| Some(credentials.realm()) != trunk_realm)
             || matcher
                 .accounts()
                 .dialled(&intake.facts.caller)
