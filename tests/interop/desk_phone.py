@@ -144,12 +144,12 @@ class Dialog:
         self.answer(487)
         return reason
 
-    def refer(self, user, replaces=None):
+    def refer(self, user, replaces=None, status=202):
         uri = f"sip:{user}@{self.phone.domain}"
         if replaces:
             to_tag, from_tag = (address.split(";tag=")[1] for address in (replaces.remote, replaces.local))
             uri += f"?Replaces={replaces.call_id}%3Bto-tag%3D{to_tag}%3Bfrom-tag%3D{from_tag}"
-        return self.send("REFER", {"Refer-To": f"<{uri}>"}).ends_with(202)
+        return self.send("REFER", {"Refer-To": f"<{uri}>"}).ends_with(status)
 
     def transfer_status(self):
         return int(self.expect(lambda message: "terminated" in message["Subscription-State"]).body.split()[1])

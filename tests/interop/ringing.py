@@ -277,6 +277,15 @@ def test_attended_transfer():
     target.gets("BYE")
 
 
+def test_no_transfer_into_the_same_room():
+    ann, = phones(1)
+    call, answered = connect(ann, ann)
+    for replaced in (call, answered):
+        call.refer(ann.user, replaces=replaced, status=404)
+    call.hang_up()
+    answered.gets("BYE")
+
+
 def test_transfer_by_api():
     ann, bob = phones(2)
     number = group([ann])

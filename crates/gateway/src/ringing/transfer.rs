@@ -109,6 +109,10 @@ impl Gateway {
         endpoint: &Endpoint,
     ) -> Option<OutboundRequest> {
         let (call, callees) = (self.calls.get(slot)?, self.callees(slot)?);
+        // A room that calls itself hears its own media, so the call would outlast all phones.
+        if replaced.room.as_ref() == Some(&callees.room) {
+            return None;
+        }
         let (transport, address) = endpoint
             .refused_networks()
             .own_listener(call.flow.local.ip())?;
