@@ -286,6 +286,15 @@ def test_no_transfer_into_the_same_room():
     answered.gets("BYE")
 
 
+def test_revoked_account_cannot_transfer():
+    for method, change in (("DeleteSIPAccount", {}), ("UpdateSIPAccount", {"update": {"password": PASSWORD[::-1]}})):
+        ann, bob = phones(2)
+        call, answered = connect(ann, bob)
+        write(method, {"sip_account_id": ann.user, **change}, ADMIN)
+        call.refer(bob.user, status=404).hang_up()
+        answered.gets("BYE")
+
+
 def test_transfer_by_api():
     ann, bob = phones(2)
     number = group([ann])

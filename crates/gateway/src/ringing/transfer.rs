@@ -62,6 +62,13 @@ impl Gateway {
         endpoint: &Endpoint,
     ) -> Option<OutboundRequest> {
         let (call, callees) = (self.calls.get(slot)?, self.callees(slot)?);
+        if let Some(caller) = &call.facts.account {
+            // Otherwise a stolen password would place calls after it was changed, from a call that began before.
+            let current = &callees.catalog.accounts().by_id(caller.id.as_str())?.spec;
+            if current.options().is_disabled || current.password != caller.spec.password {
+                return None;
+            }
+        }
         let uri = Uri::parse(&refer.to.uri).ok()?;
         let dial = |dialled: &str| match callees.catalog.accounts().dialled(dialled) {
             Some(account) => Some(callees.account(account)),
