@@ -295,6 +295,13 @@ def test_revoked_account_cannot_transfer():
         answered.gets("BYE")
 
 
+def test_hangup_after_forbidden_transfer():
+    (bob,), (_, trunk) = phones(1), provider()
+    call, answered = connect(account(outbound_trunk_id=trunk, allowed_destinations=["DE"]), bob)
+    call.send("REFER", {"Refer-To": "<tel:+33123456789>"}).hang_up()
+    answered.gets("BYE")
+
+
 def test_transfer_by_api():
     ann, bob = phones(2)
     number = group([ann])

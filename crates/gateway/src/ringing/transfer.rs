@@ -17,10 +17,10 @@ use tokio::sync::oneshot;
 
 use super::{Purpose, RingCommand, status_for_caller};
 use crate::gateway::Gateway;
-use crate::headers;
 use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, Side, Slot};
 use crate::originate::TransferOrder;
+use crate::{headers, toll};
 
 /// A transfer to an account that an API client has requested.
 pub(super) struct AccountTransfer {
@@ -143,13 +143,16 @@ impl Gateway {
         now: Instant,
     ) {
         let (plane, sender) = (&self.services.plane, self.command_sender.clone());
+        // These fail at once, so that a referrer that hangs up does not leave its other party waiting.
+        if let Err(denied) = toll::check_destination(plane, &request) {
+            return self.notify_referrer(slot, toll::status_of(&denied), endpoint, now);
+        }
         if request
             .dial
             .phones
             .as_ref()
             .is_some_and(|phones| plane.bindings(&phones.account).is_empty())
         {
-            // At once, so that a referrer that hangs up does not leave its other party waiting.
             return self.notify_referrer(slot, 480, endpoint, now);
         }
         let handle = plane.ring(vec![vec![request]], move |result| {

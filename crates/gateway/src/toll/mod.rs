@@ -33,6 +33,17 @@ pub(crate) async fn reserve(plane: &ControlPlane, request: &OutboundRequest) -> 
     reserved.inspect_err(|denied| record_refusal(plane, request, denied))
 }
 
+/// Checks the destination of a call that any gateway may place, without counting it. A refusal is recorded.
+pub(crate) fn check_destination(
+    plane: &ControlPlane,
+    request: &OutboundRequest,
+) -> Result<(), Denied> {
+    let policy = TollPolicy::of_request(request, &plane.catalog());
+    check_request(&policy, request)
+        .map(drop)
+        .inspect_err(|denied| record_refusal(plane, request, denied))
+}
+
 /// The SIP status for a request that a limit refuses.
 pub(crate) fn status_of(denied: &Denied) -> u16 {
     let temporary = [
