@@ -55,7 +55,9 @@ pub(in crate::cli) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fau
     } else if output.is_text() {
         let mut table = Table::new(output.format(), COLUMNS, WIDE);
         OBJECTS.each(connection, request, args.limit, |page| {
-            Ok(write!(out, "{}", table.render(&rows(&page["objects"])?))?)
+            let mut rows = rows(&page["objects"])?;
+            rows.iter_mut().for_each(fill_account_columns);
+            Ok(write!(out, "{}", table.render(&rows))?)
         })?;
         return Ok(());
     } else {
@@ -113,4 +115,12 @@ fn rows(objects: &Value) -> Result<Vec<Value>, Fault> {
         .zip(items(objects))
         .filter_map(row)
         .collect())
+}
+
+/// An account is listed by its user, as in plans and the history.
+fn fill_account_columns(row: &mut Value) {
+    if row["kind"] == "account" {
+        row["name"] = row["user"].take();
+        row["numbers"] = row["number"].take();
+    }
 }

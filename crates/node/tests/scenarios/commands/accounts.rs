@@ -46,7 +46,7 @@ fn commands_and_history() {
             ("account delete 101", 0, "deleted"),
             ("account get ann", 1, "does not exist"),
             ("get accounts --at 3", 0, "ann"),
-            ("events --json", 0, "account_deleted"),
+            ("events --json", 0, r#""kind":"account""#),
             ("rollback --to 3", 0, ""),
             ("account get 101", 0, "DE, US"),
         ],
