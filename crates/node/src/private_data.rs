@@ -34,7 +34,12 @@ pub fn protect(config: &Config) -> io::Result<()> {
         // A volume may belong to another user. The log inside is protected in any case.
         tracing::warn!(%error, "other users may be able to list storage.dir: run chmod 700 on it");
     }
-    for path in [config.log_dir(), config.webhook_journal()] {
+    for path in [
+        config.log_dir(),
+        config.webhook_journal(),
+        config.call_journal(),
+        config.call_journal().with_extension("new"),
+    ] {
         match fs::symlink_metadata(&path) {
             Ok(_) => restrict_all(&path)?,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}

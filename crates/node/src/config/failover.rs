@@ -1,3 +1,4 @@
+use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::Serialize;
@@ -34,12 +35,18 @@ impl Default for Failover {
 }
 
 impl Config {
+    /// Returns the file with the copies of this node's calls.
+    #[must_use]
+    pub fn call_journal(&self) -> PathBuf {
+        self.storage.dir.join("calls.journal")
+    }
+
     /// `None` if failover is off, or this node is no gateway.
     #[must_use]
     pub fn failover_config(&self) -> Option<FailoverConfig> {
         (self.failover.enabled && self.node.roles.contains(&Role::Gateway)).then(|| {
             FailoverConfig {
-                journal: self.storage.dir.join("calls.journal"),
+                journal: self.call_journal(),
                 silence_timeout: self.failover.silence_timeout,
                 max_outage: self.failover.max_outage,
             }
