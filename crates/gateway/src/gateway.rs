@@ -388,7 +388,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::Room(cookie, event) => {
                 self.handle_room_event(Slot::of(cookie), event, endpoint, now);
             }
-            GatewayCommand::RoomMoved(cookie, state) => self.follow_room(Slot::of(cookie), *state),
+            GatewayCommand::RoomMoved(cookie, state) => self.room_moved(Slot::of(cookie), state),
             GatewayCommand::Key(cookie, key) => self.play_key(Slot::of(cookie), key),
             GatewayCommand::LastAttributes(cookie, attributes) => {
                 if let Some(call) = self.calls.get_mut(Slot::of(cookie)) {

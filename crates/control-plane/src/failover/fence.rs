@@ -8,6 +8,7 @@ use tokio::time::{sleep, timeout};
 use super::Resume;
 use super::batch::epochs;
 use crate::ControlPlane;
+use crate::nodes::NodeState;
 
 /// How often the gateway's lease is renewed.
 const RENEWAL_INTERVAL: Duration = Duration::from_millis(500);
@@ -15,23 +16,34 @@ const RENEWAL_INTERVAL: Duration = Duration::from_millis(500);
 const SURVEY_PAUSE: Duration = Duration::from_millis(100);
 /// How often the other nodes are asked without a known pause. This finds take-overs during a partition.
 const SURVEY_INTERVAL: Duration = Duration::from_secs(3);
+/// Surveys after a pause that may lack a report before the lease is renewed without it.
+const MAX_INCOMPLETE: u32 = 8;
 
 /// Runs until it is aborted. The lease lasts half of `silence_timeout`, so it lapses before a standby acts on a pause.
 pub(super) async fn run(plane: ControlPlane, silence_timeout: Duration, gateway: Arc<dyn Resume>) {
-    let (mut lease, mut next_survey) = (Instant::now(), Instant::now());
+    let mut next_survey = Instant::now();
+    let mut lease = next_survey + silence_timeout / 2;
+    let mut incomplete = 0;
     loop {
         // Read before the survey, because the next pause may begin during it.
         let now = Instant::now();
         let mut superseded = Vec::new();
+        let mut is_complete = true;
         if now >= lease.min(next_survey) {
             next_survey = now + SURVEY_INTERVAL;
             let epochs = epochs(plane.copies().own().copies());
             if !epochs.is_empty() {
                 let reports = plane.survey(plane.own_process(), &epochs).await;
+                is_complete = reports.len() >= possible_rivals(&plane);
                 superseded.extend(reports.into_iter().flat_map(|report| report.superseded));
             }
         }
-        lease = now + silence_timeout / 2;
+        // A node that has just woken up is busy, and has lost its connections.
+        if now >= lease && !is_complete && incomplete < MAX_INCOMPLETE {
+            incomplete += 1;
+        } else {
+            (lease, incomplete) = (now + silence_timeout / 2, 0);
+        }
         gateway.fence(&superseded, lease);
         sleep(SURVEY_PAUSE).await;
         if timeout(RENEWAL_INTERVAL, plane.copies().survey_requested.notified())
@@ -41,4 +53,14 @@ pub(super) async fn run(plane: ControlPlane, silence_timeout: Duration, gateway:
             next_survey = now;
         }
     }
+}
+
+/// The number of other members that may be running.
+fn possible_rivals(plane: &ControlPlane) -> usize {
+    let liveness = plane.nodes().watch_liveness();
+    let others = liveness.borrow();
+    others
+        .values()
+        .filter(|other| other.state != NodeState::Dead)
+        .count()
 }

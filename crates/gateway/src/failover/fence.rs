@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use tandem_model::{CallId, ReasonCode};
+use tandem_rooms::Checkpoint;
 use tandem_sip_proto::Endpoint;
 use tandem_telemetry::instruments;
 
@@ -35,6 +36,15 @@ impl Gateway {
         }
     }
 
+    /// Follows a room only after a survey: this call must not displace its successor, which may be there already.
+    pub(crate) fn room_moved(&mut self, slot: Slot, checkpoint: Box<Checkpoint>) {
+        self.suspend(slot);
+        match self.calls.get_mut(slot) {
+            Some(call) if call.failover.is_suspended => call.failover.room_move = Some(checkpoint),
+            Some(_) | None => self.follow_room(slot, *checkpoint),
+        }
+    }
+
     pub(super) fn fence(
         &mut self,
         superseded: &[CallId],
@@ -49,9 +59,15 @@ impl Gateway {
             }
         }
         self.failover.lease = Some(lease);
+        if now > lease {
+            return;
+        }
         for slot in std::mem::take(&mut self.failover.suspended) {
             if let Some(call) = self.calls.get_mut(slot) {
                 call.failover.is_suspended = false;
+                if let Some(checkpoint) = call.failover.room_move.take() {
+                    self.follow_room(slot, *checkpoint);
+                }
                 self.drive(slot, endpoint, now);
             }
         }

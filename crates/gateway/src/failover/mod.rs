@@ -18,6 +18,7 @@ use std::time::Instant;
 
 use tandem_dispatch::Entry;
 use tandem_model::CallId;
+use tandem_rooms::Checkpoint;
 use tandem_sip_proto::{Endpoint, Flow};
 
 use self::resume::Reinvite;
@@ -56,6 +57,8 @@ pub(crate) struct CallFailover {
     has_copy: bool,
     is_unsaved: bool,
     is_suspended: bool,
+    /// The move of the call's room, while the call is suspended.
+    room_move: Option<Box<Checkpoint>>,
     /// Whether the participant has left the room of its rule.
     pub(crate) has_moved: bool,
     /// Present until the peer has moved to this process.
