@@ -69,6 +69,8 @@ pub(super) struct InviteState {
     /// The credentials of the call; set when the user releases the INVITE.
     pub(super) digest: Option<DigestClient>,
     is_cancel_wanted: bool,
+    /// Whether the loss of the connection fails the INVITE even after a provisional response.
+    needs_connection: bool,
     /// The `Reason` of the CANCEL (RFC 3326).
     pub(super) cancel_reason: Option<&'static str>,
     forks: Vec<Fork>,
@@ -92,11 +94,14 @@ impl Client {
         self.flow
     }
 
-    /// Whether the request fails if its connection is lost. An INVITE that has a provisional response does not: the
-    /// final response may arrive on a new connection.
+    /// Whether the request fails if its connection is lost. An INVITE that has a provisional response usually does
+    /// not: the final response may arrive on a new connection.
     fn is_waiting(&self) -> bool {
         match &self.state_machine {
-            StateMachine::Invite(state_machine, _) => state_machine.is_calling(),
+            StateMachine::Invite(state_machine, invite) => {
+                state_machine.is_calling()
+                    || (invite.needs_connection && state_machine.is_proceeding())
+            }
             StateMachine::NonInvite(state_machine) => state_machine.is_waiting(),
         }
     }
@@ -158,6 +163,7 @@ impl Endpoint {
                 request: kept,
                 digest: None,
                 is_cancel_wanted: false,
+                needs_connection: false,
                 cancel_reason: None,
                 forks: Vec::new(),
             };
@@ -173,6 +179,15 @@ impl Endpoint {
         };
         self.begin_client(id, state_machine, request, &branch, plan);
         ClientTx(id)
+    }
+
+    /// Lets an INVITE fail with its connection, even while it rings.
+    pub(crate) fn bind_to_connection(&mut self, tx: ClientTx) {
+        if let Some(client) = self.clients.get_mut(&tx.0)
+            && let StateMachine::Invite(_, invite) = &mut client.state_machine
+        {
+            invite.needs_connection = true;
+        }
     }
 
     fn begin_client(

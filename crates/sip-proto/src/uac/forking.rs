@@ -65,6 +65,10 @@ impl ForkingUac {
             uac.place(targets, endpoint, now);
             if let Some(attempt) = uac.attempt.as_mut().filter(|_| flow.is_some()) {
                 attempt.until = Some(now + RESPONSE_TIMEOUT);
+                // Unlike a provider, a phone does not open a new connection for its final response.
+                if attempt.flow.transport.is_reliable() {
+                    endpoint.bind_to_connection(attempt.tx);
+                }
             }
         }
     }

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use tandem_sip_proto::{Failure, Transport};
+use tandem_sip_proto::{Failure, ForkTarget, ForkingUac, Transport};
 
 use super::*;
 use crate::rig::{MINUTE, address, tcp, times};
@@ -216,4 +216,25 @@ fn failover_after_icmp_error() {
     bench.rig.endpoint.handle_refused(second().peer, now);
     bench.receive(486, "b1", &[]);
     assert_eq!(bench.refusal(), (486, RefusedBy::Peer));
+}
+
+#[test]
+fn only_ringing_contacts_fail_with_their_connection() {
+    let contact = ForkTarget {
+        uri: "sip:ann@192.0.2.1".into(),
+        path: "".into(),
+        flow: tcp(7),
+    };
+    for contacts in [vec![contact], Vec::new()] {
+        let mut rig = Rig::new();
+        let uac = Uac::new(invitation(), UacPolicy::default(), 1, 1).expect("an invitation");
+        ForkingUac::new(uac, &contacts).place(1, vec![tcp(7)], &mut rig.endpoint, rig.now);
+        let ringing = response_to(&rig.sent()[0], 180, "b1", &[]);
+        rig.receive_on(tcp(7), Bytes::from(ringing));
+        assert!(matches!(rig.events()[..], [Event::Response { .. }]));
+        rig.endpoint
+            .handle_connection_lost(7, Failure::Unreachable, rig.now);
+        let has_failed = matches!(rig.events()[..], [Event::ClientFailed { .. }]);
+        assert_eq!(has_failed, !contacts.is_empty());
+    }
 }
