@@ -267,6 +267,16 @@ def test_blind_transfer():
     call.gets("BYE")
 
 
+def test_transferred_party_hangs_up():
+    ann, bob, cat = phones(3)
+    call, referrer = connect(ann, bob)
+    referrer.refer(cat.user)
+    target = cat.rings()
+    call.hang_up()
+    target.cancelled()
+    referrer.gets("BYE")
+
+
 def test_attended_transfer():
     ann, bob, cat = phones(3)
     (call, held), (consultation, target) = connect(ann, bob), connect(bob, cat)

@@ -12,8 +12,8 @@ use tandem_control_plane::outbound::{
 use tandem_dispatch::hashed;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
-    Attributes, BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, ReasonCode, Revision,
-    RoomName, TrunkId, international_prefix,
+    Attributes, BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE,
+    ReasonCode, Revision, RoomName, TrunkId, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_sip_io::{LookupError, LookupResult, Resolver};
@@ -158,6 +158,10 @@ impl Gateway {
             return;
         };
         request.limits.transfers = call.transfers() + 1;
+        if call.facts.bridge.is_some() {
+            let attributes = &mut request.participant.attributes;
+            attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
+        }
         let contact = call.contact();
         endpoint.respond(tx, &reply.header("Contact", &contact), now);
         let sequence = refer.cseq().map(|cseq| cseq.sequence).ok();

@@ -42,7 +42,9 @@ pub use policy_test::{Expectation, PolicyTest};
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use revision::{Revision, Timestamp};
-pub use ring::{ACCOUNTS_TRUNK, BRIDGE_ATTRIBUTE, BranchRole, RingPolicy, RingStrategy};
+pub use ring::{
+    ACCOUNTS_TRUNK, BRIDGE_ATTRIBUTE, BranchRole, REFERRER_ATTRIBUTE, RingPolicy, RingStrategy,
+};
 pub use room::{AgentDispatch, InvalidRoomName, RECORDING_ATTRIBUTE, RoomConfig, RoomName};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};

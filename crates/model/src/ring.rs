@@ -12,6 +12,10 @@ pub const ACCOUNTS_TRUNK: &str = "accounts";
 /// have left it, the last one is hung up.
 pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
 
+/// The participant attribute of a transfer target in a bridge: the `sip.callID` of the referrer. The two calls count as
+/// one party of the bridge.
+pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
+
 /// The accounts whose phones ring for the callers of a dispatch rule.
 ///
 /// A rule sets it by the attributes `tandem.ring.*`, because LiveKit's SDKs cannot send other fields.
