@@ -17,7 +17,7 @@ use tracing::{Instrument as _, Span};
 
 use super::{LocalNode, from_wire, to_wire};
 use crate::{
-    Checkpoint, Join, JoinError, ParticipantHandle, ParticipantKind, ParticipantSink,
+    Checkpoint, Departure, Join, JoinError, ParticipantHandle, ParticipantKind, ParticipantSink,
     RemovalReason, RoomEvent, RoomUpdate, Rooms,
 };
 
@@ -237,7 +237,11 @@ impl RelayedParticipant {
         loop {
             let has_gateway = !self.entry.notices.is_closed();
             let silence = self.silence().unwrap_or_else(|| self.entered_at.elapsed());
-            if silence >= GATEWAY_TIMEOUT || !(has_gateway || self.may_wait()) {
+            if silence >= GATEWAY_TIMEOUT {
+                // No gateway will take the call out of its bridge, so the room must end the other party.
+                return self.rooms.depart(&self.handle, Departure::Lost);
+            }
+            if !(has_gateway || self.may_wait()) {
                 return;
             }
             let flow = tokio::select! {

@@ -1,6 +1,6 @@
 //! Callers whose gateway or room continues on another node.
 
-use tandem_model::{RoomName, Timestamp};
+use tandem_model::{BRIDGE_ATTRIBUTE, RoomName, Timestamp};
 use tandem_rooms::{RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
 
@@ -72,4 +72,28 @@ fn younger_room_merges_into_the_older_one() {
         drop((one, other));
         wait_until("the room ends", || rooms_of(&nodes) == [0, 0, 0]);
     }
+}
+
+#[test]
+fn lost_call_ends_its_bridge() {
+    let mut nodes = nodes(2);
+    let name = room_owned_by(&nodes[0], "bridged");
+    let [mut partner, mut lost] =
+        [(&nodes[0], 1000.0_f32), (&nodes[1], 440.0)].map(|(node, hertz)| {
+            let phone = Phone::call_with(node, Codec::Pcmu, hertz, |leg, sink| {
+                let mut join = join(&name, &hertz.to_string(), Some(leg), sink);
+                join.attributes
+                    .insert("sip.callID".into(), join.identity.clone());
+                join.attributes.insert(BRIDGE_ATTRIBUTE.into(), "b".into());
+                join
+            });
+            phone.joined()
+        });
+    hear_each_other([&mut lost, &mut partner], [440.0, 1000.0]);
+    nodes[1].kill();
+    wait_until("the partner is hung up", || {
+        partner
+            .sink
+            .has(|event| event == RoomEvent::Removed(RemovalReason::BridgeEnded))
+    });
 }
