@@ -5,9 +5,12 @@ use std::time::Instant;
 use ahash::RandomState;
 use tandem_model::{Auth, TrunkId};
 use tandem_sip_proto::digest::{Credentials, Nonce, challenge};
-use tandem_sip_proto::{HeaderName, Message};
+use tandem_sip_proto::{Flow, HeaderName, Message};
 
 use crate::gateway::Gateway;
+
+/// The most octets of a challenge's status line, `received`, `rport`, To tag and Content-Length.
+const RESPONSE_OVERHEAD: usize = 128;
 
 /// The kind of object that credentials belong to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -119,16 +122,53 @@ impl Gateway {
         }
     }
 
-    /// The values of `Proxy-Authenticate`, one for each configured digest algorithm.
-    pub(crate) fn challenges(&self, auth: &Auth, source: IpAddr, is_stale: bool) -> Vec<String> {
+    /// The values of `Proxy-Authenticate`, one for each offered digest algorithm.
+    pub(crate) fn challenges(
+        &self,
+        auth: &Auth,
+        request: &Message,
+        flow: Flow,
+        is_stale: bool,
+    ) -> Vec<String> {
         let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
-        let nonce = self.shared.nonces(Principal::Trunk).issue(source, unix_s);
+        let nonce = self
+            .shared
+            .nonces(Principal::Trunk)
+            .issue(flow.peer.ip(), unix_s);
         let realm = self.realm(auth);
-        self.config
-            .digests
+        let digests = self.config.digests.iter();
+        let all = digests.map(|digest| challenge(realm, &nonce, *digest, is_stale));
+        self.limit_challenges(all.collect(), request, flow)
+    }
+
+    /// Keeps only the first challenge if a stranger could otherwise get 1.5 times the octets of its request.
+    pub(crate) fn limit_challenges(
+        &self,
+        mut challenges: Vec<String>,
+        request: &Message,
+        flow: Flow,
+    ) -> Vec<String> {
+        if challenges.len() < 2 || self.may_amplify(flow) {
+            return challenges;
+        }
+        let names = [
+            HeaderName::Via,
+            HeaderName::From,
+            HeaderName::To,
+            HeaderName::CallId,
+            HeaderName::CSeq,
+        ];
+        let copied = names.into_iter().flat_map(|name| request.headers(name));
+        // Each field counts with the longest name of its kind.
+        let copied = copied.map(|value| "Call-ID: \r\n".len() + value.len());
+        let added = challenges
             .iter()
-            .map(|digest| challenge(realm, &nonce, *digest, is_stale))
-            .collect()
+            .map(|value| "Proxy-Authenticate: \r\n".len() + value.len());
+        let octets = RESPONSE_OVERHEAD + copied.chain(added).sum::<usize>();
+        if 2 * octets >= 3 * request.bytes().len() {
+            challenges.truncate(1);
+        }
+        challenges
     }
 
     pub(crate) fn realm<'a>(&'a self, auth: &'a Auth) -> &'a str {

@@ -199,7 +199,7 @@ impl Gateway {
             CredentialCheck::Missing => false,
             CredentialCheck::Stale => true,
         };
-        let challenges = self.challenges(&trunk.spec.auth, source, is_stale);
+        let challenges = self.challenges(&trunk.spec.auth, intake.invite, intake.flow, is_stale);
         let mut reply = Reply::new(407)
             .reason("Unauthorized")
             .to_tag(headers::tag(&intake.id));

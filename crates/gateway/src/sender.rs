@@ -101,7 +101,7 @@ impl Gateway {
             }
         };
         if let Some((auth, _)) = &account {
-            let challenges = self.challenges(auth, source, is_stale);
+            let challenges = self.challenges(auth, request, flow, is_stale);
             let mut reply = Reply::new(407).reason("Unauthorized");
             for challenge in &challenges {
                 reply = reply.header("Proxy-Authenticate", challenge);

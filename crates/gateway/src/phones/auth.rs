@@ -39,13 +39,11 @@ impl Gateway {
         let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
         let nonce = self.shared.nonces(Principal::Account).issue(source, unix_s);
         let digests = self.config.registrar.digests.iter();
-        let challenges: Vec<_> = digests
-            .map(|digest| {
-                (
-                    "WWW-Authenticate",
-                    challenge(REALM, &nonce, *digest, is_stale),
-                )
-            })
+        let all = digests.map(|digest| challenge(REALM, &nonce, *digest, is_stale));
+        let challenges: Vec<_> = self
+            .limit_challenges(all.collect(), request, flow)
+            .into_iter()
+            .map(|value| ("WWW-Authenticate", value))
             .collect();
         respond_once(tx, Reply::new(401), &challenges, endpoint, now);
         None

@@ -181,16 +181,45 @@ fn no_method_serves_or_amplifies_a_stranger() {
     let (_data, node) = start("9410-9419", "", "");
     let stranger = Peer::new(&node, 9);
     let wrong = stranger.credentials("wrong");
-    for method in "INVITE OPTIONS BYE CANCEL UPDATE INFO PRACK REFER NOTIFY MESSAGE PUBLISH SUBSCRIBE REGISTER OTHER".split(' ') {
+    let methods = "INVITE OPTIONS BYE CANCEL UPDATE INFO PRACK REFER NOTIFY \
+                   MESSAGE PUBLISH SUBSCRIBE REGISTER OTHER";
+    for method in methods.split(' ') {
         let vias = format!(";rport{}", ",a".repeat(200));
         for (lines, via_end) in [("", ";rport"), (&*wrong, ";rport"), ("", &*vias)] {
-            let request = stranger.request(method, "<sip:400@node>", lines).replace(";rport", via_end);
+            let request = stranger
+                .request(method, "<sip:400@node>", lines)
+                .replace(";rport", via_end);
             let response = stranger.ask(&request);
             assert_eq!(response.status() < 400, method == "OPTIONS", "{method}");
-            let percent = 100 * response.bytes().len() / request.len();
-            let limit = if response.status() == 401 { 200 } else { 150 }; assert!(percent < limit, "{method}: {percent} %");
+            assert_small(&request, &response);
         }
     }
+    let long = format!("Subject: {}\r\n", "a".repeat(200));
+    for (lines, algorithms) in [("", 1), (&*long, 2)] {
+        let request = stranger.request("INVITE", &format!("<sip:{PROTECTED}@node>"), lines);
+        let response = stranger.ask(&request);
+        assert_eq!(
+            (response.status(), challenges(&response)),
+            (407, algorithms)
+        );
+        assert_small(&request, &response);
+    }
+}
+
+fn challenges(response: &Message) -> usize {
+    String::from_utf8_lossy(response.bytes())
+        .matches("-Authenticate:")
+        .count()
+}
+
+/// Only a single challenge may reach 1.5 times the size of its request.
+fn assert_small(request: &str, response: &Message) {
+    let (sent, received) = (request.len(), response.bytes().len());
+    let is_minimal = challenges(response) == 1 && received < sent + 160;
+    assert!(
+        2 * received < 3 * sent || is_minimal,
+        "{received} octets for {request}"
+    );
 }
 
 #[test]
