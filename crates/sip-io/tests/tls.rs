@@ -335,6 +335,34 @@ fn slow_handshake_times_out() {
 }
 
 #[test]
+fn unfinished_handshakes_leave_others_served() {
+    // No handshake times out during the test.
+    let server = Server::start(TIMEOUT * 10);
+    let mut hello = Vec::new();
+    let mut client = server.phone(&server.roots).0.conn;
+    client.write_tls(&mut hello).expect("a ClientHello");
+    // The standard library cannot choose the source address of a connection.
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()
+        .expect("a runtime");
+    let mut unfinished = Vec::new();
+    for _ in 0..200 {
+        let socket = tokio::net::TcpSocket::new_v4().expect("a socket");
+        socket
+            .bind(SocketAddr::from(([127, 0, 0, 9], 0)))
+            .expect("bound");
+        let connected = runtime.block_on(socket.connect(server.sip.listeners()[0].address));
+        let mut stream = connected.expect("connected").into_std().expect("a socket");
+        stream.write_all(&hello).expect("sent");
+        unfinished.push(stream);
+    }
+    server.phone(&server.roots).ask(0..1).expect("answered");
+    drop(unfinished);
+    server.sip.shutdown();
+}
+
+#[test]
 fn tls_listener_without_certificate() {
     let refused = start(Config::new(vec![listener()]), |_, _| Answerer);
     assert!(matches!(refused.err(), Some(StartError::Bind { .. })));
