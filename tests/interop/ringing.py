@@ -312,6 +312,14 @@ def test_hangup_after_forbidden_transfer():
     answered.gets("BYE")
 
 
+def test_hangup_after_unresolved_transfer():
+    bob, = phones(1)
+    trunk = write("CreateSIPOutboundTrunk", {"trunk": {"address": "provider.invalid", "numbers": ["+49301000"]}})["sip_trunk_id"]
+    call, answered = connect(account(outbound_trunk_id=trunk, allowed_destinations=["DE"]), bob)
+    call.send("REFER", {"Refer-To": "<tel:+49301234567>"}).hang_up()
+    answered.gets("BYE")
+
+
 def test_transfer_by_api():
     ann, bob = phones(2)
     number = group([ann])

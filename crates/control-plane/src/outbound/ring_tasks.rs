@@ -94,6 +94,11 @@ impl ControlPlane {
         });
     }
 
+    /// Runs a short task that cleans up after a ring, from any thread. Shutdown aborts it.
+    pub fn spawn_after_ring(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.inner.rings.spawn(task);
+    }
+
     /// Places a call to the phones of an account. Resolves when they ring; with the answer, if the request waits for it.
     ///
     /// # Errors

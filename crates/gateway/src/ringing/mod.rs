@@ -26,6 +26,7 @@ use tandem_sip_proto::Endpoint;
 use tokio::sync::oneshot;
 
 pub(crate) use self::branch::fork_targets;
+use self::bridge::ReferredBridge;
 use self::callees::Callees;
 pub(crate) use self::caller::account_media;
 use self::transfer::AccountTransfer;
@@ -72,7 +73,11 @@ pub enum RingCommand {
         result: Result<Branch, PlaceError>,
     },
     /// The final status of the phones that the peer of the call in this slot has referred to.
-    Referred { slot: u64, status: u16 },
+    Referred {
+        slot: u64,
+        status: u16,
+        bridge: Option<ReferredBridge>,
+    },
     /// Connect or end a branch.
     Settle(CallId, Settlement, oneshot::Sender<PlacedCall>),
 }
@@ -215,7 +220,14 @@ impl Gateway {
             RingCommand::Settle(call, settlement, requester) => {
                 self.settle_branch(&call, settlement, requester, endpoint, now)
             }
-            RingCommand::Referred { slot, status } => {
+            RingCommand::Referred {
+                slot,
+                status,
+                bridge,
+            } => {
+                if let Some(bridge) = bridge.filter(|_| status >= 300) {
+                    self.end_abandoned_bridge(Slot::of(slot), bridge);
+                }
                 self.notify_referrer(Slot::of(slot), status, endpoint, now)
             }
             RingCommand::Outcome {

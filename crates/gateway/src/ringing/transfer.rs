@@ -15,7 +15,7 @@ use tandem_rtp_io::Toward;
 use tandem_sip_proto::{Endpoint, NameAddr, ReferRequest, Replaces, Uri, reason_phrase};
 use tokio::sync::oneshot;
 
-use super::{Purpose, RingCommand, status_for_caller};
+use super::{Purpose, ReferredBridge, RingCommand, status_for_caller};
 use crate::gateway::Gateway;
 use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, Side, Slot};
@@ -155,11 +155,14 @@ impl Gateway {
         {
             return self.notify_referrer(slot, 480, endpoint, now);
         }
+        let referrer = self.calls.get(slot);
+        let bridge = referrer.and_then(|call| ReferredBridge::of(call, &request.participant.room));
         let handle = plane.ring(vec![vec![request]], move |result| {
             let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
             RingCommand::Referred {
                 slot: slot.number(),
                 status,
+                bridge,
             }
             .post(&sender);
         });
