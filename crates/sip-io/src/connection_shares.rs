@@ -8,6 +8,8 @@ use crate::Config;
 
 /// Strangers may use a quarter of the process's file descriptors. Calls, the API and the log need the rest.
 const STRANGERS_PART: u64 = 4;
+/// Strangers keep an eighth of a table that one known source fills. One call to an open trunk makes a source known.
+const RESERVED_PART: usize = 8;
 
 /// Counts the connections of each source, and chooses one to close when there are too many.
 #[derive(Default)]
@@ -51,14 +53,18 @@ impl ConnectionShares {
             }
         }
         while self.peers.len() > self.max || self.stranger_count > self.max_of_strangers {
-            match self.strangers.largest() {
+            match self
+                .strangers
+                .largest()
+                .filter(|_| !self.spares_strangers())
+            {
                 Some((other, oldest)) if knows(self.peers[&oldest]) => {
                     self.stranger_count -= usize::from(self.strangers.remove(other, oldest));
                     self.known.insert(other, oldest);
                 }
                 Some((other, oldest)) if other != source => return Some(oldest),
                 Some((_, oldest)) if oldest != id => return Some(id),
-                // Known peers have all other connections. One of them must not keep everybody else out.
+                // Known peers have most other connections. One of them must not keep everybody else out.
                 Some(_) | None => {
                     let own = self.known.count(source).max(1);
                     let larger = self
@@ -70,6 +76,14 @@ impl ConnectionShares {
             }
         }
         None
+    }
+
+    fn spares_strangers(&self) -> bool {
+        self.stranger_count <= (self.max / RESERVED_PART).min(self.max_of_strangers)
+            && self
+                .known
+                .largest()
+                .is_some_and(|(source, _)| self.known.count(source) > self.max_per_stranger)
     }
 
     pub(crate) fn remove(&mut self, id: u64) {
@@ -110,6 +124,25 @@ mod tests {
     #[test]
     fn known_peer_may_fill_the_table_but_keeps_nobody_out() {
         assert_eq!(closed(&[9, 9, 9, 9, 9, 1, 2], 9), [4, 0, 5]);
+    }
+
+    #[test]
+    fn known_peer_leaves_strangers_their_reserve() {
+        let mut shares = ConnectionShares {
+            max: 16,
+            max_of_strangers: 16,
+            max_per_stranger: 2,
+            ..ConnectionShares::default()
+        };
+        let at = |host: u8| IpAddr::from([192, 0, 2, host]);
+        let hosts = [1].into_iter().chain([9; 16]).chain([2]);
+        let connect = |(id, host): (u64, u8)| {
+            shares
+                .insert(id, at(host), |peer| peer == at(9))
+                .inspect(|id| shares.remove(*id))
+        };
+        let closed: Vec<u64> = (0..).zip(hosts).filter_map(connect).collect();
+        assert_eq!(closed, [16, 1]);
     }
 
     #[test]
