@@ -479,6 +479,10 @@ impl TransactionUser for Gateway {
         self.is_known(peer)
     }
 
+    fn lists(&self, peer: IpAddr) -> bool {
+        self.is_listed(peer)
+    }
+
     fn poll_timeout(&self) -> Option<Instant> {
         let of_calls = self.deadlines.earliest();
         [

@@ -70,6 +70,10 @@ pub trait TransactionUser: Send + 'static {
     fn knows(&self, _peer: IpAddr) -> bool {
         false
     }
+    /// Whether the operator has named a known peer. Other known peers take turns with the strangers while they flood.
+    fn lists(&self, _peer: IpAddr) -> bool {
+        false
+    }
 }
 
 fn watch(epoll: &Epoll, source: impl AsFd, token: u64) -> io::Result<()> {

@@ -61,7 +61,7 @@ impl Gateway {
         self.edge.verified.get(&peer.into()).is_some() || self.is_listed(peer)
     }
 
-    fn is_listed(&self, peer: IpAddr) -> bool {
+    pub(crate) fn is_listed(&self, peer: IpAddr) -> bool {
         self.config
             .edge
             .trusted_networks

@@ -35,11 +35,18 @@ const STEP: usize = 8;
 const TURN_INTERVAL: Duration = Duration::from_millis(10);
 /// A thread is behind if its waiting messages have more octets.
 const BEHIND_OCTETS: usize = 32 << 10;
+/// A known source takes turns with the strangers for this long after it has exceeded their rate.
+const DEMOTION: Duration = Duration::from_secs(1);
+/// The most known sources whose rate is remembered. A flooding one is always among the latest.
+const MAX_KNOWN_SOURCES: usize = 4096;
 
 /// The rates and the waiting input of strangers.
 pub(super) struct Strangers {
     rate: Rate,
     rates: RecentMap<Sender, TokenBucket>,
+    known_rate: Rate,
+    /// With the end of the demotion.
+    known_rates: RecentMap<Sender, (TokenBucket, Option<Instant>)>,
     queue: FairQueue<Sender, Waiting>,
     /// The connections in `queue`.
     paused: HashSet<u64>,
@@ -66,6 +73,8 @@ impl Strangers {
         Self {
             rate: Rate::per_second(rate, rate.saturating_mul(BURST_SECONDS)),
             rates: RecentMap::new(MAX_SOURCES),
+            known_rate: Rate::per_second(rate, rate),
+            known_rates: RecentMap::new(MAX_KNOWN_SOURCES),
             queue: FairQueue::new(MAX_OCTETS),
             paused: HashSet::default(),
             served_at: Instant::now(),
@@ -94,6 +103,16 @@ impl Strangers {
     fn charge(&mut self, sender: Sender, requests: u32, now: Instant) -> bool {
         self.rates.entry(sender).take_many(requests, self.rate, now)
     }
+
+    /// Counts input of a known source that is not listed, and returns whether it must wait. No rate drops such input,
+    /// because the source may be a busy proxy, or its address may be forged.
+    fn demotes(&mut self, sender: Sender, requests: u32, now: Instant) -> bool {
+        let (bucket, until) = self.known_rates.entry(sender);
+        if !bucket.take_many(requests, self.known_rate, now) {
+            *until = Some(now + DEMOTION);
+        }
+        until.is_some_and(|until| now < until)
+    }
 }
 
 fn as_requests(octets: usize) -> u32 {
@@ -108,6 +127,17 @@ impl<T: TransactionUser> Shard<T> {
         }
         let sender = Sender::Datagrams(flow.peer.ip().into());
         if self.user.knows(flow.peer.ip()) {
+            let (strangers, size) = (&mut self.strangers, octets.len());
+            if !self.user.lists(flow.peer.ip())
+                && strangers.demotes(sender, as_requests(size), arrived_at)
+            {
+                let waiting = Waiting::Datagram(octets, flow, arrived_at);
+                let is_queued = strangers
+                    .queue
+                    .push(sender, waiting, size + OVERHEAD_OCTETS);
+                strangers.dropped_datagrams += u64::from(!is_queued);
+                return;
+            }
             // The peer may just have become known, and its BYE must not overtake its ACK.
             while let Some(earlier) = self.strangers.queue.pop_of(sender) {
                 self.serve(earlier);
@@ -119,10 +149,19 @@ impl<T: TransactionUser> Shard<T> {
 
     /// Reads the connection of a known peer, and pauses that of a stranger until its turn.
     pub(super) fn screen_connection(&mut self, id: u64, flags: EpollFlags) {
-        let connection = self.connections.get(id);
-        let Some(connection) = connection.filter(|one| !self.user.knows(one.peer.ip())) else {
-            return self.handle_connection(id, flags);
+        let Some(connection) = self.connections.get(id) else {
+            return;
         };
+        let (peer, (octets, messages)) = (connection.peer.ip(), connection.last_read);
+        let (sender, requests) = (
+            Sender::Connections(peer.into()),
+            as_requests(octets).max(messages),
+        );
+        if self.user.knows(peer)
+            && (self.user.lists(peer) || !self.strangers.demotes(sender, requests, Instant::now()))
+        {
+            return self.handle_connection(id, flags);
+        }
         if self.strangers.paused.insert(id) {
             // Errors cannot be masked, but are reported only once this way. After a failure, epoll just repeats its report.
             let _ = self.epoll.modify(
@@ -130,7 +169,6 @@ impl<T: TransactionUser> Shard<T> {
                 &mut EpollEvent::new(EpollFlags::EPOLLONESHOT, id),
             );
             // The kernel has the octets, so the entry has no size and always fits.
-            let sender = Sender::Connections(connection.peer.ip().into());
             self.strangers
                 .queue
                 .push(sender, Waiting::Connection(id, flags), 0);
@@ -214,7 +252,7 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
-    /// Reads a connection, and closes it if its source exceeds its rate: a stream cannot skip messages unparsed.
+    /// Reads a connection, and closes it if a stranger exceeds its rate: a stream cannot skip messages unparsed.
     fn resume_connection(&mut self, id: u64, flags: EpollFlags) {
         self.strangers.paused.remove(&id);
         self.handle_connection(id, flags);
@@ -222,6 +260,9 @@ impl<T: TransactionUser> Shard<T> {
             return;
         };
         self.set_write_interest(connection, id, connection.has_unsent());
+        if self.user.knows(connection.peer.ip()) {
+            return;
+        }
         let (sender, now) = (
             Sender::Connections(connection.peer.ip().into()),
             Instant::now(),
@@ -257,5 +298,17 @@ mod tests {
             );
         }
         assert_eq!(strangers.queue.waiting_keys(), CROWD + 1);
+    }
+
+    #[test]
+    fn known_source_waits_only_while_it_floods() {
+        let mut strangers = Strangers::new(&Config::new(Vec::new()));
+        let [flooding, calm] =
+            [1_u8, 2].map(|host| Sender::Datagrams(IpAddr::from([192, 0, 2, host]).into()));
+        let now = Instant::now();
+        assert!((0..100_000).any(|_| strangers.demotes(flooding, 1, now)));
+        assert!(!strangers.demotes(calm, 1, now));
+        assert!(strangers.demotes(flooding, 1, now + DEMOTION / 2));
+        assert!(!strangers.demotes(flooding, 1, now + DEMOTION));
     }
 }
