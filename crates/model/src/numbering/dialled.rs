@@ -6,6 +6,8 @@ use crate::{CountryCode, OutboundTrunkSpec, PhoneNumber};
 
 /// The most digits of an extension or short code.
 const EXTENSION_DIGITS: usize = 6;
+/// The most digits of a number that lacks its area code.
+const LOCAL_DIGITS: usize = 7;
 /// The most digits of a technical prefix that `*`, `#` or `+` separates from the number.
 const TECHNICAL_PREFIX_DIGITS: usize = 9;
 /// The most digits of an international number (ITU-T E.164 §6.1).
@@ -42,6 +44,16 @@ impl DialledNumber {
     /// see [`OutboundTrunkSpec::home_country`].
     #[must_use]
     pub fn new(text: &str, home: Option<CountryCode>) -> Self {
+        let mut dialled = Self::read(text, home);
+        for other in other_numbers(text, home) {
+            let other = Self::read(&other, home);
+            dialled.numbers.extend(other.numbers);
+            dialled.surcharges.extend(other.surcharges);
+        }
+        dialled
+    }
+
+    fn read(text: &str, home: Option<CountryCode>) -> Self {
         let text = dial_string(text);
         let plan = home.and_then(Plan::of_country);
         let mut dialled = Self {
@@ -176,6 +188,44 @@ fn dial_string(text: &str) -> String {
         .filter(|letter| !is_separator(*letter) && !is_invisible(*letter))
         .map(|letter| digit(letter).unwrap_or(letter))
         .collect()
+}
+
+/// Further numbers that a provider may find in the text. It may ignore `phone-context`, route by `rn` (RFC 4694), or
+/// skip everything but digits.
+fn other_numbers(text: &str, home: Option<CountryCode>) -> Vec<String> {
+    let text = percent_decode_str(text)
+        .decode_utf8_lossy()
+        .to_ascii_lowercase();
+    let mut parts = text.split(';').skip_while(|part| part.is_empty());
+    let number = dial_string(parts.next().unwrap_or_default());
+    let routing_numbers = parts.filter_map(|part| part.strip_prefix("rn="));
+    let mut others: Vec<String> = routing_numbers.map(str::to_owned).collect();
+    others.extend(joined_digits(&number, home));
+    if text.contains(";phone-context=") {
+        others.push(number);
+    }
+    others
+}
+
+/// The number that other characters have cut into pieces, as in `1876*555*0100`. `None` behind a technical prefix.
+fn joined_digits(text: &str, home: Option<CountryCode>) -> Option<String> {
+    let digits = text.trim_start_matches('+');
+    let pieces: Vec<&str> = digits
+        .split(|letter: char| !letter.is_ascii_digit())
+        .collect();
+    let plus = if text.starts_with('+') { "+" } else { "" };
+    let joined = format!("{plus}{}", pieces.concat());
+    let is_international = !plus.is_empty()
+        || COMMON_PREFIXES
+            .iter()
+            .any(|prefix| text.starts_with(*prefix));
+    let is_cut = pieces.len() > 1
+        && !pieces[0].is_empty()
+        && (is_international || pieces.iter().all(|piece| piece.len() <= LOCAL_DIGITS));
+    let is_number = joined.len() >= SOUGHT_DIGITS
+        && likely_reading(&joined, home.and_then(Plan::of_country))
+            .is_some_and(Reading::has_possible_length);
+    (is_cut && is_number).then_some(joined)
 }
 
 /// The digits that a keypad gives for the text, as for 1-900-FLOWERS (ITU-T E.161). Empty for a name.

@@ -72,6 +72,18 @@ fn surcharges_need_their_own_entry() {
 }
 
 #[test]
+fn parameters_and_pieces_hide_no_number() {
+    let premium =
+        "19005550123;phone-context=+49 +14155550100;rn=+19005550123;npdi 1900w555w0123wwww";
+    assert_all(&[], "US", premium, PREMIUM);
+    let abroad = "8765550100;phone-context=+49 +14155550100;rn=8765550100 +1#876#555#0100 1876*5550100 011p53p5234p5678";
+    assert_all(&["US", "DE"], "US", abroad, NOT_LISTED);
+    let ordinary =
+        "4155550100;phone-context=+1 +14155550100;rn=+12125550100 +14155550100#123 99#4155550100";
+    assert_all(&["US"], "US", ordinary, Ok(()));
+}
+
+#[test]
 fn invalid_entries() {
     for entry in ["", "+", "49", "+0049", "XX", "Germany", "+49*"] {
         assert!(AllowedDestinations::try_new(&[entry]).is_err(), "{entry}");
