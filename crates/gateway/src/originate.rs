@@ -6,7 +6,7 @@ use tandem_control_plane::outbound::{
     Begun, CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest,
     PlacedCall, Settlement, TransferError, TransferRequest, Transferred,
 };
-use tandem_control_plane::{ControlPlane, WeakControlPlane};
+use tandem_control_plane::{CallRecord, ControlPlane, WeakControlPlane};
 use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, LookupError, Resolver};
@@ -231,10 +231,36 @@ impl Originator {
             self.plane.upgrade().ok_or_else(stopped)?,
             request.call.clone(),
         );
+        if plane.calls().has_live(&call)
+            && let Some(record) = plane.calls().get(&call)
+        {
+            return self.join_live(record).await;
+        }
         toll::reserve(&plane, &request).await?;
         self.begin(&plane, request, span)
             .await
             .inspect_err(|_| plane.usage().cancel(&call))
+    }
+
+    /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
+    /// id would pass every quota.
+    async fn join_live(&self, record: CallRecord) -> Result<Begun, NotTaken> {
+        let (Some(_), Some(room), Some(identity)) =
+            (record.times.answered, record.room, record.identity)
+        else {
+            return Err(refused(
+                ReasonCode::RequestPending,
+                "the call with this idempotency key still rings",
+            ));
+        };
+        let participant = self.look_up_participant(&room, &identity).await;
+        Ok(Begun {
+            call: PlacedCall {
+                participant,
+                sip_call_id: record.sip_call_id,
+            },
+            answer: std::future::ready(Ok(())).boxed(),
+        })
     }
 
     /// Asks the room's node for the participant id of a callee. After a quick refusal the callee has already left the

@@ -451,7 +451,9 @@ impl CallLog {
         records
     }
 
-    pub(crate) fn has_live(&self, id: &CallId) -> bool {
+    /// Whether this call is live on this node.
+    #[must_use]
+    pub fn has_live(&self, id: &CallId) -> bool {
         self.shard(id).contains_key(id)
     }
 

@@ -203,7 +203,7 @@ impl ControlPlane {
 
     /// Whether this node's gateway accepts a call now. Repeated requests for a placed call are always accepted.
     pub(crate) fn takes_call(&self, call: &CallId) -> Result<(), NotTaken> {
-        if self.pending_calls().contains(call) {
+        if self.has_placed(call) {
             return Ok(());
         }
         let no = |reason, text: &str| {
@@ -227,9 +227,14 @@ impl ControlPlane {
         }
     }
 
+    /// A live call counts even if its request is forgotten, as after a take-over.
+    pub(crate) fn has_placed(&self, call: &CallId) -> bool {
+        self.pending_calls().contains(call) || self.calls().has_live(call)
+    }
+
     /// Finds the gateway that has already placed a call.
     async fn find_placed(&self, call: &CallId) -> Option<NodeId> {
-        if self.pending_calls().contains(call) {
+        if self.has_placed(call) {
             return Some(self.node_id());
         }
         let others = self.gateways().into_iter();

@@ -172,7 +172,7 @@ impl Calls for CallsService {
         request: Request<wire::HasPlacedRequest>,
     ) -> Result<Response<wire::HasPlacedReply>, Status> {
         let call = call_id(&request.into_inner().call_id)?;
-        let has_placed = self.plane()?.pending_calls().contains(&call);
+        let has_placed = self.plane()?.has_placed(&call);
         Ok(Response::new(wire::HasPlacedReply { has_placed }))
     }
 }

@@ -10,7 +10,8 @@ use tandem_sip_proto::Method;
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, Phone, talk_until, until};
+use crate::support::{Node, Phone, read_response, send, talk_until, until};
+use crate::toll_fraud::{CREATE, Carrier, bearer};
 
 fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
     let (mut stream, mut page) = (TcpStream::connect(http).ok()?, String::new());
@@ -78,6 +79,38 @@ fn restarted_node_continues_its_calls() {
     );
     assert_eq!(end["room"], json!({"name": "echo"}));
     assert!(ended.received(|message| message.is_request()).is_none());
+}
+
+#[test]
+fn repeated_request_joins_a_continued_call() {
+    let (data, carrier) = (tempfile::tempdir().expect("a folder"), Carrier::new());
+    let place = |node: &Node| {
+        let token = bearer("secret", &json!({"call": true}));
+        let fields = format!("Authorization: {token}\r\nIdempotency-Key: once\r\n");
+        let call = json!({"trunk": {"hostname": carrier.address()}, "sip_call_to": "200", "sip_number": "100", "room_name": "meeting"});
+        let sent = send(node.http, "POST", CREATE, &fields, &call.to_string()).expect("sent");
+        assert_eq!(read_response(sent).expect("a response").0, 200);
+    };
+    let call_ids = |node: &Node| {
+        let (_, list) = node.post("/twirp/tandem.admin.v1.Admin/ListCalls", &json!({}));
+        let calls = list["calls"].as_array().expect("a list").iter();
+        calls
+            .map(|call| call["sip_call_id"].clone())
+            .collect::<Vec<_>>()
+    };
+    let node = Node::start(data.path(), "7390-7399", &[]);
+    place(&node);
+    carrier.accept();
+    expect_copies(node.http, "owner", 1);
+    let before = call_ids(&node);
+    drop(node);
+
+    let node = Node::start(data.path(), "7390-7399", &[]);
+    until("the call is back", || {
+        (call_ids(&node) == before).then_some(())
+    });
+    place(&node);
+    assert_eq!(call_ids(&node), before);
 }
 
 #[test]

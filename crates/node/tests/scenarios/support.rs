@@ -377,7 +377,7 @@ pub(crate) fn twirp_write(http: SocketAddr, path: &str, body: &Value) -> Value {
     answer
 }
 
-fn read_response(mut stream: TcpStream) -> std::io::Result<(u16, Value)> {
+pub(crate) fn read_response(mut stream: TcpStream) -> std::io::Result<(u16, Value)> {
     let mut answer = String::new();
     stream.read_to_string(&mut answer)?;
     let broken = || std::io::Error::from(std::io::ErrorKind::InvalidData);
@@ -403,7 +403,7 @@ pub(crate) fn post_without_reading(
     send(http, "POST", path, &fields, &body.to_string())
 }
 
-fn send(
+pub(crate) fn send(
     http: SocketAddr,
     method: &str,
     path: &str,

@@ -11,6 +11,7 @@ use tandem_sip_proto::{Limits, Message};
 
 use crate::cluster::Cluster;
 use crate::direct;
+use crate::hostile::SDP;
 use crate::receiver::Receiver;
 use crate::support::{
     Node, Phone, TANDEM, TIMEOUT, post, response, send_request, twirp_write, until,
@@ -44,6 +45,27 @@ impl Carrier {
             &json!({"trunk": trunk}),
         );
         created["sip_trunk_id"].as_str().expect("an id").to_owned()
+    }
+
+    /// Accepts INVITEs until one is acknowledged.
+    pub(crate) fn accept(&self) {
+        let mut buffer = [0; 8192];
+        let lines = format!(
+            "Contact: <sip:{}>\r\nContent-Type: application/sdp\r\n",
+            self.address()
+        );
+        let body = format!("Content-Length: {}\r\n\r\n{SDP}", SDP.len());
+        loop {
+            let (count, node) = self.0.recv_from(&mut buffer).expect("a request");
+            if buffer.starts_with(b"ACK") {
+                return;
+            }
+            let octets = Bytes::copy_from_slice(&buffer[..count]);
+            let request = Message::parse(octets, &Limits::default()).expect("SIP");
+            let answer = response(&request, "200 OK", ";tag=b", &lines)
+                .replace("Content-Length: 0\r\n\r\n", &body);
+            self.0.send_to(answer.as_bytes(), node).expect("loopback");
+        }
     }
 
     /// Answers the next INVITE, and returns its text once the answer is acknowledged.
