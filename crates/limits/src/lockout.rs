@@ -153,7 +153,14 @@ impl Lockout {
     /// Forgets the failures of a user. The count of its source stays, or one valid account would allow endless guessing.
     pub fn record_success(&mut self, source: Source, user: &[u8]) {
         let key = self.hasher.hash_one((source, user));
-        self.users.remove(&key);
+        // Two trunks may share a user name. The password of one must not allow endless guessing at the other.
+        if self
+            .sources
+            .get(&source)
+            .is_none_or(|one| one.count < self.source_limit())
+        {
+            self.users.remove(&key);
+        }
         self.succeeded.entry(key);
     }
 
@@ -194,6 +201,19 @@ mod tests {
             lockout.penalty(source(1), b"a", now + policy.duration),
             Penalty::None
         );
+    }
+
+    #[test]
+    fn successes_allow_no_endless_guessing() {
+        let (mut lockout, now) = (Lockout::new(LockoutPolicy::default()), Instant::now());
+        for _ in 0..110 {
+            lockout.record_success(source(1), b"a");
+            lockout.record_failure(source(1), b"a", now);
+        }
+        assert!(matches!(
+            lockout.penalty(source(1), b"a", now),
+            Penalty::Locked(_)
+        ));
     }
 
     #[test]
