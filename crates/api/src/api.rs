@@ -85,6 +85,15 @@ impl Api {
         context: &Context,
         command: Command,
     ) -> Result<Receipt, ApiError> {
+        let key = context.caller.key();
+        if self
+            .key_limits
+            .get(key)
+            .is_some_and(|limits| limits.denies_changes)
+        {
+            let text = format!("api.key_limits.{key}.deny_changes is set: use another API key");
+            return Err(ApiError::new(Code::PermissionDenied, text));
+        }
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
         let begun = Instant::now();
         let request = Request {

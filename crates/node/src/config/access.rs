@@ -57,6 +57,7 @@ struct KeyLimits {
     #[serde(serialize_with = "serialize_destinations")]
     allowed_destinations: AllowedDestinations,
     allowed_trunks: Vec<String>,
+    deny_changes: bool,
     calls_per_day: u32,
     minutes_per_day: u32,
     calls_at_once: u32,
@@ -116,6 +117,7 @@ impl KeyLimits {
                 },
             },
             trunks: self.allowed_trunks.clone(),
+            denies_changes: self.deny_changes,
             requests_per_second: self.requests_per_second,
             connections: self.connections,
         }
@@ -191,6 +193,7 @@ fn key_limits(mut section: Section<'_>) -> KeyLimits {
         |value| AllowedDestinations::try_new(&texts(value)?).map_err(|error| error.to_string()),
     );
     section.set("allowed_trunks", &mut limits.allowed_trunks, texts);
+    section.set("deny_changes", &mut limits.deny_changes, boolean);
     section.set("calls_per_day", &mut limits.calls_per_day, limit);
     section.set("minutes_per_day", &mut limits.minutes_per_day, limit);
     section.set("calls_at_once", &mut limits.calls_at_once, limit);

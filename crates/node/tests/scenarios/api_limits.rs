@@ -68,6 +68,18 @@ fn request_rates_spare_health_checks() {
 }
 
 #[test]
+fn key_without_changes_creates_nothing() {
+    let data = tempfile::tempdir().expect("a folder");
+    let sections = "[api.key_limits.devkey]\ndeny_changes = true\n";
+    let node = Node::serve(&write_node_config(data.path(), "7290-7299", "", sections));
+    let admin = bearer("secret", &json!({"admin": true}));
+    let trunk = json!({"trunk": {"numbers": ["+4930222"]}});
+    let (status, error) = node.post_as(&admin, &LIST.replace("List", "Create"), &trunk);
+    assert_eq!(status, 403, "{error}");
+    assert_eq!(node.post_as(&admin, LIST, &json!({})).1["items"], json!([]));
+}
+
+#[test]
 fn metrics_with_own_address_and_token() {
     let data = tempfile::tempdir().expect("a folder");
     let own = SocketAddr::from(([127, 0, 0, 1], free_port()));
