@@ -227,7 +227,7 @@ fn calls_and_versions_of_all_nodes() {
             440.0,
         );
         stranger.invite(1, "");
-        stranger.expect_status(404);
+        stranger.expect_status(403);
     }
     let callers = |page: &Value| -> Vec<String> {
         page["calls"]
