@@ -103,12 +103,10 @@ impl AsyncWrite for FairStream {
     }
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.socket
-            .poll(context, |socket, context| socket.poll_flush(context))
+        self.socket.poll(context, AsyncWrite::poll_flush)
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.socket
-            .poll(context, |socket, context| socket.poll_shutdown(context))
+        self.socket.poll(context, AsyncWrite::poll_shutdown)
     }
 }

@@ -78,7 +78,11 @@ fn restarted_node_continues_its_calls() {
         "{end}"
     );
     assert_eq!(end["room"], json!({"name": "echo"}));
-    assert!(ended.received(|message| message.is_request()).is_none());
+    assert!(
+        ended
+            .received(tandem_sip_proto::Message::is_request)
+            .is_none()
+    );
 }
 
 #[test]

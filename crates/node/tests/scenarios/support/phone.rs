@@ -166,8 +166,8 @@ impl Phone {
     /// Waits for the 200, and acknowledges it.
     pub(crate) fn answered(&mut self, cseq: u32) {
         let answer = self.expect_status(200);
-        let text = |octets: &[u8]| String::from_utf8_lossy(octets).into_owned();
-        self.to_tag = text(answer.to().expect("To").tag().expect("a tag"));
+        let tag = answer.to().expect("To").tag().expect("a tag");
+        self.to_tag = String::from_utf8_lossy(tag).into_owned();
         self.take_media_target(&answer);
         self.send(&self.request("ACK", cseq, "", ""));
     }
