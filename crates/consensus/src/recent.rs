@@ -13,7 +13,7 @@ pub(crate) const EVENT_IDS: usize = 65_536;
 pub(crate) const WATCH_BOUND: usize = 4_096;
 
 /// Maximum size of the envelopes in memory, in bytes.
-const WATCH_BYTES: usize = 16 << 20;
+const WATCH_BYTES: usize = 2 << 20;
 
 /// The newest event ids. Revisions have no gaps, so that the position of an id gives its revision.
 #[derive(Default)]
