@@ -194,6 +194,9 @@ pub(crate) fn unquoted(text: &[u8]) -> Vec<u8> {
     let Some(inner) = inner else {
         return text.to_vec();
     };
+    if !inner.contains(&b'\\') {
+        return inner.to_vec();
+    }
     let mut octets = Vec::with_capacity(inner.len());
     let mut rest = inner.iter();
     while let Some(octet) = rest.next() {

@@ -81,7 +81,18 @@ pub fn challenge(realm: &str, nonce: &str, algorithm: Algorithm, stale: bool) ->
         .collect();
     let stale = if stale { ", stale=true" } else { "" };
     let algorithm = algorithm.as_str();
-    format!(r#"Digest realm="{realm}", nonce="{nonce}", algorithm={algorithm}, qop="auth"{stale}"#)
+    // Allocates once, unlike `format!`. Every registration needs a challenge.
+    [
+        r#"Digest realm=""#,
+        &realm,
+        r#"", nonce=""#,
+        nonce,
+        r#"", algorithm="#,
+        algorithm,
+        r#", qop="auth""#,
+        stale,
+    ]
+    .concat()
 }
 
 fn escaped(letter: char) -> impl Iterator<Item = char> {
