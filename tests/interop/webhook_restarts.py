@@ -125,6 +125,9 @@ def check(load, receiver):
     for name, events in receiver.events.items():
         # A kill may interrupt a beginning, but everything that began has ended once.
         whole = [ROOM_EVENTS[:n] + ROOM_EVENTS[-n:] for n in (1, 2, 3)] + [CALL_EVENTS[:n] + CALL_EVENTS[-1:] for n in (1, 2, 3)]
+        # The copy of a call may survive a kill that loses its first events. The restarted node then reports only its end.
+        if name.removeprefix("call-") not in load.due:
+            whole.append(CALL_EVENTS[-1:])
         assert events in whole, (name, events)
     assert all(f"call-{number}" in receiver.events for number in load.answered if str(number) in load.due)
     assert receiver.accepted == set(receiver.body_by_id)
