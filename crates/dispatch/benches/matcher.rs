@@ -25,7 +25,7 @@ use tandem_provisioning::Event;
 
 /// The same allocator as in the node.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 /// Rules for each trunk.
 const RULES: usize = 10;

@@ -14,9 +14,11 @@ use tandem_node::config::{self, Config};
 
 /// Returns memory to the system after a burst of calls, and is faster than the system's allocator.
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
+    // Huge pages would double the memory of an idle node. A refusal costs only that.
+    let _ = nix::sys::prctl::set_thp_disable(true);
     let exit = cli::invoke(|command| match command {
         Command::Client(command) => cli::run(command),
         Command::Dev(args) => {

@@ -60,7 +60,6 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
     loop {
         ticks.tick().await;
         metrics.upkeep();
-        release_freed_memory();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
         plane.nodes().set_cpu(cpu.permille());
         measure_disk(&data_dir, &plane);
@@ -103,13 +102,6 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         instruments::sip_messages("limited", sip.limited_datagrams);
         instruments::sip_messages("connection-limited", sip.limited_connections);
     }
-}
-
-/// mimalloc returns freed memory to the system only when it frees another page, which an idle node never does. A block of
-/// this size has a page of its own. The direct way, `mi_collect`, needs unsafe code.
-fn release_freed_memory() {
-    const BLOCK_BYTES: usize = 1 << 20;
-    drop(std::hint::black_box(Vec::<u8>::with_capacity(BLOCK_BYTES)));
 }
 
 fn measure_disk(dir: &Path, plane: &ControlPlane) {
