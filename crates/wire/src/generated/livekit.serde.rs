@@ -15069,7 +15069,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
-        struct_ser.serialize_field("limits", &self.limits)?;
+        if let Some(v) = self.limits.as_ref() {
+            struct_ser.serialize_field("limits", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -15511,7 +15513,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
-        struct_ser.serialize_field("limits", &self.limits)?;
+        if let Some(v) = self.limits.as_ref() {
+            struct_ser.serialize_field("limits", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16492,7 +16496,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
-        struct_ser.serialize_field("limits", &self.limits)?;
+        if let Some(v) = self.limits.as_ref() {
+            struct_ser.serialize_field("limits", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16951,7 +16957,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
-        struct_ser.serialize_field("limits", &self.limits)?;
+        if let Some(v) = self.limits.as_ref() {
+            struct_ser.serialize_field("limits", v)?;
+        }
         struct_ser.end()
     }
 }
