@@ -403,6 +403,7 @@ fn dev_defaults() {
     );
     let mut defaults = Config::default();
     defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+    defaults.sip.strangers.refusals = super::strangers::Refusals::Detailed;
     defaults.sip.listeners.push(super::sections::Listener {
         transport: Transport::Ws,
         address: ([127, 0, 0, 1], 7886).into(),
