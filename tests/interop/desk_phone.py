@@ -2,6 +2,7 @@
 import hashlib
 import re
 import socket
+import time
 import uuid
 
 PASSWORD = "correct-horse-battery"
@@ -54,7 +55,9 @@ class DeskPhone:
 
     def expect(self, is_wanted):
         """Returns the first unread message of a kind. Accepts all requests but INVITE, and drops retransmissions."""
+        deadline = time.monotonic() + TIMEOUT_SECONDS
         while not (found := next(filter(is_wanted, self.unread), None)):
+            assert time.monotonic() < deadline, f"{self.user} only got {self.unread}"
             try:
                 octets, source = self.socket.recvfrom(8192)
             except TimeoutError:

@@ -24,7 +24,10 @@ impl Gateway {
             RoomEvent::Unattended => Input::Unattended,
             RoomEvent::Recorded => return self.announce_recording(slot),
             RoomEvent::Fault(reason) => return self.notice(slot, reason),
-            RoomEvent::Entered { heard } => Input::Entered { heard },
+            RoomEvent::Entered { heard } => {
+                self.ringing.entered(slot);
+                Input::Entered { heard }
+            }
             RoomEvent::NotEntered(NotEntered::Full) => Input::NotEntered(ReasonCode::RoomFull),
             RoomEvent::NotEntered(NotEntered::Unreachable) | RoomEvent::Lost => {
                 Input::NotEntered(ReasonCode::RoomLost)

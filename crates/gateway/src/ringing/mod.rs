@@ -43,8 +43,17 @@ pub(crate) struct Ringing {
     callers: SparseSecondaryMap<Slot, PendingRing>,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
+    /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.
+    moving: SparseSecondaryMap<Slot, Branch>,
     /// The number of the last ring.
     sequence: u64,
+}
+
+impl Ringing {
+    /// Notes that a call has entered its room.
+    pub(crate) fn entered(&mut self, slot: Slot) {
+        self.moving.remove(slot);
+    }
 }
 
 struct PendingRing {
@@ -299,6 +308,9 @@ impl Gateway {
     pub(crate) fn end_ringing(&mut self, slot: Slot) {
         self.ringing.connecting.remove(slot);
         self.ringing.callers.remove(slot);
+        if let Some(target) = self.ringing.moving.remove(slot) {
+            self.services.plane.dismiss(target);
+        }
         if let Some(call) = self.calls.get_mut(slot) {
             self.services.leave_bridge(call);
             self.services.release_account(call);

@@ -18,7 +18,7 @@ use tokio::sync::oneshot;
 use super::{Purpose, ReferredBridge, RingCommand, status_for_caller};
 use crate::gateway::Gateway;
 use crate::incoming::inbound_entry;
-use crate::live::{LiveCall, Side, Slot};
+use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::TransferOrder;
 use crate::{headers, toll};
 
@@ -227,7 +227,10 @@ impl Gateway {
     ) {
         self.with_leg(slot, |media, leg| media.signal(leg, Toward::Peer, None));
         let outcome = match result {
-            Ok(_) if self.move_to_phone(slot, transfer.room.clone()).is_some() => {
+            Ok(branch) if self.move_to_phone(slot, transfer.room.clone()).is_some() => {
+                if let Some(RoomParticipant::Remote(_)) = self.calls[slot].participant {
+                    self.ringing.moving.insert(slot, branch);
+                }
                 Ok(Transferred::Completed)
             }
             Ok(branch) => {
