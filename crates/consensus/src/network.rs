@@ -17,7 +17,7 @@ use openraft::raft::{
     StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::codec::raft;
 use crate::member::Member;
@@ -151,6 +151,10 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 self.peer(self.purpose).append(requests.boxed()),
             )
             .await;
+            if replies.is_err() {
+                // openraft applies its backoff only while `input` is read, and would try again at once.
+                sleep(RETRIES[RETRIES.len() - 1]).await;
+            }
             let replies = replies.map_err(|error| rpc_error(&error))?;
             Ok(answers(replies, pending))
         })
