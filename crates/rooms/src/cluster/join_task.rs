@@ -48,6 +48,7 @@ pub(super) struct JoinTask {
     /// The last state that the room has reported.
     checkpoint: Option<Checkpoint>,
     has_entered: bool,
+    has_lost_audio: bool,
     /// Set once the room is on this node.
     here: Option<LocalParticipant>,
     /// Attributes that are on their way to the room's node.
@@ -132,6 +133,7 @@ impl JoinTask {
             requested_at: Instant::now(),
             audio,
             has_entered: checkpoint.is_some(),
+            has_lost_audio: false,
             here: None,
             unconfirmed: Vec::new(),
             checkpoint,
@@ -273,8 +275,11 @@ impl JoinTask {
             tokio::select! {
                 notice = stream.notices.message() => match notice {
                     Ok(Some(notice)) => self.handle_notice(notice)?,
-                    // No audio reaches the room's node, and another attempt would fail in the same way.
-                    Err(status) if status.code() == Code::DataLoss => return Err(RoomEvent::Lost),
+                    // No audio has reached the room's node. A pause of this node may explain that once.
+                    Err(status) if status.code() == Code::DataLoss => {
+                        let is_repeated = std::mem::replace(&mut self.has_lost_audio, true);
+                        return if is_repeated { Err(RoomEvent::Lost) } else { Ok(()) };
+                    }
                     Ok(None) | Err(_) => return Ok(()),
                 },
                 Some(change) = self.link.changes.recv() => match change {
