@@ -19,7 +19,7 @@ pub enum Change {
     /// An empty value removes the attribute.
     Attributes(Vec<(String, String)>),
     Key(char),
-    /// See [`Rooms::replace_agents`].
+    /// See [`crate::Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
 }
 
@@ -93,7 +93,7 @@ impl RemoteParticipant {
         self.send(Change::Key(key));
     }
 
-    /// [`Rooms::replace_agents`] for the participant's room.
+    /// [`crate::Rooms::replace_agents`] for the participant's room.
     pub fn replace_agents(&self, agent_name: Option<&str>, at: Timestamp) {
         self.send(Change::Agents(agent_name.map(str::to_owned), at));
     }
