@@ -9,11 +9,8 @@ use sled::{IVec, Tree};
 
 use super::durable::Changes;
 
-/// The maximum size of a piece, in bytes. A first piece of this size shows that more may follow.
+/// The maximum size of a piece, in bytes.
 const PIECE_BYTES: usize = 4 * 1024;
-
-/// The size of further pieces. sled keeps 256 pages in memory however small its cache is, so pages should be small.
-const FURTHER_PIECE_BYTES: usize = 1024;
 
 /// A key consists of one byte for the kind, the number and the index of the piece, both big-endian.
 const KEY_BYTES: usize = 1 + 8 + 4;
@@ -26,9 +23,9 @@ impl Kind {
     /// Adds a value. An empty value is stored as one empty piece. The first piece is written last, so that
     /// [`Self::torn`] recognises an incomplete value after a power cut.
     pub(super) fn insert(self, changes: &mut Changes, number: u64, value: &[u8]) {
-        let (first, rest) = value.split_at(value.len().min(PIECE_BYTES));
-        let pieces = std::iter::once(first).chain(rest.chunks(FURTHER_PIECE_BYTES));
-        let pieces: Vec<_> = (0..).zip(pieces).collect();
+        let pieces = value.chunks(PIECE_BYTES);
+        let empty = value.is_empty().then_some(&[][..]);
+        let pieces: Vec<_> = (0..).zip(pieces.chain(empty)).collect();
         for (piece, bytes) in pieces.into_iter().rev() {
             changes.insert(&self.key(number, piece), bytes);
         }
@@ -225,11 +222,7 @@ mod tests {
             let tree = tree();
             let mut changes = Changes::default();
             KIND.insert(&mut changes, 1, b"whole");
-            KIND.insert(
-                &mut changes,
-                2,
-                &[b'v'; PIECE_BYTES + 2 * FURTHER_PIECE_BYTES],
-            );
+            KIND.insert(&mut changes, 2, &[b'v'; 3 * PIECE_BYTES]);
             changes.truncate(1 + kept);
             apply(&tree, changes);
 
