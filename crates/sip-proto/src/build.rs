@@ -1,5 +1,4 @@
 use std::fmt;
-use std::io::Write as _;
 use std::net::{IpAddr, SocketAddr};
 
 use bytes::Bytes;
@@ -113,10 +112,22 @@ impl Builder {
     /// control characters (RFC 3261 §25.1, `quoted-pair`).
     pub(crate) fn header(&mut self, name: &str, value: impl AsRef<[u8]>) {
         let value = value.as_ref();
-        let is_one_line = memchr::memchr2(b'\r', b'\n', value).is_none();
-        if is_one_line && !name.is_empty() && name.bytes().all(is_token) {
+        if name.is_empty() || !name.bytes().all(is_token) {
+            return;
+        }
+        if memchr::memchr3(b'\r', b'\n', 0, value).is_none() {
+            self.plain_header(name, value);
+        } else if memchr::memchr2(b'\r', b'\n', value).is_none() {
             self.raw_header(name, value);
         }
+    }
+
+    /// Writes a value that has no CR, LF or NUL.
+    fn plain_header(&mut self, name: &str, value: &[u8]) {
+        self.octets.extend_from_slice(name.as_bytes());
+        self.octets.extend_from_slice(b": ");
+        self.octets.extend_from_slice(value);
+        self.octets.extend_from_slice(b"\r\n");
     }
 
     /// Copies a value. Line ends, which a malformed request may contain, become spaces, so that the response is
@@ -133,6 +144,11 @@ impl Builder {
         for piece in pieces {
             self.octets.extend_from_slice(piece);
         }
+        self.end_value(from);
+    }
+
+    /// Ends the line whose value begins at `from`, and replaces its stray octets.
+    fn end_value(&mut self, from: usize) {
         let value = &mut self.octets[from..];
         if memchr::memchr3(b'\r', b'\n', 0, value).is_some() {
             // A request with a stray NUL is refused, and the response copies its fields.
@@ -161,6 +177,9 @@ impl Builder {
             }
             is_top = false;
             self.top_via(&top, source);
+            if top.text.len() == line.len() {
+                continue;
+            }
             let mut others = list(line).skip(1);
             others
                 .by_ref()
@@ -181,10 +200,11 @@ impl Builder {
         if matches_source && !asked {
             return self.raw_header("Via", value);
         }
-        let mut text = value.to_vec();
+        let text = &mut self.octets;
+        text.extend_from_slice(b"Via: ");
+        let from = text.len();
         if asked || via.params().get(b"received").is_some() {
-            text.truncate(value.len() - via.params().0.len());
-            text.truncate(text.trim_ascii_end().len());
+            text.extend_from_slice(value[..value.len() - via.params().0.len()].trim_ascii_end());
             for (name, value) in via.params().iter() {
                 let is_ours = name.eq_ignore_ascii_case(b"received")
                     || (asked && name.eq_ignore_ascii_case(b"rport"));
@@ -197,12 +217,16 @@ impl Builder {
                     }
                 }
             }
+        } else {
+            text.extend_from_slice(value);
         }
-        push_display(&mut text, format_args!(";received={ip}"));
+        text.extend_from_slice(b";received=");
+        push_ip(text, ip);
         if asked {
-            push_display(&mut text, format_args!(";rport={}", source.port()));
+            text.extend_from_slice(b";rport=");
+            push_number(text, source.port());
         }
-        self.raw_header("Via", &text);
+        self.end_value(from);
     }
 
     /// Copies every occurrence of a field.
@@ -214,8 +238,10 @@ impl Builder {
 
     /// Copies the first occurrence of a field that must not be repeated.
     pub(crate) fn copy(&mut self, request: &Message, name: HeaderName) {
-        if let Some(value) = request.header(name) {
-            self.raw_header(name.as_str(), value);
+        match request.header(name) {
+            Some(value) if request.is_plain => self.plain_header(name.as_str(), value),
+            Some(value) => self.raw_header(name.as_str(), value),
+            None => {}
         }
     }
 
@@ -242,21 +268,41 @@ fn push_number(octets: &mut Vec<u8>, number: impl itoa::Integer) {
     octets.extend_from_slice(itoa::Buffer::new().format(number).as_bytes());
 }
 
-fn push_display(octets: &mut Vec<u8>, value: impl fmt::Display) {
-    // Writing into a vector cannot fail.
-    let _ = write!(octets, "{value}");
+/// Writes an address without brackets. `Display` takes five times as long for IPv4.
+fn push_ip(octets: &mut Vec<u8>, ip: IpAddr) {
+    match ip {
+        IpAddr::V4(ip) => {
+            for number in ip.octets() {
+                push_number(octets, number);
+                octets.push(b'.');
+            }
+            octets.pop();
+        }
+        IpAddr::V6(ip) => octets.extend_from_slice(ip.to_string().as_bytes()),
+    }
 }
 
 /// Formats an address for a URI or Via, with brackets around IPv6.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct HostPort(pub SocketAddr);
 
+impl HostPort {
+    /// The same as `to_string`, with one allocation.
+    pub(crate) fn text(self) -> String {
+        let (ip, port) = (self.0.ip().to_canonical(), self.0.port());
+        if ip.is_ipv6() {
+            return format!("[{ip}]:{port}");
+        }
+        let mut octets = Vec::with_capacity("255.255.255.255:65535".len());
+        push_ip(&mut octets, ip);
+        octets.push(b':');
+        push_number(&mut octets, port);
+        String::from_utf8(octets).expect("an address is ASCII")
+    }
+}
+
 impl fmt::Display for HostPort {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let port = self.0.port();
-        match self.0.ip().to_canonical() {
-            IpAddr::V4(ip) => write!(f, "{ip}:{port}"),
-            IpAddr::V6(ip) => write!(f, "[{ip}]:{port}"),
-        }
+        f.write_str(&self.text())
     }
 }

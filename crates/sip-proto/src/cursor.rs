@@ -1,3 +1,5 @@
+use std::borrow::Cow;
+
 /// A value breaks the grammar of its header field (RFC 3261 §25).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{0}")]
@@ -52,6 +54,7 @@ impl<'a> Cursor<'a> {
         false
     }
 
+    #[inline]
     pub(crate) fn take_while(&mut self, fits: impl Fn(u8) -> bool) -> &'a [u8] {
         let rest = self.rest();
         let length = rest
@@ -135,11 +138,12 @@ pub(crate) fn trim(text: &[u8]) -> &[u8] {
 
 /// Parses a decimal number; `None` if it exceeds `u32`.
 pub(crate) fn number(text: &[u8]) -> Option<u32> {
-    if text.is_empty() || !text.iter().all(u8::is_ascii_digit) {
+    if text.is_empty() {
         return None;
     }
     text.iter().try_fold(0_u32, |sum, digit| {
-        sum.checked_mul(10)?.checked_add(u32::from(digit - b'0'))
+        sum.checked_mul(10)?
+            .checked_add(char::from(*digit).to_digit(10)?)
     })
 }
 
@@ -187,15 +191,15 @@ pub(crate) fn split_unquoted(text: &[u8], separator: u8) -> impl Iterator<Item =
 }
 
 /// The content of a quoted string with its escapes resolved. Text without quotes is returned unchanged.
-pub(crate) fn unquoted(text: &[u8]) -> Vec<u8> {
+pub(crate) fn unquoted(text: &[u8]) -> Cow<'_, [u8]> {
     let inner = text
         .strip_prefix(b"\"")
         .and_then(|rest| rest.strip_suffix(b"\""));
     let Some(inner) = inner else {
-        return text.to_vec();
+        return text.into();
     };
     if !inner.contains(&b'\\') {
-        return inner.to_vec();
+        return inner.into();
     }
     let mut octets = Vec::with_capacity(inner.len());
     let mut rest = inner.iter();
@@ -207,7 +211,7 @@ pub(crate) fn unquoted(text: &[u8]) -> Vec<u8> {
         };
         octets.extend(octet);
     }
-    octets
+    octets.into()
 }
 
 /// A parameter's name, and its value if it has one.

@@ -383,15 +383,16 @@ pub(crate) fn contact(flow: Flow, is_secure: bool, host: &HostName) -> String {
 pub(crate) fn contact_of(user: &str, flow: Flow, is_secure: bool, host: &HostName) -> String {
     let address = host.or_address(flow.advertised);
     let at = if user.is_empty() { "" } else { "@" };
-    match flow.transport {
-        Transport::Udp => format!("<sip:{user}{at}{address}>"),
-        Transport::Tcp => format!("<sip:{user}{at}{address};transport=tcp>"),
-        Transport::Tls if is_secure => format!("<sips:{user}{at}{address}>"),
-        Transport::Tls => format!("<sip:{user}{at}{address};transport=tls>"),
-        Transport::Wss if is_secure => format!("<sips:{user}{at}{address};transport=ws>"),
+    let (scheme, parameter) = match flow.transport {
+        Transport::Udp => ("sip:", ""),
+        Transport::Tcp => ("sip:", ";transport=tcp"),
+        Transport::Tls if is_secure => ("sips:", ""),
+        Transport::Tls => ("sip:", ";transport=tls"),
+        Transport::Wss if is_secure => ("sips:", ";transport=ws"),
         // RFC 7118 §5.2 has one parameter for both.
-        Transport::Ws | Transport::Wss => format!("<sip:{user}{at}{address};transport=ws>"),
-    }
+        Transport::Ws | Transport::Wss => ("sip:", ";transport=ws"),
+    };
+    ["<", scheme, user, at, &address, parameter, ">"].concat()
 }
 
 /// Whether an INVITE requires a `sips` Contact from the callee (RFC 3261 §12.1.1): because of its Request-URI, its

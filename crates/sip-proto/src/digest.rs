@@ -2,12 +2,15 @@
 
 mod client;
 
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use md5::Md5;
 use sha2::Sha256;
+use sha2::digest::Output;
+use smallvec::SmallVec;
 
 pub(crate) use client::add_credentials;
 pub use client::{DigestClient, DigestRefusal, Login};
@@ -49,7 +52,7 @@ impl Algorithm {
     }
 }
 
-fn joined<D: sha2::Digest>(parts: &[&[u8]]) -> Vec<u8> {
+fn joined<D: sha2::Digest>(parts: &[&[u8]]) -> Output<D> {
     let mut digest = D::new();
     for (index, part) in parts.iter().enumerate() {
         if index > 0 {
@@ -57,18 +60,17 @@ fn joined<D: sha2::Digest>(parts: &[&[u8]]) -> Vec<u8> {
         }
         digest.update(part);
     }
-    digest.finalize().to_vec()
+    digest.finalize()
 }
 
 fn hex(octets: &[u8]) -> String {
     // `write!` would take longer than the hash.
-    let digit = |value: u8| char::from(b"0123456789abcdef"[usize::from(value)]);
-    let mut text = String::with_capacity(octets.len() * 2);
-    for octet in octets {
-        text.push(digit(octet >> 4));
-        text.push(digit(octet & 15));
-    }
-    text
+    let digit = |value: u8| b"0123456789abcdef"[usize::from(value)];
+    let pairs: Vec<_> = octets
+        .iter()
+        .map(|octet| [digit(octet >> 4), digit(octet & 15)])
+        .collect();
+    String::from_utf8(pairs.into_flattened()).expect("digits are ASCII")
 }
 
 /// The value of a `Proxy-Authenticate` or `WWW-Authenticate` field.
@@ -124,7 +126,7 @@ impl Credentials {
 
     fn of_parts(parts: &Parts<'_>) -> Result<Self, HeaderError> {
         let part = |name| parts.get(name);
-        let need = |name, missing| part(name).ok_or(HeaderError(missing));
+        let need = |name, missing| part(name).map(Cow::into_owned).ok_or(HeaderError(missing));
         let algorithm = match part("algorithm") {
             None => Algorithm::Md5,
             Some(name) => {
@@ -222,7 +224,7 @@ impl Credentials {
 }
 
 /// The parameters after `Digest`. Values are as written, with their quotes.
-struct Parts<'a>(Vec<(&'a [u8], &'a [u8])>);
+struct Parts<'a>(SmallVec<[(&'a [u8], &'a [u8]); 12]>);
 
 impl<'a> Parts<'a> {
     fn parse(value: &'a [u8]) -> Result<Self, HeaderError> {
@@ -230,7 +232,7 @@ impl<'a> Parts<'a> {
         if !cursor.token()?.eq_ignore_ascii_case(b"Digest") {
             return Err(HeaderError("the scheme is not Digest"));
         }
-        let mut parts = Vec::new();
+        let mut parts = SmallVec::new();
         loop {
             while cursor.take_spaced(b',') {}
             cursor.skip_space();
@@ -259,7 +261,7 @@ impl<'a> Parts<'a> {
     }
 
     /// The value without quotes and escapes.
-    fn get(&self, name: &str) -> Option<Vec<u8>> {
+    fn get(&self, name: &str) -> Option<Cow<'a, [u8]>> {
         self.written(name).map(unquoted)
     }
 
@@ -339,10 +341,13 @@ impl NonceKeeper {
     pub fn issue(&self, source: IpAddr, unix_s: u64) -> String {
         let number = self.issued.get() + 1;
         self.issued.set(number);
-        format!(
-            "{unix_s:010x}{number:016x}{}",
-            self.seal(source, unix_s, number)
-        )
+        // Five octets of the time last for 30,000 years.
+        hex(&[
+            &unix_s.to_be_bytes()[3..],
+            &number.to_be_bytes(),
+            &self.seal(source, unix_s, number),
+        ]
+        .concat())
     }
 
     /// Checks the nonce of credentials, and marks its count as used.
@@ -387,7 +392,7 @@ impl NonceKeeper {
         else {
             return Err(Nonce::Foreign);
         };
-        let expected = self.seal(source, issued, number);
+        let expected = hex(&self.seal(source, issued, number));
         if !constant_time_eq(seal.as_bytes(), expected.as_bytes()) {
             return Err(Nonce::Foreign);
         }
@@ -403,16 +408,19 @@ impl NonceKeeper {
 
     /// The keyed hash that authenticates a nonce. The key is hashed before and after the message, which prevents length
     /// extension attacks.
-    fn seal(&self, source: IpAddr, unix_s: u64, number: u64) -> String {
-        let source = source.to_canonical().to_string();
+    fn seal(&self, source: IpAddr, unix_s: u64, number: u64) -> [u8; 16] {
+        let source = match source {
+            IpAddr::V4(ip) => ip.to_ipv6_mapped(),
+            IpAddr::V6(ip) => ip,
+        };
         let sum = joined::<Sha256>(&[
             &self.key,
-            source.as_bytes(),
+            &source.octets(),
             &unix_s.to_be_bytes(),
             &number.to_be_bytes(),
             &self.key,
         ]);
-        hex(&sum[..16])
+        std::array::from_fn(|index| sum[index])
     }
 }
 

@@ -17,7 +17,7 @@ macro_rules! header_names {
                         $($($compact => Self::$variant,)?)+
                         _ => Self::Other,
                     },
-                    $(length if length == $long.len() && text.eq_ignore_ascii_case($long.as_bytes()) => Self::$variant,)+
+                    $(length if length == $long.len() && is_name(text, $long) => Self::$variant,)+
                     _ => Self::Other,
                 }
             }
@@ -29,6 +29,12 @@ macro_rules! header_names {
             }
         }
     };
+}
+
+/// The usual spelling takes one or two comparisons of words instead of a loop.
+#[inline(always)]
+fn is_name(text: &[u8], name: &str) -> bool {
+    text == name.as_bytes() || text.eq_ignore_ascii_case(name.as_bytes())
 }
 
 header_names! {

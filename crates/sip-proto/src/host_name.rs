@@ -35,7 +35,7 @@ impl HostName {
     pub(crate) fn or_address(&self, address: SocketAddr) -> String {
         match &self.0 {
             Some(name) => format!("{name}:{}", address.port()),
-            None => HostPort(address).to_string(),
+            None => HostPort(address).text(),
         }
     }
 

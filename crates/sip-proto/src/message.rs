@@ -20,6 +20,8 @@ pub struct Message {
     pub(crate) body: Span,
     /// The syntax error in the start line or line ends that was tolerated.
     pub(crate) repaired: Option<&'static str>,
+    /// Set only if no header value contains CR, LF or NUL, so that responses can copy values unchecked.
+    pub(crate) is_plain: bool,
 }
 
 impl Message {

@@ -169,20 +169,18 @@ impl<'a> Display<'a> {
                 return Ok(Some(Self { text, is_repaired }));
             }
         }
-        let rest = cursor.rest();
-        let Some(bracket) = memchr::memchr(b'<', rest) else {
+        let Some(before) = cursor.until(b'<') else {
             return Ok(None);
         };
-        let text = trim(&rest[..bracket]);
+        let text = trim(before);
         // Octets above ASCII are not allowed in tokens, but phones send UTF-8 names without quotes.
         let is_plain = |octet: &u8| is_token(*octet) || *octet >= 0x80 || b" \t".contains(octet);
         let is_repaired = !text.iter().all(is_plain);
-        if is_repaired && !has_one_reading(text, &rest[bracket + 1..]) {
+        if is_repaired && !has_one_reading(text, cursor.rest()) {
             return Err(HeaderError(
                 "a display name must be quoted where it may hold an address",
             ));
         }
-        cursor.until(b'<');
         Ok(Some(Self { text, is_repaired }))
     }
 }

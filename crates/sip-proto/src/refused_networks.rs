@@ -11,7 +11,7 @@ use crate::Transport;
 ///
 /// By default only addresses that belong to no single host are refused: unspecified (which the kernel treats as
 /// loopback), multicast and broadcast.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct RefusedNetworks {
     /// Networks and whether each is refused, the narrowest first.
     networks: Arc<[(IpNet, bool)]>,
@@ -107,12 +107,6 @@ impl RefusedNetworks {
                 .is_none_or(|own| is_datagram(own) == is_datagram(transport));
             is_same_host && is_same_protocol && own.address.port() == address.port()
         })
-    }
-}
-
-impl Default for RefusedNetworks {
-    fn default() -> Self {
-        Self::new([], [])
     }
 }
 

@@ -1,6 +1,7 @@
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use bytes::{Buf as _, Bytes, BytesMut};
+use memchr::memmem::Finder;
 
 use crate::cursor::{is_token, number, trim};
 use crate::headers::{Header, Headers};
@@ -74,12 +75,16 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
     if octets.is_empty() {
         return Err(unreadable(MalformedKind::Empty, "Empty"));
     }
-    let found = Head::find(&octets);
+    let plain = Head::find_plain(&octets);
+    let found = plain.or_else(|| Head::find(&octets));
     let head = found.unwrap_or(Head {
         end: octets.len(),
         is_folded: true,
     });
-    let stray = stray_octet(&octets[..head.end]);
+    let stray = match plain {
+        Some(_) => None,
+        None => stray_octet(&octets[..head.end]),
+    };
     let (octets, misfolded) = if head.is_folded {
         unfold(&octets, head.end)
     } else {
@@ -97,6 +102,7 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
         body: Span::new(head.end, octets.len()),
         bytes: octets,
         repaired,
+        is_plain: plain.is_some(),
     };
     let mut fault = first.fault.or(misfolded).or(broken).or(stray);
     if found.is_none() {
@@ -164,6 +170,16 @@ pub(crate) struct Head {
 }
 
 impl Head {
+    /// Finds the empty line of a header without folded lines and stray octets, which needs no further passes.
+    fn find_plain(octets: &[u8]) -> Option<Self> {
+        static END: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(b"\r\n\r\n"));
+        let end = END.find(octets)? + END.needle().len();
+        is_plain(&octets[..end]).then_some(Self {
+            end,
+            is_folded: false,
+        })
+    }
+
     /// Finds the empty line. Lines may end in LF alone, as some phones send them.
     pub(crate) fn find(octets: &[u8]) -> Option<Self> {
         let mut is_folded = false;
@@ -222,9 +238,6 @@ fn unfold(octets: &[u8], head_end: usize) -> (Bytes, Fault) {
 /// Finds octets that other parsers may treat as the end of a line or of the text. They would be copied into our
 /// responses.
 fn stray_octet(head: &[u8]) -> Fault {
-    if has_only_line_ends(head) {
-        return None;
-    }
     let reason = if has_stray_return(head) {
         "A CR has no LF"
     } else if has_stray_newline(head) {
@@ -237,12 +250,14 @@ fn stray_octet(head: &[u8]) -> Fault {
     Some((MalformedKind::HeaderLine, reason))
 }
 
-/// Whether there is no NUL, and CR and LF occur only as CRLF. Has no early exit, so that the compiler vectorises it.
-fn has_only_line_ends(head: &[u8]) -> bool {
+/// Whether there is no NUL and no fold, and CR and LF occur only as CRLF. Has no early exit, so that the compiler
+/// vectorises it.
+fn is_plain(head: &[u8]) -> bool {
     let pairs = head.iter().zip(head.get(1..).unwrap_or_default());
-    let is_stray =
-        |(octet, next): (&u8, &u8)| (*octet == 0) | ((*octet == b'\r') != (*next == b'\n'));
-    head.ends_with(b"\n") && !pairs.fold(false, |found, pair| found | is_stray(pair))
+    !pairs.fold(false, |found, (&octet, &next)| {
+        let is_fold = (octet == b'\n') & ((next == b' ') | (next == b'\t'));
+        found | is_fold | (octet == 0) | ((octet == b'\r') != (next == b'\n'))
+    })
 }
 
 fn has_stray_return(head: &[u8]) -> bool {

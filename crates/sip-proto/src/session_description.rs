@@ -235,7 +235,7 @@ fn parameter(value: &[u8], name: &[u8]) -> Option<Vec<u8>> {
     split_unquoted(value, b';').skip(1).find_map(|parameter| {
         let at = memchr::memchr(b'=', parameter)?;
         let is_named = trim(&parameter[..at]).eq_ignore_ascii_case(name);
-        is_named.then(|| unquoted(trim(&parameter[at + 1..])))
+        is_named.then(|| unquoted(trim(&parameter[at + 1..])).into_owned())
     })
 }
 

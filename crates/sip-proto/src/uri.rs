@@ -1,7 +1,7 @@
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv6Addr};
 
-use crate::cursor::{Cursor, HeaderError, Params, alphanumeric_and, class, number};
+use crate::cursor::{HeaderError, Params, alphanumeric_and, class, number};
 use crate::scan::Span;
 
 static HOST: [bool; 256] = alphanumeric_and(b"-._");
@@ -32,12 +32,10 @@ impl<'a> Uri<'a> {
     /// # Errors
     /// [`HeaderError`] if there is no scheme, or a `sip` URI has white space, an invalid host or a port above 65535.
     pub fn parse(raw: &'a [u8]) -> Result<Self, HeaderError> {
-        let mut cursor = Cursor::new(raw);
-        let scheme = cursor.take_while(|octet| octet != b':');
-        if !cursor.take(b':') || !is_scheme(scheme) {
-            return Err(HeaderError("a URI has no scheme"));
-        }
-        if raw
+        let is_usual = raw.starts_with(b"sip:");
+        let scheme = if is_usual { &raw[..3] } else { scheme(raw)? };
+        let rest = &raw[scheme.len() + 1..];
+        if rest
             .iter()
             .fold(false, |found, octet| found | FOREIGN[usize::from(*octet)])
         {
@@ -48,10 +46,9 @@ impl<'a> Uri<'a> {
             ..UriParts::default()
         };
         let mut uri = Self { raw, parts };
-        if uri.is_sip() {
-            uri.read_sip(cursor.rest())?;
+        if is_usual || uri.is_sip() {
+            uri.read_sip(rest)?;
         } else if uri.is_tel() {
-            let rest = cursor.rest();
             let end = memchr::memchr(b';', rest).unwrap_or(rest.len());
             uri.parts.user = Span::within(raw, &rest[..end]);
             uri.parts.params = Span::within(raw, &rest[end..]);
@@ -73,18 +70,8 @@ impl<'a> Uri<'a> {
             }
             None => rest,
         };
-        let host_end = match rest.first() {
-            Some(b'[') => memchr::memchr(b']', rest).map_or(0, |end| end + 1),
-            _ => rest
-                .iter()
-                .position(|octet| matches!(octet, b':' | b';' | b'?'))
-                .unwrap_or(rest.len()),
-        };
-        let (host, rest) = rest.split_at(host_end);
+        let (host, rest) = split_host(rest).ok_or(HeaderError("a SIP URI has no valid host"))?;
         self.parts.host = Span::within(self.raw, host);
-        if !is_host(host) {
-            return Err(HeaderError("a SIP URI has no valid host"));
-        }
         let (port, rest) = match rest.strip_prefix(b":") {
             Some(rest) => {
                 let end = rest
@@ -188,11 +175,30 @@ impl<'a> Uri<'a> {
     }
 }
 
+/// The text before the first colon.
+fn scheme(raw: &[u8]) -> Result<&[u8], HeaderError> {
+    let scheme = memchr::memchr(b':', raw).map(|colon| &raw[..colon]);
+    scheme
+        .filter(|scheme| is_scheme(scheme))
+        .ok_or(HeaderError("a URI has no scheme"))
+}
+
 fn is_scheme(text: &[u8]) -> bool {
     text.first().is_some_and(u8::is_ascii_alphabetic)
         && text
             .iter()
             .all(|octet| octet.is_ascii_alphanumeric() || b"+-.".contains(octet))
+}
+
+/// Splits off a valid host.
+fn split_host(text: &[u8]) -> Option<(&[u8], &[u8])> {
+    if text.starts_with(b"[") {
+        let (host, rest) = text.split_at(memchr::memchr(b']', text)? + 1);
+        return is_host(host).then_some((host, rest));
+    }
+    let end = text.iter().position(|octet| !HOST[usize::from(*octet)]);
+    let (host, rest) = text.split_at(end.unwrap_or(text.len()));
+    (!host.is_empty() && matches!(rest, [] | [b':' | b';' | b'?', ..])).then_some((host, rest))
 }
 
 /// Whether a text is a host name, an IPv4 address or an IPv6 reference.

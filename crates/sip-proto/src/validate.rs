@@ -109,8 +109,9 @@ impl NameAddr<'_> {
 /// Call-ID and tags are sent back unchanged, even if they are not valid UTF-8. White space and control characters would
 /// not survive that.
 fn check_name(name: &[u8]) -> Result<(), HeaderError> {
-    let is_kept = |octet: &u8| octet.is_ascii_graphic() || *octet >= 0x80;
-    match name.iter().all(is_kept) {
+    let is_kept = |octet: u8| (octet > b' ') & (octet != 0x7f);
+    // Without an early exit, so that the compiler vectorises it.
+    match name.iter().fold(true, |all, octet| all & is_kept(*octet)) {
         true => Ok(()),
         false => Err(HeaderError(
             "Call-ID or a tag has white space or control characters",

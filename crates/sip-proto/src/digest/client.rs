@@ -89,11 +89,11 @@ impl Challenge {
         let algorithm =
             Algorithm::of(name).ok_or(HeaderError("the digest algorithm is unknown"))?;
         let qop_options = parts.get("qop");
-        let takes_auth = |qop: &Vec<u8>| {
+        let takes_auth = |qop: &[u8]| {
             qop.split(|octet| *octet == b',')
                 .any(|one| one.trim_ascii().eq_ignore_ascii_case(b"auth"))
         };
-        if qop_options.as_ref().is_some_and(|qop| !takes_auth(qop)) {
+        if qop_options.as_deref().is_some_and(|qop| !takes_auth(qop)) {
             return Err(HeaderError("the digest quality is unknown"));
         }
         let is_stale = parts

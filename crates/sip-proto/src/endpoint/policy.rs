@@ -82,11 +82,15 @@ impl Endpoint {
 
     /// Answers without creating a transaction. Each retransmission of the request gets the same tag.
     pub(super) fn answer_statelessly(&mut self, request: &Message, flow: Flow, reply: &Reply<'_>) {
-        let tag = self.stateless_tag(request);
-        let bytes = reply
-            .clone()
-            .or_to_tag(&tag)
-            .write(request, flow.peer, &mut self.buffer);
+        let bytes = if reply.has_tag() {
+            reply.write(request, flow.peer, &mut self.buffer)
+        } else {
+            let tag = self.stateless_tag(request);
+            reply
+                .clone()
+                .to_tag(&tag)
+                .write(request, flow.peer, &mut self.buffer)
+        };
         self.transmits.push_back(Transmit {
             flow: reply_flow(flow, reply_port(request, flow)),
             bytes,

@@ -45,13 +45,8 @@ impl<'a> Reply<'a> {
         self
     }
 
-    /// Sets our tag if there is none yet.
-    pub(crate) fn or_to_tag(self, tag: &'a str) -> Self {
-        if self.to_tag.is_empty() {
-            self.to_tag(tag)
-        } else {
-            self
-        }
+    pub(crate) fn has_tag(&self) -> bool {
+        !self.to_tag.is_empty()
     }
 
     /// Adds a header field. Fields that every response has, such as Via or Content-Length, are ignored, and so are
@@ -126,7 +121,7 @@ impl<'a> Reply<'a> {
         };
         let has_tag = request.to().is_ok_and(|to| to.tag().is_some());
         if has_tag || self.to_tag.is_empty() || self.status == 100 {
-            return builder.raw_header("To", to);
+            return builder.copy(request, HeaderName::To);
         }
         builder.joined_header("To", &with_tag(to, self.to_tag));
     }

@@ -212,7 +212,7 @@ impl Endpoint {
             request,
             flow,
             &Reply::new(503)
-                .to_tag(OVERLOAD_TAG.trim_start_matches(";tag="))
+                .to_tag(&OVERLOAD_TAG[";tag=".len()..])
                 .header("Retry-After", retry_after_s),
         );
     }

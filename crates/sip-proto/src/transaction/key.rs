@@ -45,8 +45,8 @@ impl Keys {
         let tag = from.tag().unwrap_or_default();
         let branch = via.branch().unwrap_or_default();
         if branch.len() > MAGIC_COOKIE.len() && branch.starts_with(MAGIC_COOKIE) {
-            let host: SmallVec<[u8; INLINE_HOST]> =
-                via.host().iter().map(u8::to_ascii_lowercase).collect();
+            let mut host = SmallVec::<[u8; INLINE_HOST]>::from_slice(via.host());
+            host.make_ascii_lowercase();
             return Some(self.joined(&[branch, &host, &port, method.as_bytes(), tag, call_id]));
         }
         // RFC 2543: all fields that a retransmission repeats, except for the tag in To, which only the ACK has.
