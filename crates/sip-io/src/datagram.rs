@@ -4,8 +4,11 @@ use std::io::{self, IoSlice};
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd as _;
 
-use nix::libc;
-use nix::sys::socket::{ControlMessage, MsgFlags, SockaddrStorage, sendmsg, setsockopt, sockopt};
+use nix::sys::socket::{
+    ControlMessage, MsgFlags, MultiHeaders, SockaddrStorage, sendmmsg, sendmsg, setsockopt, sockopt,
+};
+use nix::{cmsg_space, libc};
+use tandem_sip_proto::Transmit;
 
 /// Makes the kernel report the local address of each datagram.
 pub(crate) fn report_local(socket: &UdpSocket, is_ipv4: bool) -> io::Result<()> {
@@ -23,30 +26,9 @@ pub(crate) fn send(
     octets: &[u8],
     to: SocketAddr,
 ) -> io::Result<()> {
-    let sent = match local {
-        _ if !bound.is_unspecified() => None,
-        IpAddr::V4(ip) => {
-            let info = libc::in_pktinfo {
-                ipi_ifindex: 0,
-                ipi_spec_dst: libc::in_addr {
-                    s_addr: u32::from_ne_bytes(ip.octets()),
-                },
-                ipi_addr: libc::in_addr { s_addr: 0 },
-            };
-            let source = ControlMessage::Ipv4PacketInfo(&info);
-            Some(send_with(socket, source, octets, to))
-        }
-        IpAddr::V6(ip) => {
-            let info = libc::in6_pktinfo {
-                ipi6_addr: libc::in6_addr {
-                    s6_addr: ip.octets(),
-                },
-                ipi6_ifindex: 0,
-            };
-            let source = ControlMessage::Ipv6PacketInfo(&info);
-            Some(send_with(socket, source, octets, to))
-        }
-    };
+    let sent = with_source((bound, local), |source| {
+        source.map(|source| send_with(socket, source, octets, to))
+    });
     match sent {
         // This host no longer has the address: let the kernel choose another.
         Some(Err(error)) if is_bad_source_address(&error) => {}
@@ -54,6 +36,61 @@ pub(crate) fn send(
         None => {}
     }
     socket.send_to(octets, to).map(|_| ())
+}
+
+/// Like [`send`] for several datagrams, in one system call. Returns how many were sent before the first error.
+pub(crate) fn send_many(
+    socket: &UdpSocket,
+    addresses: (IpAddr, IpAddr),
+    datagrams: &[Transmit],
+) -> usize {
+    let parts = datagrams.iter().map(|one| {
+        (
+            [IoSlice::new(&one.bytes)],
+            Some(SockaddrStorage::from(one.flow.peer)),
+        )
+    });
+    let (slices, peers): (Vec<_>, Vec<_>) = parts.unzip();
+    with_source(addresses, |source| {
+        // The kernel reads the whole space, so it must fit the message exactly.
+        let space = source.map(|_| match addresses.1 {
+            IpAddr::V4(_) => cmsg_space!(libc::in_pktinfo),
+            IpAddr::V6(_) => cmsg_space!(libc::in6_pktinfo),
+        });
+        let mut headers = MultiHeaders::preallocate(datagrams.len(), space);
+        sendmmsg(
+            socket.as_raw_fd(),
+            &mut headers,
+            &slices,
+            &peers,
+            source.as_slice(),
+            MsgFlags::empty(),
+        )
+        .map_or(0, Iterator::count)
+    })
+}
+
+/// Calls `send` with the control message that chooses the source address, if the socket needs one.
+fn with_source<T>(
+    (bound, local): (IpAddr, IpAddr),
+    send: impl FnOnce(Option<ControlMessage<'_>>) -> T,
+) -> T {
+    match local {
+        _ if !bound.is_unspecified() => send(None),
+        IpAddr::V4(ip) => send(Some(ControlMessage::Ipv4PacketInfo(&libc::in_pktinfo {
+            ipi_ifindex: 0,
+            ipi_spec_dst: libc::in_addr {
+                s_addr: u32::from_ne_bytes(ip.octets()),
+            },
+            ipi_addr: libc::in_addr { s_addr: 0 },
+        }))),
+        IpAddr::V6(ip) => send(Some(ControlMessage::Ipv6PacketInfo(&libc::in6_pktinfo {
+            ipi6_addr: libc::in6_addr {
+                s6_addr: ip.octets(),
+            },
+            ipi6_ifindex: 0,
+        }))),
+    }
 }
 
 fn send_with(
@@ -79,6 +116,8 @@ fn is_bad_source_address(error: &io::Error) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use tandem_sip_proto::{Flow, Transport};
+
     use super::*;
     use crate::datagram_reader::DatagramReader;
     use crate::icmp;
@@ -115,6 +154,14 @@ mod tests {
             assert_eq!((count, local), (3, called.parse().expect("an address")));
             send(&socket, (bound, local), b"answer", peer).expect("sent");
             assert_eq!(phone.recv(&mut buffer).expect("it came"), 6, "{called}");
+            let answer = Transmit {
+                flow: Flow::new(Transport::Udp, (local, 0).into(), peer),
+                bytes: "more".into(),
+            };
+            assert_eq!(send_many(&socket, (bound, local), &vec![answer; 3]), 3);
+            for _ in 0..3 {
+                assert_eq!(phone.recv(&mut buffer).expect("it came"), 4, "{called}");
+            }
         }
     }
 

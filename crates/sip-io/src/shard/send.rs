@@ -1,7 +1,7 @@
 //! Sending of messages.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::time::Instant;
 
 use nix::sys::epoll::{EpollEvent, EpollFlags};
@@ -10,6 +10,7 @@ use tandem_sip_proto::{Failure, Flow, Transmit, Transport};
 use super::{Shard, TransactionUser, watch};
 use crate::bound::Bound;
 use crate::datagram;
+use crate::datagram_reader::BATCH;
 use crate::inbox::{Input, TransportEvent};
 use crate::tcp::Connection;
 use crate::tls::TlsLayer;
@@ -46,29 +47,52 @@ impl<T: TransactionUser> Shard<T> {
     pub(super) fn send_datagrams(&mut self) {
         while !self.datagrams.is_empty() {
             let mut datagrams = std::mem::take(&mut self.datagrams);
-            for transmit in datagrams.drain(..) {
-                self.send_datagram(&transmit);
+            let source = |one: &Transmit| (one.flow.local, one.flow.peer.is_ipv4());
+            let runs = datagrams.chunk_by(|one, next| source(one) == source(next));
+            for run in runs.flat_map(|run| run.chunks(BATCH)) {
+                self.send_run(run);
             }
+            datagrams.clear();
             self.datagrams = datagrams;
             self.drain_endpoint(Instant::now());
         }
     }
 
+    /// Sends datagrams that have the same socket and source address.
+    fn send_run(&mut self, run: &[Transmit]) {
+        let mut sent = 0;
+        if let [first, _, ..] = run
+            && let Some((socket, bound)) = self.udp_socket(&first.flow)
+        {
+            sent = datagram::send_many(socket, (bound, first.flow.local.ip()), run);
+        }
+        // `sendmmsg` does not say why it has stopped.
+        for transmit in &run[sent..] {
+            self.send_datagram(transmit);
+        }
+    }
+
+    /// The socket of a flow, and the address that it is bound to.
+    fn udp_socket(&self, flow: &Flow) -> Option<(&UdpSocket, IpAddr)> {
+        self.shared.sockets.iter().find_map(|(bound, address)| {
+            let Bound::Udp(socket) = bound else {
+                return None;
+            };
+            let fits = address.port() == flow.local.port()
+                && address.is_ipv4() == flow.peer.is_ipv4()
+                && (address.ip() == flow.local.ip() || address.ip().is_unspecified());
+            fits.then_some((socket, address.ip()))
+        })
+    }
+
     /// Sends over UDP. If the kernel drops the datagram, the transaction's timer repeats it; if there is no route, the
     /// transaction fails.
     fn send_datagram(&mut self, transmit: &Transmit) {
-        let is_its_socket = |(bound, address): &&(Bound, SocketAddr)| {
-            matches!(bound, Bound::Udp(_))
-                && address.port() == transmit.flow.local.port()
-                && address.is_ipv4() == transmit.flow.peer.is_ipv4()
-                && (address.ip() == transmit.flow.local.ip() || address.ip().is_unspecified())
-        };
         let (local, peer) = (transmit.flow.local.ip(), transmit.flow.peer);
-        let Some((Bound::Udp(socket), bound)) = self.shared.sockets.iter().find(is_its_socket)
-        else {
+        let Some((socket, bound)) = self.udp_socket(&transmit.flow) else {
             return;
         };
-        let send = || datagram::send(socket, (bound.ip(), local), &transmit.bytes, peer);
+        let send = || datagram::send(socket, (bound, local), &transmit.bytes, peer);
         let mut sent = send();
         for _ in 0..SEND_AGAIN {
             if sent.as_ref().is_err_and(may_be_of_earlier_datagram) {
