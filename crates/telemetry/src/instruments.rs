@@ -1,5 +1,13 @@
 //! All metrics. Durations are in seconds; labels come from bounded sets.
 
+/// Looks a metric up once, on its first use, which must follow [`install`]. A look-up costs twenty times as much as an update.
+macro_rules! cached {
+    ($kind:ident, $metric:expr) => {{
+        static HANDLE: std::sync::LazyLock<metrics::$kind> = std::sync::LazyLock::new(|| $metric);
+        &*HANDLE
+    }};
+}
+
 mod authentication;
 mod disk;
 mod failover;
@@ -314,12 +322,12 @@ fn describe_trunks() {
 
 /// Records a matched call; `verdict` is one of the matcher's codes.
 pub fn call_decided(verdict: &'static str, took: Duration) {
-    // A literal label needs neither an allocation nor a hash, so the usual values have arms of their own.
+    // Only a literal label can be cached, so the usual values have arms of their own.
     match verdict {
-        "enter" => counter!(CALLS, "verdict" => "enter").increment(1),
+        "enter" => cached!(Counter, counter!(CALLS, "verdict" => "enter")).increment(1),
         _ => counter!(CALLS, "verdict" => verdict).increment(1),
     }
-    histogram!(MATCH).record(took.as_secs_f64());
+    cached!(Histogram, histogram!(MATCH)).record(took.as_secs_f64());
 }
 
 /// Records a health check of an outbound trunk's target; `outcome` is `up`, `unavailable` or `silent`.
@@ -339,21 +347,23 @@ pub fn trunk_registrations(stage: &'static str, count: usize) {
 
 /// Records the beginning of a call.
 pub fn call_began() {
-    gauge!(CALLS_ACTIVE).increment(1.0);
+    cached!(Gauge, gauge!(CALLS_ACTIVE)).increment(1.0);
 }
 
 /// Records an answered call, with the time since its INVITE.
 pub fn call_answered(after: Duration) {
-    histogram!(SETUP).record(after.as_secs_f64());
+    cached!(Histogram, histogram!(SETUP)).record(after.as_secs_f64());
 }
 
 /// Records the end of a call after [`call_began`].
 pub fn call_ended(reason: &'static str, status: u16) {
-    gauge!(CALLS_ACTIVE).decrement(1.0);
+    cached!(Gauge, gauge!(CALLS_ACTIVE)).decrement(1.0);
     match (reason, status) {
-        ("caller-hangup", 200) => {
-            counter!(CALLS_ENDED, "reason" => "caller-hangup", "status" => "200").increment(1)
-        }
+        ("caller-hangup", 200) => cached!(
+            Counter,
+            counter!(CALLS_ENDED, "reason" => "caller-hangup", "status" => "200")
+        )
+        .increment(1),
         _ => call_refused(reason, status),
     }
 }

@@ -19,7 +19,15 @@ pub fn phone_bindings(count: usize) {
 
 /// Counts a REGISTER: `accepted`, `challenged` or `refused`.
 pub fn phone_registration(outcome: &'static str) {
-    counter!(REGISTRATIONS, "outcome" => outcome).increment(1);
+    match outcome {
+        "challenged" => {
+            cached!(Counter, counter!(REGISTRATIONS, "outcome" => "challenged")).increment(1)
+        }
+        "accepted" => {
+            cached!(Counter, counter!(REGISTRATIONS, "outcome" => "accepted")).increment(1)
+        }
+        _ => counter!(REGISTRATIONS, "outcome" => outcome).increment(1),
+    }
 }
 
 /// Adds to the number of subscriptions.
