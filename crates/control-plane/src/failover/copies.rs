@@ -1,5 +1,6 @@
 use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use std::thread::Thread;
 
 use bytes::Bytes;
 use tandem_model::CallId;
@@ -21,8 +22,10 @@ pub struct CallCopies {
     own: Mutex<OwnCopies>,
     /// Locked before `own`.
     standby: Mutex<StandbyState>,
-    /// By [`Place`].
-    changed: [Notify; 2],
+    /// Wakes the replicator.
+    changed: Notify,
+    /// The writer of the journal.
+    writer: OnceLock<Thread>,
     pub(super) survey_requested: Notify,
     /// Calls of this node's last process whose ends another process reports. Unset while failover is off.
     continued: OnceLock<HashSet<CallId>>,
@@ -115,11 +118,16 @@ impl CallCopies {
         orphans
     }
 
-    /// Waits until a place may lack a change.
-    pub(super) async fn changed(&self, place: Place) {
-        if self.own().is_up_to_date(place) {
-            self.changed[place as usize].notified().await;
+    /// Waits until the standby may lack a change.
+    pub(super) async fn changed(&self) {
+        if self.own().is_up_to_date(Place::Standby) {
+            self.changed.notified().await;
         }
+    }
+
+    /// Names the thread that each change unparks.
+    pub(super) fn set_writer(&self, thread: Thread) {
+        self.writer.get_or_init(|| thread);
     }
 
     pub(super) fn own(&self) -> MutexGuard<'_, OwnCopies> {
@@ -130,8 +138,9 @@ impl CallCopies {
         self.standby.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn wake(&self) {
-        self.changed.iter().for_each(Notify::notify_one);
+    pub(super) fn wake(&self) {
+        self.changed.notify_one();
+        self.writer.get().into_iter().for_each(Thread::unpark);
     }
 }
 

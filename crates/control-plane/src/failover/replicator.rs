@@ -66,7 +66,7 @@ impl Replicator {
             }
             sleep(BATCH_PAUSE).await;
             tokio::select! {
-                () = self.plane.copies().changed(Place::Standby), if is_sent => {}
+                () = self.plane.copies().changed(), if is_sent => {}
                 () = sleep(if is_sent { REFRESH_INTERVAL } else { RETRY_PAUSE }) => {}
                 Ok(()) = liveness.changed() => {}
                 _ = stop.changed() => is_stopping = true,

@@ -63,8 +63,9 @@ impl Failover {
     pub fn start(&mut self, gateway: Arc<dyn Resume>) {
         let (plane, config) = (self.plane.clone(), self.config.clone());
         let journal = Journal::new(config.journal.clone(), plane.vault().clone());
+        let (writing, stop) = (plane.clone(), self.stop.subscribe());
         self.copying
-            .spawn(writer::run(plane.clone(), journal, self.stop.subscribe()));
+            .spawn_blocking(move || writer::run(&writing, journal, &stop));
         self.watching.spawn(resume_all(
             std::mem::take(&mut self.recovered),
             Arc::clone(&gateway),
@@ -92,8 +93,20 @@ impl Failover {
     /// the remaining ones.
     pub async fn shutdown(mut self) {
         self.watching.shutdown().await;
+        self.stop_copying();
+        std::mem::take(&mut self.copying).join_all().await;
+    }
+
+    fn stop_copying(&self) {
         self.stop.send_replace(());
-        self.copying.join_all().await;
+        self.plane.copies().wake();
+    }
+}
+
+impl Drop for Failover {
+    /// The writer cannot be aborted, and the runtime would wait for it.
+    fn drop(&mut self) {
+        self.stop_copying();
     }
 }
 

@@ -1,11 +1,10 @@
-//! The task that keeps the journal up to date.
+//! The thread that keeps the journal up to date.
 
-use std::time::Duration;
+use std::thread::{park, park_timeout, sleep};
+use std::time::{Duration, Instant};
 
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
-use tokio::task::spawn_blocking;
-use tokio::time::sleep;
 
 use super::journal::Journal;
 use super::own::Place;
@@ -16,17 +15,14 @@ pub(super) const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The most time between two batches while calls last, and the pause after a failure.
 pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Runs until `stop` changes, and then writes the last changes.
-pub(super) async fn run(plane: ControlPlane, mut journal: Journal, mut stop: watch::Receiver<()>) {
-    let (mut has_failed, mut is_stopping) = (false, false);
+/// Blocks until `stop` changes or is dropped, and then writes the last changes. A task would wake three threads for each batch.
+pub(super) fn run(plane: &ControlPlane, mut journal: Journal, stop: &watch::Receiver<()>) {
+    plane.copies().set_writer(std::thread::current());
+    let is_stopped = || stop.has_changed().unwrap_or(true);
+    let mut has_failed = false;
     loop {
-        let writing = plane.clone();
-        let Ok((result, returned)) =
-            spawn_blocking(move || (journal.write(writing.copies()), journal)).await
-        else {
-            return;
-        };
-        journal = returned;
+        let (is_stopping, written_at) = (is_stopped(), Instant::now());
+        let result = journal.write(plane.copies());
         if let (Err(error), false) = (&result, has_failed) {
             tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
         }
@@ -37,11 +33,13 @@ pub(super) async fn run(plane: ControlPlane, mut journal: Journal, mut stop: wat
         if is_stopping && (has_failed || plane.copies().own().is_up_to_date(Place::Disk)) {
             return;
         }
-        sleep(BATCH_PAUSE).await;
-        tokio::select! {
-            () = plane.copies().changed(Place::Disk), if !has_failed => {}
-            () = sleep(REFRESH_INTERVAL), if has_failed || calls > 0 => {}
-            _ = stop.changed() => is_stopping = true,
+        while !is_stopped() && (has_failed || plane.copies().own().is_up_to_date(Place::Disk)) {
+            match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
+                _ if !has_failed && calls == 0 => park(),
+                Some(left) => park_timeout(left),
+                None => break,
+            }
         }
+        sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));
     }
 }
