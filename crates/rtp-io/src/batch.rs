@@ -6,7 +6,9 @@ use std::ops::Range;
 use std::os::fd::AsRawFd;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use nix::sys::socket::{MsgFlags, MultiHeaders, SockaddrStorage, recvmmsg, sendmmsg};
+use nix::sys::socket::{
+    MsgFlags, MultiHeaders, SockaddrIn, SockaddrIn6, SockaddrLike, recvmmsg, sendmmsg,
+};
 
 use crate::leg::LONGEST_PACKET;
 use crate::rtp_socket::RtpSocket;
@@ -58,7 +60,10 @@ impl Unsent {
         for (socket, run) in self.runs.drain(..) {
             match &self.packets[run] {
                 [(part, to)] => drop(socket.udp.send_to(&self.octets[part.clone()], to)),
-                packets => send_many(&socket.udp, &self.octets, packets),
+                packets if socket.address.is_ipv4() => {
+                    send_many::<SockaddrIn>(&socket.udp, &self.octets, packets)
+                }
+                packets => send_many::<SockaddrIn6>(&socket.udp, &self.octets, packets),
             }
         }
         self.octets.clear();
@@ -66,15 +71,14 @@ impl Unsent {
     }
 }
 
-fn send_many(socket: &UdpSocket, octets: &[u8], packets: &[(Range<usize>, SocketAddr)]) {
+fn send_many<A: Address>(
+    socket: &UdpSocket,
+    octets: &[u8],
+    packets: &[(Range<usize>, SocketAddr)],
+) {
     let (slices, addresses): (Vec<_>, Vec<_>) = packets
         .iter()
-        .map(|(part, to)| {
-            (
-                [IoSlice::new(&octets[part.clone()])],
-                Some(SockaddrStorage::from(*to)),
-            )
-        })
+        .map(|(part, to)| ([IoSlice::new(&octets[part.clone()])], A::of(*to)))
         .unzip();
     let mut headers = MultiHeaders::preallocate(packets.len(), None);
     let mut next = 0;
@@ -102,7 +106,14 @@ pub(crate) struct ReceiveBatch {
 
 impl ReceiveBatch {
     /// Replaces the packets by up to [`BATCH`] new ones. Returns their number.
-    pub(crate) fn receive(&mut self, socket: &UdpSocket) -> usize {
+    pub(crate) fn receive(&mut self, socket: &UdpSocket, is_ipv4: bool) -> usize {
+        match is_ipv4 {
+            true => self.receive_from::<SockaddrIn>(socket),
+            false => self.receive_from::<SockaddrIn6>(socket),
+        }
+    }
+
+    fn receive_from<A: Address>(&mut self, socket: &UdpSocket) -> usize {
         self.buffers.resize(BATCH, [0; LONGEST_PACKET]);
         let buffers = self.buffers.iter_mut();
         let mut slices: Vec<_> = buffers.map(|buffer| [IoSliceMut::new(buffer)]).collect();
@@ -115,9 +126,8 @@ impl ReceiveBatch {
             MsgFlags::empty(),
             None,
         ) {
-            self.received.extend(
-                packets.map(|packet| (packet.bytes, packet.address.as_ref().and_then(ip_address))),
-            );
+            self.received
+                .extend(packets.map(|packet| (packet.bytes, packet.address.map(A::into))));
         }
         self.received.len()
     }
@@ -128,9 +138,28 @@ impl ReceiveBatch {
     }
 }
 
-fn ip_address(address: &SockaddrStorage) -> Option<SocketAddr> {
-    let v4 = address.as_sockaddr_in().map(|v4| (*v4).into());
-    v4.or_else(|| address.as_sockaddr_in6().map(|v6| (*v6).into()))
+/// The kernel's address for one IP family. One for any family takes as much of the cache as the packet itself.
+trait Address: SockaddrLike + Copy + Into<SocketAddr> {
+    /// `None` for the other family.
+    fn of(address: SocketAddr) -> Option<Self>;
+}
+
+impl Address for SockaddrIn {
+    fn of(address: SocketAddr) -> Option<Self> {
+        match address {
+            SocketAddr::V4(address) => Some(address.into()),
+            SocketAddr::V6(_) => None,
+        }
+    }
+}
+
+impl Address for SockaddrIn6 {
+    fn of(address: SocketAddr) -> Option<Self> {
+        match address {
+            SocketAddr::V4(_) => None,
+            SocketAddr::V6(address) => Some(address.into()),
+        }
+    }
 }
 
 #[cfg(test)]

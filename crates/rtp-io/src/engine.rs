@@ -23,7 +23,7 @@ use crate::command::Command;
 use crate::dropped::DropReason;
 use crate::handover::Handover;
 use crate::input::InputFrame;
-use crate::leg::{Leg, Place};
+use crate::leg::{Leg, Place, Work};
 use crate::media::{Counters, LegId, MediaConfig, MediaEvent, MediaEvents, MixId};
 use crate::mixer::Mixer;
 use crate::port_table::{LatePackets, PortTable};
@@ -44,6 +44,8 @@ const ACTIVE_TIME: Duration = Duration::from_millis(25);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// Sockets closed in one slot at most.
 const CLOSE_BUDGET: usize = 64;
+/// Mixes whose legs are prefetched together. Those of more would not fit into the cache.
+const PREFETCHED_MIXES: usize = 16;
 /// Commands handled in a row at most.
 const COMMAND_BUDGET: usize = 4096;
 /// How long a stopping engine waits for legs that move between shards. A move takes one or two slots.
@@ -80,6 +82,8 @@ pub(crate) struct Engine {
     backlog_until: Option<Instant>,
     /// Counts not yet added to the shared metrics.
     unreported: StatsDelta,
+    /// Legs whose statistics leave with the next sweep. One by one, each would wake a SIP thread.
+    reporting: Vec<LegId>,
     /// Set when the engine stops: the latest time at which it ends.
     stops_by: Option<Instant>,
 }
@@ -127,6 +131,7 @@ impl Engine {
             mixer: Mixer::default(),
             handover: Handover::new(shards),
             unreported: StatsDelta::default(),
+            reporting: Vec::new(),
             stops_by: None,
         })
     }
@@ -180,13 +185,23 @@ impl Engine {
         }
     }
 
-    /// Closes unused sockets and reports late packets, if that is due.
+    /// Closes unused sockets, and reports statistics and late packets, if that is due.
     fn sweep(&mut self, now: Instant) {
         // If the budget is used up, the next slot continues.
         if now < self.sweep_at || (0..CLOSE_BUDGET).all(|_| self.ports.close_expired(now)) {
             return;
         }
         self.sweep_at = now + SWEEP_INTERVAL;
+        for id in self.reporting.drain(..) {
+            if let Some(leg) = self
+                .index_by_leg
+                .get(&id)
+                .and_then(|index| self.legs[*index].as_ref())
+            {
+                self.events
+                    .media_event(leg.cookie, MediaEvent::Report(leg.summary()));
+            }
+        }
         for LatePackets {
             cookie,
             source,
@@ -444,14 +459,28 @@ impl Engine {
                 self.mixer.solo(leg, now);
             }
         }
-        for members in mixes.values() {
-            for index in members {
-                self.tick(*index, ntp, now);
+        let mut waiting = mixes.values();
+        while waiting.len() > 0 {
+            self.prefetch(
+                waiting.clone().take(PREFETCHED_MIXES).flatten().copied(),
+                Work::Send,
+            );
+            for members in waiting.by_ref().take(PREFETCHED_MIXES) {
+                for index in members {
+                    self.tick(*index, ntp, now);
+                }
+                self.run_mix(members, now);
             }
-            self.run_mix(members, now);
         }
         self.slots[slot] = Slot { solos, mixes };
         self.counters.add(std::mem::take(&mut self.unreported));
+    }
+
+    fn prefetch(&self, indexes: impl Iterator<Item = usize> + Clone, work: Work) {
+        Leg::prefetch(
+            indexes.filter_map(|index| self.legs[index].as_deref()),
+            work,
+        );
     }
 
     fn run_mix(&mut self, members: &[usize], now: Instant) {
@@ -507,8 +536,7 @@ impl Engine {
                 .media_event(leg.cookie, MediaEvent::WebRtcFailed);
         }
         if leg.report(ntp, now) {
-            self.events
-                .media_event(leg.cookie, MediaEvent::Report(leg.summary()));
+            self.reporting.push(leg.id);
         }
         leg.forks.tick(now);
         self.unreported += leg.take_stats_delta();

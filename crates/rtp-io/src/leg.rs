@@ -1,5 +1,6 @@
 mod clock;
 mod forwarding;
+mod prefetch;
 mod receiving;
 mod relaying;
 mod reports;
@@ -13,6 +14,7 @@ use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadType
 use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
+pub(crate) use self::prefetch::Work;
 use crate::TrackSink;
 use crate::dropped::DropReason;
 use crate::fork::Forks;

@@ -39,6 +39,11 @@ impl LegSockets {
         }
     }
 
+    /// Whether [`Self::send_rtcp`] has a port to send from.
+    pub(crate) fn has_rtcp(&self) -> bool {
+        self.claim().is_some() || self.rtcp().is_some()
+    }
+
     /// Opens the RTCP port on the first call. Returns whether it was opened.
     pub(crate) fn open_rtcp(&mut self) -> bool {
         match self.rtcp {

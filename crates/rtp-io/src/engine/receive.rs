@@ -5,8 +5,9 @@ use nix::sys::epoll::{EpollEvent, EpollTimeout};
 use tandem_rtp_proto::RtpPacket;
 
 use super::{ACTIVE_TIME, Engine};
+use crate::batch::BATCH;
 use crate::dropped::DropReason;
-use crate::leg::{LONGEST_PACKET, Received};
+use crate::leg::{LONGEST_PACKET, Received, Work};
 use crate::media::MediaEvent;
 use crate::port_table::Token;
 
@@ -28,6 +29,10 @@ impl Engine {
             self.active_until = now + ACTIVE_TIME;
             // A packet must not overtake the command that opens its leg.
             self.take_commands(now);
+            let legs = ready[..count]
+                .iter()
+                .filter_map(|event| self.table.leg(Token::of(event).port));
+            self.prefetch(legs.take(BATCH), Work::Receive);
             let mut has_more = false;
             for token in ready[..count].iter().map(Token::of) {
                 if Some(token.port) == self.config.shared_port {

@@ -4,6 +4,7 @@ use std::time::Instant;
 use super::Engine;
 use crate::batch::BATCH;
 use crate::command::Command;
+use crate::leg::Work;
 use crate::port_table::Token;
 use crate::shared_port::{Datagram, SharedPort};
 use crate::{DropReason, LegId};
@@ -40,7 +41,10 @@ impl Engine {
         is_punctual: bool,
     ) -> usize {
         let mut batch = std::mem::take(&mut self.received);
-        let count = batch.receive(if is_rtcp { &port.rtcp } else { &port.rtp.udp });
+        let count = batch.receive(
+            if is_rtcp { &port.rtcp } else { &port.rtp.udp },
+            port.rtp.address.is_ipv4(),
+        );
         // A packet must not overtake the command that announces its source.
         self.take_commands(now);
         let mut legs = [Err(DropReason::ForeignSource); BATCH];
@@ -54,8 +58,13 @@ impl Engine {
             };
         }
         drop(directory);
+        let legs = legs.map(|leg| leg.map(|leg| (leg, self.index_by_leg.get(&leg).copied())));
+        self.prefetch(
+            legs[..count].iter().filter_map(|leg| leg.ok()?.1),
+            Work::Receive,
+        );
         for (leg, (packet, source)) in legs.into_iter().zip(batch.packets()) {
-            match leg.map(|leg| (leg, self.index_by_leg.get(&leg).copied())) {
+            match leg {
                 Ok((_, Some(index))) if is_rtcp => self.receive_rtcp(index, packet, source, now),
                 Ok((_, Some(index))) => self.receive_rtp(index, packet, source, now, is_punctual),
                 Ok((leg, None)) => {

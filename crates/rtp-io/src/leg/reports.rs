@@ -70,7 +70,9 @@ impl Leg {
 
     /// Sends a BYE, unless no RTP was sent before (RFC 3550 §6.3.7).
     pub(crate) fn send_bye(&mut self) {
-        if self.sender.packets == 0 {
+        let has_port =
+            self.webrtc().is_some() || self.sockets.as_ref().is_some_and(LegSockets::has_rtcp);
+        if self.sender.packets == 0 || !has_port {
             return;
         }
         self.send_rtcp(&bye(self.sender.ssrc(), &self.cname()));

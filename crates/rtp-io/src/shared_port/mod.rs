@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use nix::sys::socket::{setsockopt, sockopt};
+use rustix::net::sockopt::{Ipv4PathMtuDiscovery, set_ip_mtu_discover};
 
 use self::directory::Directory;
 use crate::LegId;
@@ -110,6 +111,11 @@ impl SharedPort {
             tracing::warn!(
                 "rtp.shared_port may lose packets under load: set net.core.rmem_max and wmem_max to {BUFFER_OCTETS}"
             );
+        }
+        if address.is_ipv4() {
+            // Our packets fit every path. Unless it may fragment them, the kernel computes no ID for each (RFC 6864 §4.1).
+            // A refusal costs only that time.
+            let _ = set_ip_mtu_discover(udp, Ipv4PathMtuDiscovery::PROBE);
         }
         Ok(Self {
             rtcp: rtp.bind_rtcp()?,

@@ -4,8 +4,8 @@ use tandem_audio::{
     Decoder, Downsampler, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, Prompt, ROOM_FRAME,
     ROOM_RATE, Signal, SignalTone, Upsampler, encoder_rate, is_same_encoding, level_below,
 };
-use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
+use tandem_rtp_proto::{Codec, prefetch};
 
 use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
@@ -155,6 +155,18 @@ impl Transcoder {
                 Some(self.encoded(audio))
             }
             InputFrame::Nothing => None,
+        }
+    }
+
+    /// Prefetches the state that [`Self::prefetch_frame`] reads.
+    pub(crate) fn prefetch_history(&self) {
+        self.received.as_deref().into_iter().for_each(prefetch);
+    }
+
+    /// Prefetches the frame that [`Self::forward`] overwrites next.
+    pub(crate) fn prefetch_frame(&self) {
+        if let Some(history) = &self.received {
+            prefetch(&history.frames[history.count % history.frames.len()]);
         }
     }
 

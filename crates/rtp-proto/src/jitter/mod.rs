@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 pub use self::store::Part;
 use self::store::Store;
-use crate::Codec;
+use crate::{Codec, prefetch};
 
 /// Octets, and ticks, in 10 ms: the unit of the buffer.
 const CHUNK: usize = Codec::FRAME_OCTETS / 2;
@@ -47,8 +47,8 @@ const SILENCE: Duration = Duration::from_millis(200);
 /// grows at once, and shrinks by dropping a frame when that lateness is out of the window.
 pub struct JitterBuffer {
     store: Store,
-    /// The timestamp of the payload in each slot, unwrapped.
-    filled: [i64; CHUNKS],
+    /// The timestamp of the payload in each slot, unwrapped. Boxed, because a packet needs only two of them.
+    filled: Box<[i64; CHUNKS]>,
     stream: Option<Stream>,
     /// The transit spread of the previous stream.
     last_spread: i64,
@@ -120,7 +120,7 @@ impl JitterBuffer {
     pub fn new(codec: Codec) -> Self {
         Self {
             store: Store::new(codec),
-            filled: [i64::MIN; CHUNKS],
+            filled: Box::new([i64::MIN; CHUNKS]),
             stream: None,
             last_spread: 0,
             expected: 0,
@@ -181,7 +181,7 @@ impl JitterBuffer {
     fn begin(&mut self, timestamp: i64, transit: i64, now: Instant) {
         self.end_stream();
         self.store.clear();
-        self.filled = [i64::MIN; CHUNKS];
+        self.filled.fill(i64::MIN);
         let transit = Window::with_spread(self.last_spread, transit, now);
         self.stream = Some(Stream {
             epoch: now,
@@ -234,6 +234,27 @@ impl JitterBuffer {
         }
         self.counters.played += 1;
         self.store.frame(next).unwrap_or(Frame::Lost)
+    }
+
+    /// [Prefetches](prefetch) the slots of the packet after the newest one.
+    pub fn prefetch_push(&self) {
+        if let Some(stream) = &self.stream {
+            self.prefetch_frame(stream.newest + FRAME);
+        }
+    }
+
+    /// [Prefetches](prefetch) the next frame to play.
+    pub fn prefetch_pop(&self) {
+        if let Some(stream) = &self.stream {
+            self.prefetch_frame(stream.next);
+        }
+    }
+
+    fn prefetch_frame(&self, timestamp: i64) {
+        for at in [timestamp, timestamp + HALF] {
+            prefetch(&self.filled[slot(at)]);
+            self.store.prefetch(at);
+        }
     }
 
     /// Ends the stream, for example when another source begins.

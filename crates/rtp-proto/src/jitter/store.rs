@@ -2,7 +2,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{CHUNK, CHUNKS, FRAME, HALF};
-use crate::{Codec, opus_ms};
+use crate::{Codec, opus_ms, prefetch};
 
 /// Chunks in a new ring: 80 ms, enough for a stream without jitter.
 const FIRST_CHUNKS: usize = 8;
@@ -86,6 +86,12 @@ impl Store {
                 held.push_back(StoredPacket { at, ticks, octets });
                 at + ticks
             }
+        }
+    }
+
+    pub(super) fn prefetch(&self, at: i64) {
+        if let Self::Octets(ring) = self {
+            prefetch(&ring.chunks[slot(at, ring.chunks.len())]);
         }
     }
 

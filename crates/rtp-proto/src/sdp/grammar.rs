@@ -72,6 +72,15 @@ impl Grammar {
 fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
     // Text may have blanks around it: a session without a name usually has `s= `.
     let is_text = matches!(kind, 's' | 'i' | 'u' | 'e' | 'p');
+    (is_text || raw.len() == value.len())
+        && match kind {
+            'v' => value == "0",
+            'o' | 't' | 'b' | 'c' | 'm' => has_valid_words(kind, value),
+            _ => true,
+        }
+}
+
+fn has_valid_words(kind: char, value: &str) -> bool {
     // One more than the longest form below.
     let mut words = [""; 7];
     let mut count = 0;
@@ -80,8 +89,7 @@ fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
         count += 1;
     }
     let is_number = |word: &str| word.parse::<u64>().is_ok();
-    let has_form = match (kind, &words[..count]) {
-        ('v', _) => value == "0",
+    match (kind, &words[..count]) {
         ('o', [_, id, version, "IN", "IP4" | "IP6", _]) => is_number(id) && is_number(version),
         ('t', [start, stop]) => is_number(start) && is_number(stop),
         ('b', [rate]) => rate
@@ -89,10 +97,8 @@ fn is_valid_value(kind: char, value: &str, raw: &str) -> bool {
             .is_some_and(|(_, rate)| is_number(rate)),
         ('c', ["IN", "IP4" | "IP6", _]) => true,
         ('m', [_, port, _, _, ..]) => port.split('/').all(|number| number.parse::<u16>().is_ok()),
-        ('o' | 't' | 'b' | 'c' | 'm', _) => false,
-        _ => true,
-    };
-    has_form && (is_text || raw.len() == value.len())
+        _ => false,
+    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,35 @@
+use tandem_rtp_proto::prefetch;
+
+use super::Leg;
+
+/// The work that legs are loaded into the cache for.
+#[derive(Clone, Copy)]
+pub(crate) enum Work {
+    Receive,
+    Send,
+}
+
+impl Leg {
+    /// Loads the state of legs into the cache. Each pass follows the pointers that the one before has loaded.
+    pub(crate) fn prefetch<'a>(legs: impl Iterator<Item = &'a Self> + Clone, work: Work) {
+        legs.clone().for_each(prefetch);
+        for leg in legs.clone() {
+            leg.reception.as_deref().into_iter().for_each(prefetch);
+            if let Work::Send = work {
+                leg.transcoder.prefetch_history();
+            }
+        }
+        for leg in legs {
+            let Some(reception) = &leg.reception else {
+                continue;
+            };
+            match work {
+                Work::Receive => reception.jitter.prefetch_push(),
+                Work::Send => {
+                    reception.jitter.prefetch_pop();
+                    leg.transcoder.prefetch_frame();
+                }
+            }
+        }
+    }
+}
