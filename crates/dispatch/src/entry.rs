@@ -53,7 +53,7 @@ impl Entry {
 pub fn account_attributes(account: &Account) -> Attributes {
     let mut attributes = account.spec.options().attributes.clone();
     attributes.insert("sip.accountID".into(), account.id.as_str().into());
-    attributes.insert("sip.accountUser".into(), account.spec.user.clone());
+    attributes.insert("sip.accountUser".into(), account.spec.user.as_str().into());
     attributes
 }
 

@@ -158,7 +158,7 @@ impl Gateway {
         let trunk_monitor = TrunkMonitor::new(services.plane.trunk_states().clone());
         let (edge, lockout) = (Edge::new(&config.edge), config.edge.lockout);
         Self {
-            phones: Phones::new(&config.registrar, &services.plane, command_sender.thread()),
+            phones: Phones::new(&config.registrar, command_sender.thread()),
             config,
             services,
             cluster,

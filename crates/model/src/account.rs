@@ -1,6 +1,8 @@
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
+use smol_str::SmolStr;
+
 use crate::{
     AccountId, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Region,
     Sealed, Stamps, TrunkId,
@@ -21,8 +23,8 @@ pub struct Account {
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct AccountSpec {
     /// The user of the address of record, and the digest username. Unique and case-sensitive (RFC 3261 §19.1.4); needs
-    /// no escapes in a URI.
-    pub user: Box<str>,
+    /// no escapes in a URI. Stored inline, because each step of a look-up reads it.
+    pub user: SmolStr,
     /// The digest password. Always set, once a command has been decided.
     pub password: Option<Sealed>,
     /// The display name; may be empty.

@@ -44,7 +44,9 @@ impl AccountUpdate {
     /// [`Refusal::Invalid`] for a contradictory change of a list.
     pub fn applied_to(&self, mut spec: AccountSpec) -> Result<AccountSpec, Refusal> {
         check_list("allowed_addresses", self.allowed_addresses.as_ref())?;
-        set(&mut spec.user, self.user.as_ref());
+        if let Some(user) = &self.user {
+            spec.user = user.as_ref().into();
+        }
         set(&mut spec.password, self.password.as_ref());
         set(&mut spec.name, self.name.as_ref());
         set(&mut spec.number, self.number.as_ref());

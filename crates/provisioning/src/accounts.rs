@@ -30,6 +30,14 @@ impl Accounts {
         self.by_user.get(user).map(Entry::account)
     }
 
+    /// The account of this user, or else another one, so that authentication can spend the same time on unknown users.
+    /// `None` if there are no accounts.
+    #[must_use]
+    pub fn by_user_or_decoy(&self, user: &str) -> Option<&Arc<Account>> {
+        let entry = self.by_user.get_next(user);
+        entry.or_else(|| self.by_user.get_max()).map(Entry::account)
+    }
+
     /// The account with this number, in any spelling.
     #[must_use]
     pub fn by_number(&self, number: &str) -> Option<&Arc<Account>> {

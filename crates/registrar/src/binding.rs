@@ -1,9 +1,9 @@
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use tandem_model::{Account, Timestamp};
-use tandem_sip_proto::{Flow, HostName, Method, NameAddr, OutgoingRequest, Transport, Uri};
+use tandem_sip_proto::{HostName, Method, NameAddr, OutgoingRequest, Transport, Uri};
 
-use crate::hash;
+use crate::{BindingFlow, hash};
 
 /// One registered contact of an account.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -11,8 +11,8 @@ pub struct Binding {
     pub texts: ContactTexts,
     /// The gateway that holds the flow.
     pub node: u64,
-    /// The flow of the last REGISTER. Its connection is 0 at other nodes, and once it is lost.
-    pub flow: Flow,
+    /// The flow of the last REGISTER.
+    pub flow: BindingFlow,
     /// Whether requests go to the flow's peer, because the address in Contact or Path cannot or must not be used.
     pub uses_source: bool,
     /// The preference in thousandths.
@@ -97,6 +97,11 @@ impl Binding {
         }
     }
 
+    /// Whether both have the same [`Self::key`]. A refresh repeats its texts, and needs no hash.
+    pub(crate) fn has_key_of(&self, other: &Self) -> bool {
+        (self.reg_id, &self.texts) == (other.reg_id, &other.texts) || self.key() == other.key()
+    }
+
     /// The next hop of requests to the phone.
     #[must_use]
     pub fn target(&self) -> SocketAddr {
@@ -118,7 +123,7 @@ impl Binding {
     /// An OPTIONS that keeps the phone's NAT open. `random` makes its Call-ID.
     #[must_use]
     pub fn keep_alive(&self, random: u64) -> OutgoingRequest {
-        let host = HostName::default().or_ip(self.flow.advertised.ip());
+        let host = HostName::default().or_ip(self.flow.to_flow().advertised.ip());
         let headers = [
             ("From", format!("<sip:keep-alive@{host}>;tag={random:x}")),
             ("To", format!("<{}>", self.uri())),
@@ -151,9 +156,9 @@ impl Binding {
     }
 }
 
-/// Whether an account still accepts these credentials on this flow. The region is not compared, because the flow may be
+/// Whether an account still accepts these credentials from this source. The region is not compared, because the flow may be
 /// at another gateway.
-pub(crate) fn still_admits(account: &Account, credentials_hash: u64, flow: Flow) -> bool {
+pub(crate) fn still_admits(account: &Account, credentials_hash: u64, source: IpAddr) -> bool {
     credentials_hash == hash::of_credentials(account)
-        && account.admits(flow.peer.ip(), account.spec.options().region.as_ref())
+        && account.admits(source, account.spec.options().region.as_ref())
 }

@@ -5,6 +5,7 @@
 //! subscribers. `tandem-gateway` authenticates requests before they get here.
 
 mod binding;
+mod binding_flow;
 mod hash;
 mod location;
 mod notifier;
@@ -17,6 +18,7 @@ mod subscription;
 mod tests;
 
 pub use binding::{Binding, ContactTexts};
+pub use binding_flow::BindingFlow;
 pub use location::{Cursor, Directory, LocationService, SHARDS};
 pub use notifier::Notifier;
 pub use package::Package;

@@ -68,9 +68,8 @@ impl Record {
     ) -> Result<(), Refusal> {
         let is_named = |old: &Binding| {
             // Some phones leave out `reg-id` when they unregister.
-            let names = |new: &Binding| {
-                new.key() == old.key() || (new.reg_id == 0 && new.uri() == old.uri())
-            };
+            let names =
+                |new: &Binding| new.has_key_of(old) || (new.reg_id == 0 && new.uri() == old.uri());
             request.removes_all || bindings.iter().any(names)
         };
         let is_later = |old: &Binding| {
@@ -127,8 +126,7 @@ impl Record {
     }
 
     fn merge_binding(&mut self, new: Binding) {
-        let key = new.key();
-        match self.bindings.iter_mut().find(|old| old.key() == key) {
+        match self.bindings.iter_mut().find(|old| old.has_key_of(&new)) {
             Some(old) if old.version() >= new.version() => {}
             Some(old) => *old = new,
             None => {

@@ -209,7 +209,7 @@ impl<'a> Register<'a> {
             let mut binding = Binding {
                 texts: contact.texts.clone(),
                 node,
-                flow: self.flow,
+                flow: self.flow.into(),
                 uses_source: false,
                 q: contact.q,
                 reg_id: contact.reg_id,
@@ -261,10 +261,12 @@ impl<'a> Register<'a> {
     ) -> Vec<(&'static str, String)> {
         // Simple phones read only the first Contact, or only Expires.
         bindings.sort_by_key(|binding| binding.call_id_hash != self.call_id_hash);
-        let mut headers: Vec<_> = bindings
-            .iter()
-            .map(|binding| ("Contact", self.listed(binding, now)))
-            .collect();
+        let mut headers = Vec::with_capacity(bindings.len() + 1);
+        headers.extend(
+            bindings
+                .iter()
+                .map(|binding| ("Contact", self.listed(binding, now))),
+        );
         if let Some(contact) = self.added().next() {
             headers.push(("Expires", contact.expiry.as_secs().to_string()));
         }
@@ -292,7 +294,7 @@ impl<'a> Register<'a> {
             .unix_nanos
             .saturating_sub(now.unix_nanos)
             .div_ceil(1_000_000_000);
-        let mut value = format!("<{}>;expires={left_s}", binding.uri());
+        let mut value = ["<", binding.uri(), ">;expires=", &left_s.to_string()].concat();
         // Writing to a string cannot fail.
         if binding.q < 1000 {
             let _ = write!(value, ";q={}", f32::from(binding.q) / 1000.0);

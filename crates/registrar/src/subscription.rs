@@ -81,7 +81,7 @@ impl Subscription {
     /// Whether the subscriber's account would still accept the SUBSCRIBE.
     #[must_use]
     pub fn is_valid_for(&self, subscriber: &Account) -> bool {
-        still_admits(subscriber, self.credentials_hash, self.flow)
+        still_admits(subscriber, self.credentials_hash, self.flow.peer.ip())
     }
 
     /// Checks a SUBSCRIBE inside the dialog. A phone with a new address must subscribe again, with credentials.

@@ -32,7 +32,12 @@ impl Selection {
 
     pub(crate) fn contains(&self, account: &Account) -> bool {
         let spec = &account.spec;
-        let texts = [&spec.user, &spec.name, number(account), account.id.as_str()];
+        let texts = [
+            &*spec.user,
+            &spec.name,
+            number(account),
+            account.id.as_str(),
+        ];
         let is_found = |text: &str| text.to_lowercase().contains(&self.search);
         self.ids
             .as_ref()

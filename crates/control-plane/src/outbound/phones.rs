@@ -17,7 +17,7 @@ impl OutboundRequest {
         let (spec, options) = (&account.spec, account.spec.options());
         let dial = &mut self.dial;
         dial.number = PhoneNumber::new(spec.caller_id());
-        dial.own.to_user = Some(spec.user.clone());
+        dial.own.to_user = Some(spec.user.as_str().into());
         dial.phones = Some(Phones {
             account: account.id.clone(),
             bindings: Vec::new(),
@@ -94,7 +94,7 @@ impl ControlPlane {
         for binding in &bindings {
             // A phone with several flows rings once (RFC 5626 §7).
             if binding.instance().is_empty() || instances.insert(binding.instance()) {
-                let (holder, flow) = (Some(binding.node).filter(is_alive), binding.flow);
+                let (holder, flow) = (Some(binding.node).filter(is_alive), binding.flow.to_flow());
                 // The offer depends on these, and keys that are sent over TLS must not also be sent in the clear.
                 let offer = (
                     flow.transport.is_websocket(),

@@ -64,7 +64,8 @@ fn binding(binding: &wire::PhoneBinding, now: Timestamp) -> Option<Binding> {
                 binding.local.parse().ok()?,
                 binding.peer.parse().ok()?,
             )
-        },
+        }
+        .into(),
         uses_source: binding.uses_source,
         q: binding.q.try_into().ok()?,
         reg_id: binding.reg_id,

@@ -55,7 +55,7 @@ impl Gateway {
         let fields = [HeaderName::ProxyAuthorization, HeaderName::Authorization];
         let values = fields.into_iter().flat_map(|name| request.headers(name));
         values
-            .flat_map(Credentials::parse)
+            .filter_map(|value| Credentials::parse(value).ok())
             .filter(|credentials| credentials.realm() == REALM.as_bytes())
             .last()
     }
@@ -77,18 +77,19 @@ impl Gateway {
             plane.catalog(),
             std::str::from_utf8(credentials.username()).ok()?,
         );
-        let account = catalog.accounts().by_user(user);
-        let sealed = account.and_then(|account| account.spec.password.as_ref());
-        let Ok(password) = plane
-            .vault()
-            .open(sealed.unwrap_or(&self.phones.decoy_password))
-        else {
-            tracing::error!(account = ?account.map(|account| &account.id), "the password of an account cannot be decrypted");
+        let account = catalog.accounts().by_user_or_decoy(user)?;
+        let Ok(password) = plane.vault().open(account.spec.password.as_ref()?) else {
+            tracing::error!(account = %account.id, "the password of an account cannot be decrypted");
             return None;
         };
-        let is_right = credentials.prove(user, REALM, &password, request.method().as_bytes());
-        account
-            .filter(|account| is_right && account.admits(source, plane.here().region.as_ref()))
-            .cloned()
+        // This compares the user too, so the password of a decoy proves nothing.
+        let is_right = credentials.prove(
+            &account.spec.user,
+            REALM,
+            &password,
+            request.method().as_bytes(),
+        );
+        (is_right && account.admits(source, plane.here().region.as_ref()))
+            .then(|| Arc::clone(account))
     }
 }

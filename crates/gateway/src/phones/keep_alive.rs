@@ -35,7 +35,7 @@ impl Gateway {
         };
         let is_unused = self.services.plane.with_locations(|locations| {
             for binding in locations.behind_nat(round.shard, tandem_control_plane::now()) {
-                endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow);
+                endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow.to_flow());
             }
             locations.cursor().since == 0
         });

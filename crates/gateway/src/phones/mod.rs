@@ -8,8 +8,6 @@ mod subscribe;
 
 use std::time::{Duration, Instant};
 
-use tandem_control_plane::ControlPlane;
-use tandem_model::{IdSuffix, Sealed};
 use tandem_registrar::{Package, Policy, Refusal};
 use tandem_sip_proto::{Endpoint, Reply, ServerTx};
 
@@ -42,8 +40,6 @@ impl Default for RegistrarConfig {
 
 /// The state that one SIP thread keeps for phones. Bindings are in the control plane.
 pub(crate) struct Phones {
-    /// Stands in for the password of an unknown user, so that the check takes as long.
-    decoy_password: Sealed,
     accepted: AcceptedRequests,
     subscriptions: Subscriptions,
     /// Only on the first thread.
@@ -51,11 +47,8 @@ pub(crate) struct Phones {
 }
 
 impl Phones {
-    pub(crate) fn new(config: &RegistrarConfig, plane: &ControlPlane, thread: usize) -> Self {
+    pub(crate) fn new(config: &RegistrarConfig, thread: usize) -> Self {
         Self {
-            decoy_password: plane
-                .vault()
-                .seal(IdSuffix::from_random(rand::random()).as_str()),
             accepted: AcceptedRequests::default(),
             subscriptions: Subscriptions::default(),
             keep_alives: (thread == 0 && !config.keep_alive.is_zero()).then(KeepAliveRound::new),

@@ -33,7 +33,7 @@ pub(crate) async fn fork_targets(
         let flow = match binding.node == plane.node_id() {
             true => Some(Flow {
                 peer: binding.target(),
-                ..binding.flow
+                ..binding.flow.to_flow()
             }),
             false => direct_flow(&binding, resolver).await,
         };

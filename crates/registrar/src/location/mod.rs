@@ -10,6 +10,7 @@ use tandem_sip_proto::RefusedNetworks;
 pub use changes::Cursor;
 
 use crate::binding::still_admits;
+use crate::binding_flow::Listeners;
 use crate::record::{DIALOG_LEASE, NEVER, after, next_version};
 use crate::{
     AccountDialog, Binding, DialogRole, DialogState, MessageSummary, Presence, Record, Refusal,
@@ -35,6 +36,7 @@ pub struct LocationService {
     /// The number of the last change.
     changes: u64,
     flows: FlowIndex,
+    listeners: Listeners,
 }
 
 #[derive(Default)]
@@ -68,6 +70,7 @@ impl LocationService {
             shards,
             changes: 0,
             flows: FlowIndex::default(),
+            listeners: Listeners::default(),
         }
     }
 
@@ -201,6 +204,9 @@ impl LocationService {
         entry.record.revision = entry.record.revision.max(revision);
         shard.own_bindings -= entry.record.bindings_at(self.node);
         if edit(&mut entry.record) {
+            for binding in &mut entry.record.bindings {
+                self.listeners.share(&mut binding.flow);
+            }
             self.changes += 1;
             (entry.changed, shard.changed) = (self.changes, self.changes);
             // The writer may not have known of a change of the account.
@@ -221,7 +227,7 @@ fn revoke(record: &mut Record, account: Option<&Account>, revision: Revision) ->
     match account {
         _ if revision < record.revision => false,
         Some(account) => record.remove_bindings(|binding| {
-            !still_admits(account, binding.credentials_hash, binding.flow)
+            !still_admits(account, binding.credentials_hash, binding.flow.peer.ip())
         }),
         None => !std::mem::take(record).is_empty(),
     }
