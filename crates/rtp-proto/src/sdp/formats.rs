@@ -85,15 +85,14 @@ pub(super) struct Formats(pub(super) FormatList);
 impl Formats {
     /// Reads the supported formats of a section.
     pub(super) fn read(media: &Media<'_>) -> Self {
-        let maps = rtpmaps(&media.attributes);
+        let maps = maps_by_payload_type(media.attributes.iter());
         let numbers = media.formats.clone();
         let numbers = numbers.filter_map(|number| number.parse::<u8>().ok());
-        let numbers = numbers.filter(|number| usize::from(*number) < PAYLOAD_TYPES);
         let known = numbers.filter_map(|payload_type| {
-            let map = maps.iter().find(|(number, _)| *number == payload_type);
+            let map = *maps.get(usize::from(payload_type))?;
             // A static payload type identifies its codec even if the `rtpmap` is wrong (RFC 3551 §6).
             let kind = map
-                .and_then(|(_, map)| Kind::from_rtpmap(map))
+                .and_then(Kind::from_rtpmap)
                 .or(Kind::from_static(payload_type));
             Some(Format {
                 payload_type,
@@ -185,16 +184,22 @@ impl Formats {
     }
 }
 
-/// The payload type and the rest of each `rtpmap`, in their order.
-fn rtpmaps<'a>(attributes: &[Attribute<'a>]) -> SmallVec<[(u8, &'a str); 8]> {
-    let maps = attributes
-        .iter()
-        .filter(|attribute| attribute.name == "rtpmap");
-    maps.filter_map(|attribute| {
-        let (number, map) = attribute.value?.split_once([' ', '\t'])?;
-        Some((number.parse().ok()?, map.trim()))
-    })
-    .collect()
+/// The `rtpmap` of each payload type, read in one pass. The first one counts if there are several.
+fn maps_by_payload_type<'a>(
+    attributes: impl Iterator<Item = &'a Attribute<'a>>,
+) -> [Option<&'a str>; PAYLOAD_TYPES] {
+    let mut maps = [None; PAYLOAD_TYPES];
+    for attribute in attributes.filter(|attribute| attribute.name == "rtpmap") {
+        let value = attribute.value;
+        let Some((number, map)) = value.and_then(|value| value.split_once([' ', '\t'])) else {
+            continue;
+        };
+        let number = number.parse().ok();
+        if let Some(slot) = number.and_then(|number: usize| maps.get_mut(number)) {
+            slot.get_or_insert(map.trim());
+        }
+    }
+    maps
 }
 
 #[cfg(test)]
