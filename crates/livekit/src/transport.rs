@@ -61,7 +61,7 @@ impl Transport {
         self.last_offer_id += 1;
         self.pending_offer = Some(SessionDescription {
             r#type: "offer".to_owned(),
-            sdp: self.connection.offer(Instant::now())?.as_str().to_owned(),
+            sdp: self.connection.offer(Instant::now())?,
             id: self.last_offer_id,
             ..SessionDescription::default()
         });

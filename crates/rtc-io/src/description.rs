@@ -1,176 +1,192 @@
-//! Reduces a client's session description to the lines that the library needs.
-//!
-//! Four fifths of a browser's offer list codecs that are never chosen. The library would parse, copy and keep them on
-//! the thread that forwards everybody's media.
+use tandem_rtp_proto::sdp::{DtlsParameters, DtlsRole, Fingerprint, IceCredentials, WebRtcPeer};
 
-use rtc::peer_connection::sdp::{RTCSdpType, RTCSessionDescription};
-
-use crate::connection::HEADER_EXTENSIONS;
+use crate::section::{Content, Section};
 
 /// The longest description in octets. A browser needs 1 kB for each audio track and 5 kB for each video.
 pub const LONGEST_DESCRIPTION: usize = 1 << 20;
 /// The most media sections. Clients add one for each track that they publish or receive.
-const MAX_SECTIONS: usize = 256;
-/// The most lines of a reduced section. A camera with three layers has 45.
-const MAX_LINES: usize = 96;
-/// The longest line of a reduced section, in octets. `a=group` lists all sections.
-const LONGEST_LINE: usize = 2048;
-/// The layers of LiveKit's clients from the largest to the smallest: full, half, quarter. Their order in an offer varies.
-/// Other clients list the preferred layer first.
-const LAYERS: [&str; 3] = ["f", "h", "q"];
+pub(crate) const MAX_SECTIONS: usize = 256;
+/// The longest value that is stored or repeated, in octets. It is the limit of ICE credentials (RFC 8839 §5.4).
+const LONGEST_TOKEN: usize = 256;
+/// The most fingerprints that are kept. Browsers send one, aiortc three.
+const MAX_FINGERPRINTS: usize = 4;
 
-/// An offer or answer of a client within the limits, with one codec in each section and without candidates.
+/// The parts of a client's offer or answer that its connection needs (RFC 8829 §5.8).
+///
+/// Candidates are not among them. A client's addresses follow from its checks, so it cannot direct datagrams at others.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Description(String);
+pub struct Description {
+    pub(crate) peer: WebRtcPeer,
+    pub(crate) sections: Vec<Section>,
+    /// Whether header extensions may have numbers above 14 (RFC 8285 §6).
+    pub(crate) allows_mixed_extensions: bool,
+}
 
-/// The limit that a description exceeds.
+/// A description cannot be used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum DescriptionError {
     #[error("the description has {0} octets, the maximum is {LONGEST_DESCRIPTION}")]
     TooLong(usize),
     #[error("the description has more than {MAX_SECTIONS} media sections")]
     TooManySections,
-    #[error(
-        "a media section has more than {MAX_LINES} lines, or one of more than {LONGEST_LINE} octets"
-    )]
-    SectionTooLong,
+    /// The beginning of the line.
+    #[error("the description lacks a valid line that begins with {0}")]
+    Missing(&'static str),
+    #[error("two media sections have the same a=mid")]
+    RepeatedMid,
+    #[error("no media section has Opus, VP8 or data channels")]
+    NothingInCommon,
 }
 
+/// The lines of the session, or those of one media section.
+#[derive(Clone, Copy)]
+pub(crate) struct Lines<'a>(pub(crate) &'a [&'a str]);
+
 impl Description {
-    /// Reduces a description. Its syntax is checked later, by the connection.
+    /// Reads a description. Lines that it does not need are not checked.
     ///
     /// # Errors
     /// [`DescriptionError`].
-    pub fn new(sdp: &str) -> Result<Self, DescriptionError> {
+    pub fn parse(sdp: &str) -> Result<Self, DescriptionError> {
         if sdp.len() > LONGEST_DESCRIPTION {
             return Err(DescriptionError::TooLong(sdp.len()));
         }
-        let lines: Vec<&str> = sdp.lines().collect();
-        let mut reduced = String::new();
-        // The lines of the session count as section 0.
-        for (number, section) in lines
-            .chunk_by(|_, next| !next.starts_with("m="))
-            .enumerate()
-        {
-            if number > MAX_SECTIONS {
+        let lines: Vec<&str> = sdp.lines().map(str::trim_ascii_end).collect();
+        let mut parts = lines.chunk_by(|_, next| !next.starts_with("m=")).map(Lines);
+        let session = parts.next().unwrap_or(Lines(&[]));
+        let (mut sections, mut bundle) = (Vec::<Section>::new(), None);
+        for lines in parts {
+            if sections.len() == MAX_SECTIONS {
                 return Err(DescriptionError::TooManySections);
             }
-            let format = chosen_format(section);
-            let kept = section.iter().filter_map(|line| reduced_line(line, format));
-            for (count, line) in kept.enumerate() {
-                if count >= MAX_LINES || line.len() > LONGEST_LINE {
-                    return Err(DescriptionError::SectionTooLong);
-                }
-                reduced.extend([&line, "\r\n"]);
+            let section = Section::parse(lines)?;
+            if sections.iter().any(|other| other.mid == section.mid) {
+                return Err(DescriptionError::RepeatedMid);
             }
+            // All sections use the transport of the first accepted one (RFC 9143 §7.3.1).
+            bundle = bundle.or((section.content != Content::Declined).then_some(lines));
+            sections.push(section);
         }
-        Ok(Self(reduced))
+        let bundle = bundle.ok_or(DescriptionError::NothingInCommon)?;
+        Ok(Self {
+            peer: peer([bundle, session])?,
+            sections,
+            allows_mixed_extensions: session.has("a=extmap-allow-mixed"),
+        })
     }
 
-    /// The reduced text.
+    /// The number of media sections, 1 to 256.
     #[must_use]
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-
-    /// Avoids the library's constructors: they parse the text, and the connection parses it again.
-    pub(crate) fn to_library(&self, sdp_type: RTCSdpType) -> RTCSessionDescription {
-        let mut description = RTCSessionDescription::default();
-        description.sdp_type = sdp_type;
-        description.sdp.clone_from(&self.0);
-        description
+    pub fn section_count(&self) -> usize {
+        self.sections.len()
     }
 }
 
-/// The payload type of Opus or VP8. Without either, the first format keeps the section well-formed.
-fn chosen_format<'a>(section: &[&'a str]) -> &'a str {
-    let known = section.iter().find_map(|line| {
-        let (format, encoding) = line.strip_prefix("a=rtpmap:")?.split_once(' ')?;
-        let (name, _) = encoding.split_once('/')?;
-        (name.eq_ignore_ascii_case("opus") || name.eq_ignore_ascii_case("VP8")).then_some(format)
-    });
-    let first = || section.first()?.split(' ').nth(3);
-    known.or_else(first).unwrap_or_default()
-}
-
-fn reduced_line(line: &str, format: &str) -> Option<String> {
-    if line.starts_with("m=") {
-        let words: Vec<&str> = line.split(' ').take(3).chain([format]).collect();
-        return Some(words.join(" "));
-    }
-    if let Some(layers) = line.strip_prefix("a=simulcast:send ") {
-        return Some(format!("a=simulcast:send {}", with_one_layer(layers)));
-    }
-    let (name, value) = line.split_once(':').unwrap_or((line, ""));
-    let mut words = value.split(' ');
-    let is_needed = match name.trim_end() {
-        "a=rtpmap" | "a=fmtp" | "a=rtcp-fb" => words
-            .next()
-            .is_some_and(|word| word == format || word == "*"),
-        "a=extmap" => words
-            .nth(1)
-            .is_some_and(|uri| HEADER_EXTENSIONS.iter().any(|(known, _)| *known == uri)),
-        // A client's addresses follow from its checks, so it cannot direct datagrams at others.
-        "a=candidate" | "a=end-of-candidates" | "a=ice-lite" => false,
-        _ => true,
+/// The client's settings of ICE and DTLS, from the first of `levels` that has each.
+fn peer(levels: [Lines<'_>; 2]) -> Result<WebRtcPeer, DescriptionError> {
+    let values = |prefix| {
+        levels
+            .into_iter()
+            .flat_map(move |lines| lines.values(prefix))
     };
-    is_needed.then(|| line.to_owned())
+    let credential = |prefix| {
+        let value = values(prefix).find_map(token);
+        value.ok_or(DescriptionError::Missing(prefix))
+    };
+    let ice = IceCredentials {
+        ufrag: credential("a=ice-ufrag:")?,
+        password: credential("a=ice-pwd:")?,
+    };
+    let fingerprints = values("a=fingerprint:").filter_map(Fingerprint::parse);
+    let fingerprints: Vec<_> = fingerprints.take(MAX_FINGERPRINTS).collect();
+    if fingerprints.is_empty() {
+        return Err(DescriptionError::Missing("a=fingerprint:"));
+    }
+    // Given the choice, the lite side waits: only the client knows when its checks have succeeded.
+    let role = values("a=setup:").find_map(|setup| DtlsRole::opposite_of(setup).ok());
+    let dtls = DtlsParameters {
+        role: role.unwrap_or(DtlsRole::Server),
+        fingerprints,
+        session_id: 0,
+    };
+    Ok(WebRtcPeer { ice, dtls })
 }
 
-/// Pauses all layers of a simulcast video but the largest (RFC 8853 §5.1), because only one is forwarded.
-fn with_one_layer(layers: &str) -> String {
-    let layers = layers
-        .trim_end()
-        .split(';')
-        .map(|layer| layer.trim_start_matches('~'));
-    let layers: Vec<&str> = layers.collect();
-    let largest = LAYERS.iter().find(|layer| layers.contains(layer));
-    let largest = largest.or(layers.first());
-    let layers = layers.iter().map(|layer| match Some(layer) == largest {
-        true => (*layer).to_owned(),
-        false => format!("~{layer}"),
-    });
-    layers.collect::<Vec<_>>().join(";")
+/// A value that is safe to store, and to repeat in our descriptions.
+pub(crate) fn token(value: &str) -> Option<String> {
+    let is_valid = (1..=LONGEST_TOKEN).contains(&value.len())
+        && value.bytes().all(|octet| octet.is_ascii_graphic());
+    is_valid.then(|| value.to_owned())
+}
+
+impl<'a> Lines<'a> {
+    /// The rest of each line that begins with `prefix`.
+    pub(crate) fn values(self, prefix: &'static str) -> impl Iterator<Item = &'a str> {
+        self.0
+            .iter()
+            .filter_map(move |line| line.strip_prefix(prefix))
+    }
+
+    pub(crate) fn has(self, line: &str) -> bool {
+        self.0.contains(&line)
+    }
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
 
+    /// A description with valid lines for the session, and these sections.
+    pub(crate) fn with_sections(sections: &str) -> String {
+        let fingerprint = tandem_rtp_io::dtls_fingerprint();
+        format!(
+            "v=0\na=ice-ufrag:session\na=ice-pwd:secret\na=fingerprint:{fingerprint}\n{sections}"
+        )
+    }
+
+    fn data(mid: usize) -> String {
+        format!("m=application 9 UDP/DTLS/SCTP webrtc-datachannel\na=mid:{mid}\n")
+    }
+
     #[test]
-    fn other_codecs_and_candidates_are_removed() {
+    fn transport_of_the_first_accepted_section() {
+        let declined = "m=video 9 UDP/TLS/RTP/SAVPF 98\na=mid:v\na=ice-ufrag:declined\na=rtpmap:98 H264/90000\n";
         let candidates = "a=candidate:1 1 udp 1 127.0.0.1 9 typ host\n".repeat(10_000);
-        let offer = format!(
-            "v=0\nm=audio 9 UDP/TLS/RTP/SAVPF 9 96\n{candidates}a=rtpmap:9 G722/8000\na=rtpmap:96 OPUS/48000/2\n\
-             a=rtcp-fb:9 nack\na=extmap:2 urn:other\nm=video 9 UDP/TLS/RTP/SAVPF 98 99\na=rtpmap:98 H264/90000\n"
+        let sections = format!(
+            "{declined}{}a=ice-ufrag:first\na=setup:passive\n{candidates}",
+            data(0)
         );
-        let expected = "v=0\r\nm=audio 9 UDP/TLS/RTP/SAVPF 96\r\na=rtpmap:96 OPUS/48000/2\r\n\
-            m=video 9 UDP/TLS/RTP/SAVPF 98\r\na=rtpmap:98 H264/90000\r\n";
-        assert_eq!(Description::new(&offer).expect("short").as_str(), expected);
+        let peer = Description::parse(&with_sections(&sections))
+            .expect("valid")
+            .peer;
+        assert_eq!((&*peer.ice.ufrag, &*peer.ice.password), ("first", "secret"));
+        assert_eq!(peer.dtls.role, DtlsRole::Client);
     }
 
     #[test]
-    fn limits() {
-        for (line, count, error) in [
-            ("a=x\n", 1 << 19, DescriptionError::TooLong(2 << 20)),
-            ("a=x\n", 100, DescriptionError::SectionTooLong),
-            ("x", 3_000, DescriptionError::SectionTooLong),
-            ("m=audio\n", 300, DescriptionError::TooManySections),
+    fn errors() {
+        use DescriptionError::*;
+        let valid = with_sections(&data(0));
+        for (sdp, error) in [
+            ("a=x\n".repeat(1 << 19), TooLong(2 << 20)),
+            (
+                with_sections(&(0..300).map(data).collect::<String>()),
+                TooManySections,
+            ),
+            (with_sections(&data(0).repeat(2)), RepeatedMid),
+            (String::new(), NothingInCommon),
+            (
+                valid.replace("a=mid:0", "a=mid:0\ra=other"),
+                Missing("a=mid:"),
+            ),
+            (
+                valid.replace("secret", &"x".repeat(300)),
+                Missing("a=ice-pwd:"),
+            ),
+            (valid.replace("sha-256", "md5"), Missing("a=fingerprint:")),
+            (valid.replace(" webrtc-datachannel", ""), Missing("m=")),
         ] {
-            assert_eq!(Description::new(&line.repeat(count)), Err(error));
-        }
-    }
-
-    #[test]
-    fn smaller_layers_are_paused() {
-        for (offered, expected) in [
-            ("q;h;f", "~q;~h;f"),
-            ("~q;f", "~q;f"),
-            ("h;q", "h;~q"),
-            ("1;2", "1;~2"),
-            ("f", "f"),
-        ] {
-            assert_eq!(with_one_layer(offered), expected);
+            assert_eq!(Description::parse(&sdp), Err(error));
         }
     }
 }

@@ -4,14 +4,13 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use bytes::Bytes;
-use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
-use rtc::shared::error::Error;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rtp_io::queue::Receiver;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use crate::connection::Candidates;
 use crate::feedback::Feedback;
+use crate::local_description::Candidates;
+use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
 use crate::peers::Peers;
 use crate::port::Port;
@@ -58,14 +57,14 @@ impl Engine {
     /// Handles commands, datagrams and timers until it is stopped.
     pub(crate) fn run(mut self) {
         while !self.is_stopped {
-            self.wait();
+            let readable = self.wait();
             let begun = Instant::now();
             while begun.elapsed() < COMMAND_TIME
                 && let Some(command) = self.commands.try_recv()
             {
                 self.handle(command, begun);
             }
-            self.tick(Instant::now());
+            self.tick(readable, Instant::now());
             if self.peers.len() > FEW_PEERS || self.port.tcp.is_stalled {
                 std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
             }
@@ -75,19 +74,19 @@ impl Engine {
         }
     }
 
-    /// Returns once there is work.
-    fn wait(&self) {
+    /// Returns once there is work, and whether each of the port's descriptors may have some.
+    fn wait(&self) -> [bool; 2] {
         let due = self
             .peers
             .next_timeout()
             .map_or(self.quality_due, |due| due.min(self.speakers_due));
-        // A timer that the library leaves in the past must not keep the thread busy.
+        // A timer that a library leaves in the past must not keep the thread busy.
         let timeout = due.saturating_duration_since(Instant::now()).max(TICK);
-        self.commands.wait(&self.port.descriptors(), Some(timeout));
+        self.commands.wait(self.port.descriptors(), Some(timeout))
     }
 
-    fn tick(&mut self, now: Instant) {
-        self.port.read(now, |datagram, route| {
+    fn tick(&mut self, readable: [bool; 2], now: Instant) {
+        self.port.read(readable, now, |datagram, route| {
             self.peers.receive(datagram, route, now)
         });
         self.peers.handle_timeouts(now);
@@ -119,15 +118,15 @@ impl Engine {
                 is_offering,
             } => self.open(peer, candidates, events, is_offering, now),
             Command::Offer { peer, id, sdp } => {
-                if let Some(answer) = self.negotiate(peer, |peer| peer.answer(id, &sdp, now)) {
+                if let Some(answer) = self.peers.with(peer, |peer| peer.answer(id, sdp, now)) {
                     self.peers.notify(peer, PeerEvent::Answered(answer));
                 }
             }
             Command::Answer { peer, id, sdp } => {
-                self.negotiate(peer, |peer| peer.take_answer(id, &sdp, now));
+                self.peers.with(peer, |peer| peer.take_answer(id, sdp, now));
             }
             Command::RestartIce(peer) => {
-                self.negotiate(peer, |peer| peer.restart_ice(now));
+                self.peers.with(peer, Peer::restart_ice);
             }
             Command::Publish {
                 peer,
@@ -184,25 +183,8 @@ impl Engine {
             let reason = format!("this node has its maximum of {MAX_PEERS} connections");
             return events.peer_event(PeerEvent::Rejected(reason));
         }
-        match Peer::new(candidates, is_offering, now) {
-            Ok(peer) => self.peers.insert(id, peer, events),
-            Err(error) => events.peer_event(PeerEvent::Rejected(error.to_string())),
-        }
-    }
-
-    /// Changes the descriptions of a connection. An error is reported to its client.
-    fn negotiate<T>(
-        &mut self,
-        id: PeerId,
-        change: impl FnOnce(&mut Peer) -> Result<T, Error>,
-    ) -> Option<T> {
-        let changed = self.peers.with(id, change)?;
-        if let Err(error) = &changed {
-            webrtc_limited(WebrtcLimit::Description);
-            self.peers
-                .notify(id, PeerEvent::Rejected(error.to_string()));
-        }
-        changed.ok()
+        self.peers
+            .insert(id, Peer::new(candidates, is_offering, now), events);
     }
 
     fn publish(
@@ -283,7 +265,7 @@ impl Engine {
         let videos = self
             .tracks
             .iter_mut()
-            .filter(|(_, track)| track.kind == RtpCodecKind::Video);
+            .filter(|(_, track)| track.kind == MediaKind::Video);
         for (id, track) in videos {
             let subscribers = track.subscribers.iter();
             let limit = subscribers
@@ -341,7 +323,7 @@ impl Engine {
     }
 
     fn close(&mut self, peer: PeerId) {
-        for id in self.peers.close(peer, &mut self.port) {
+        for id in self.peers.close(peer, &mut self.port, Instant::now()) {
             match self.tracks.get_mut(&id) {
                 Some(track) if track.peer == Some(peer) => self.end_track(&id),
                 Some(track) => track.subscribers.retain(|other| *other != peer),

@@ -1,15 +1,11 @@
 //! Feedback that passes from subscribers to the publisher of a video: requests for keyframes (RFC 4585 §6.3.1,
 //! RFC 5104 §4.3.1) and estimates of the bandwidth (REMB, draft-alvestrand-rmcat-remb).
 
-use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use rtc::interceptor::{Attribute, Interceptor, Packet, StreamInfo, TaggedPacket};
 use rtc::rtcp::payload_feedbacks::full_intra_request::FullIntraRequest;
 use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication;
 use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEstimatedMaximumBitrate;
-use rtc::sansio::Protocol;
-use rtc::shared::error::Error;
 
 /// The lowest limit in bit/s, so that one slow subscriber cannot ruin a video for all others.
 const LOWEST_BITRATE: u32 = 300_000;
@@ -66,13 +62,6 @@ impl Bandwidth {
     }
 }
 
-/// Marks feedback for delivery. The library drops all other RTCP once it has handled it.
-#[derive(Default)]
-pub(crate) struct FeedbackFilter {
-    inbound: VecDeque<TaggedPacket>,
-    outbound: VecDeque<TaggedPacket>,
-}
-
 /// The SSRCs for which keyframes are requested.
 pub(crate) fn requested_pictures(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Vec<u32> {
     let requests = packets.iter().filter(|packet| {
@@ -90,45 +79,6 @@ pub(crate) fn estimated_bitrate(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Optio
         let estimate: &ReceiverEstimatedMaximumBitrate = packet.as_any().downcast_ref()?;
         Some(estimate.bitrate as u32)
     })
-}
-
-impl Protocol<TaggedPacket, TaggedPacket, ()> for FeedbackFilter {
-    type Rout = TaggedPacket;
-    type Wout = TaggedPacket;
-    type Eout = ();
-    type Error = Error;
-    type Time = Instant;
-
-    fn handle_read(&mut self, mut packet: TaggedPacket) -> Result<(), Error> {
-        if let Packet::Rtcp(packets) = &packet.message.packet
-            && (!requested_pictures(packets).is_empty() || estimated_bitrate(packets).is_some())
-        {
-            let attributes = &mut packet.message.attributes;
-            attributes.push(Attribute::DeliverToApplication);
-        }
-        self.inbound.push_back(packet);
-        Ok(())
-    }
-
-    fn poll_read(&mut self) -> Option<TaggedPacket> {
-        self.inbound.pop_front()
-    }
-
-    fn handle_write(&mut self, packet: TaggedPacket) -> Result<(), Error> {
-        self.outbound.push_back(packet);
-        Ok(())
-    }
-
-    fn poll_write(&mut self) -> Option<TaggedPacket> {
-        self.outbound.pop_front()
-    }
-}
-
-impl Interceptor for FeedbackFilter {
-    fn bind_local_stream(&mut self, _: &StreamInfo) {}
-    fn unbind_local_stream(&mut self, _: &StreamInfo) {}
-    fn bind_remote_stream(&mut self, _: &StreamInfo) {}
-    fn unbind_remote_stream(&mut self, _: &StreamInfo) {}
 }
 
 #[cfg(test)]

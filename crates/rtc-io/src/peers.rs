@@ -57,10 +57,12 @@ impl Peers {
     }
 
     pub(crate) fn insert(&mut self, id: PeerId, peer: Peer, events: Arc<dyn PeerEvents>) {
+        let ufrag = peer.transport.local.ufrag.clone();
+        self.id_by_ufrag.insert(ufrag.clone(), id);
         let entry = Entry {
             peer: Box::new(peer),
             events,
-            ufrag: String::new(),
+            ufrag,
             routes: Vec::new(),
             wakes_at: None,
             is_busy: true,
@@ -96,12 +98,9 @@ impl Peers {
         *used_at = now;
         let id = *id;
         if let Some(entry) = self.entries.get_mut(&id) {
-            entry.guarded(|peer, _| {
-                peer.receive(datagram, route, now);
-                peer.take_received(&mut self.received);
-            });
+            entry.guarded(|peer, _| peer.receive(datagram, route, &mut self.received, now));
         }
-        // RTP causes neither a response nor an event, and asking the library for them costs a quarter of a packet.
+        // RTP causes neither a response nor an event.
         if !is_media(datagram) || is_rtcp(datagram) {
             self.with(id, |_| ());
         }
@@ -114,7 +113,9 @@ impl Peers {
         if holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD) {
             return None;
         }
-        self.with(id, |peer| peer.receive_check(datagram, route, now))??;
+        self.with(id, |peer| {
+            peer.transport.receive_check(datagram, route, now)
+        })??;
         if let Some(holder) = holder.and_then(|(holder, _)| self.entries.get_mut(&holder)) {
             holder.routes.retain(|other| *other != route);
         }
@@ -173,13 +174,14 @@ impl Peers {
                 while let Some(event) = peer.poll_event(now) {
                     events.peer_event(event);
                 }
+                peer.transmit(now);
                 send_datagrams(peer, port);
                 peer.poll_timeout(now)
             });
             entry.wakes_at = flushed.flatten();
             entry.is_busy = false;
-            // The first description sets the fragment, and each ICE restart changes it.
-            let ufrag = &entry.peer.ice.local.ufrag;
+            // Each ICE restart changes the fragment.
+            let ufrag = &entry.peer.transport.local.ufrag;
             if entry.ufrag != *ufrag {
                 self.id_by_ufrag.remove(&entry.ufrag);
                 self.id_by_ufrag.insert(ufrag.clone(), id);
@@ -189,12 +191,12 @@ impl Peers {
     }
 
     /// Closes a connection and tells its client. Returns the tracks that it has published or received.
-    pub(crate) fn close(&mut self, id: PeerId, port: &mut Port) -> Vec<TrackId> {
+    pub(crate) fn close(&mut self, id: PeerId, port: &mut Port, now: Instant) -> Vec<TrackId> {
         let Some(mut entry) = self.entries.remove(&id) else {
             return Vec::new();
         };
         entry.guarded(|peer, _| {
-            peer.close();
+            peer.close(now);
             send_datagrams(peer, port);
         });
         self.id_by_ufrag.remove(&entry.ufrag);
@@ -206,7 +208,7 @@ impl Peers {
 }
 
 impl Entry {
-    /// Confines a panic to its connection. The library parses six protocols, and one client must not end all calls.
+    /// Confines a panic to its connection. The libraries parse five protocols, and one client must not end all calls.
     fn guarded<T>(&mut self, work: impl FnOnce(&mut Peer, &dyn PeerEvents) -> T) -> Option<T> {
         if self.has_panicked {
             return None;
@@ -223,7 +225,7 @@ impl Entry {
 }
 
 fn send_datagrams(peer: &mut Peer, port: &mut Port) {
-    while let Some((datagram, route)) = peer.poll_datagram() {
+    while let Some((datagram, route)) = peer.transport.poll_datagram() {
         port.send(&datagram, route);
     }
 }

@@ -47,8 +47,23 @@ impl Port {
         [self.udp.as_fd(), self.tcp.descriptor()]
     }
 
-    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection.
-    pub(crate) fn read(&mut self, now: Instant, mut receive: impl FnMut(&[u8], Route) -> bool) {
+    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection. The flags say which of
+    /// the [descriptors](Self::descriptors) to read.
+    pub(crate) fn read(
+        &mut self,
+        [udp, tcp]: [bool; 2],
+        now: Instant,
+        mut receive: impl FnMut(&[u8], Route) -> bool,
+    ) {
+        if udp {
+            self.read_udp(&mut receive);
+        }
+        if tcp {
+            self.tcp.read(now, receive);
+        }
+    }
+
+    fn read_udp(&self, mut receive: impl FnMut(&[u8], Route) -> bool) {
         let mut buffer = [0; LONGEST_DATAGRAM];
         for _ in 0..MAX_DATAGRAMS {
             // Nothing is left to read, or an earlier datagram did not arrive at a client.
@@ -57,7 +72,6 @@ impl Port {
             };
             receive(&buffer[..length], Route::Udp(source));
         }
-        self.tcp.read(now, receive);
     }
 
     /// Sends a datagram. If the kernel does not take it, it is lost like one on the way.

@@ -10,8 +10,8 @@ use tandem_model::{ParticipantSid, TrackId};
 use tandem_rtp_io::queue::{Sender, bounded};
 use tandem_rtp_io::{TrackInput, TrackPacket, TrackSink};
 
-use crate::connection::Candidates;
 use crate::engine::Engine;
+use crate::local_description::Candidates;
 use crate::port::Port;
 use crate::tcp::TcpPort;
 use crate::{Description, Quality};
@@ -96,7 +96,7 @@ pub enum PeerEvent {
     Answered(Answer),
     /// The client must answer. Only on connections of [`Rtc::open_offering`].
     Offered(Offer),
-    /// A description of the client cannot be used. It has to connect again.
+    /// The node has too many connections. The text says so.
     Rejected(String),
     /// The client must send another offer, with this many additional sections to receive media in.
     SectionsNeeded {
@@ -247,7 +247,7 @@ impl Rtc {
         peer
     }
 
-    /// Answers an offer. [`PeerEvent::Answered`] or [`PeerEvent::Rejected`] follows.
+    /// Answers an offer. [`PeerEvent::Answered`] follows.
     pub fn offer(&self, peer: PeerId, id: u32, sdp: Description) {
         self.send_command(Command::Offer { peer, id, sdp });
     }
@@ -333,7 +333,20 @@ impl Rtc {
     }
 
     fn send_command(&self, command: Command) {
-        self.shared.commands.send(command);
+        // These take effect with a later offer or packet, which wakes the thread.
+        let can_wait = matches!(
+            command,
+            Command::Open {
+                is_offering: false,
+                ..
+            } | Command::Publish { .. }
+                | Command::SetMix(_, Some(_))
+                | Command::SetMuted(..)
+        );
+        match can_wait {
+            true => self.shared.commands.send_lazily(command),
+            false => self.shared.commands.send(command),
+        }
     }
 }
 

@@ -1,18 +1,13 @@
-use rtc::media_stream::MediaStreamTrack;
-use rtc::rtp_transceiver::RTCRtpSenderId;
-use rtc::rtp_transceiver::rtp_sender::{
-    RTCRtpCodingParameters, RTCRtpEncodingParameters, RtpCodecKind,
-};
 use tandem_model::{ParticipantSid, TrackId};
 
-use crate::connection::codec;
+use crate::media::MediaKind;
 use crate::track::MediaPacket;
 
 /// A track that the client receives, or will receive.
 pub(crate) struct Subscription {
     pub(crate) publisher: ParticipantSid,
     pub(crate) track: TrackId,
-    pub(crate) kind: RtpCodecKind,
+    pub(crate) kind: MediaKind,
     pub(crate) sent: Option<SentTrack>,
     pub(crate) is_ended: bool,
     /// The client wants no packets for now, as for a video that it does not show.
@@ -23,7 +18,6 @@ pub(crate) struct Subscription {
 
 /// The place of a track in the session description.
 pub(crate) struct SentTrack {
-    pub(crate) sender: RTCRtpSenderId,
     pub(crate) mid: String,
     /// New for each subscription: clients that are built on libwebrtc stay silent if a section continues with the SSRC
     /// of an earlier track.
@@ -32,7 +26,7 @@ pub(crate) struct SentTrack {
 }
 
 impl Subscription {
-    pub(crate) fn new(publisher: ParticipantSid, track: TrackId, kind: RtpCodecKind) -> Self {
+    pub(crate) fn new(publisher: ParticipantSid, track: TrackId, kind: MediaKind) -> Self {
         Self {
             publisher,
             track,
@@ -44,12 +38,12 @@ impl Subscription {
         }
     }
 
-    /// The packet for the client, and its sender; `None` if it is withheld.
+    /// The packet for the client; `None` if it is withheld.
     pub(crate) fn rewrite(
         &mut self,
         packet: &MediaPacket,
         is_muted: bool,
-    ) -> Option<(RTCRtpSenderId, rtc::rtp::Packet)> {
+    ) -> Option<rtc::rtp::Packet> {
         let sent = self.sent.as_ref()?;
         if is_muted || self.is_paused {
             self.skipped = self.skipped.wrapping_add(1);
@@ -65,41 +59,6 @@ impl Subscription {
             ..Default::default()
         };
         let payload = packet.payload.clone();
-        Some((sent.sender, rtc::rtp::Packet { header, payload }))
+        Some(rtc::rtp::Packet { header, payload })
     }
-
-    /// The track as the client sees it. Its stream names the publisher.
-    pub(crate) fn media_track(&self, ssrc: u32) -> MediaStreamTrack {
-        let track = self.track.as_str();
-        media_track(
-            format!("{}|{track}", self.publisher),
-            track,
-            self.kind,
-            ssrc,
-        )
-    }
-}
-
-/// A track to send; `stream` and `track` are the parts of its `a=msid`.
-pub(crate) fn media_track(
-    stream: String,
-    track: &str,
-    kind: RtpCodecKind,
-    ssrc: u32,
-) -> MediaStreamTrack {
-    let encoding = RTCRtpEncodingParameters {
-        rtp_coding_parameters: RTCRtpCodingParameters {
-            ssrc: Some(ssrc),
-            ..Default::default()
-        },
-        codec: codec(kind).rtp_codec,
-        ..Default::default()
-    };
-    MediaStreamTrack::new(
-        stream,
-        track.to_owned(),
-        track.to_owned(),
-        kind,
-        vec![encoding],
-    )
 }

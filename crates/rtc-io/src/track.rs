@@ -1,11 +1,11 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use tandem_model::ParticipantSid;
 use tandem_rtp_io::{TrackInput, TrackPacket};
 
 use crate::PeerId;
+use crate::media::MediaKind;
 use crate::quality::LossMeter;
 use crate::speaker::SpeakerMeter;
 
@@ -17,7 +17,7 @@ pub(crate) struct Track {
     pub(crate) publisher: ParticipantSid,
     /// The publisher's connection; `None` for a caller.
     pub(crate) peer: Option<PeerId>,
-    pub(crate) kind: RtpCodecKind,
+    pub(crate) kind: MediaKind,
     pub(crate) subscribers: Vec<PeerId>,
     /// The room's mix, if it contains the track.
     pub(crate) mix: Option<TrackInput>,
@@ -46,7 +46,7 @@ impl Track {
         Self {
             publisher,
             peer: None,
-            kind: RtpCodecKind::Audio,
+            kind: MediaKind::Audio,
             subscribers: Vec::new(),
             mix: None,
             is_muted: false,
@@ -60,7 +60,7 @@ impl Track {
     /// Whether the publisher should be asked for a keyframe now. If not, a subscriber asks again.
     pub(crate) fn may_request_picture(&mut self, now: Instant) -> bool {
         let last = self.picture_requested_at;
-        let is_due = self.kind == RtpCodecKind::Video
+        let is_due = self.kind == MediaKind::Video
             && last.is_none_or(|last| now.duration_since(last) >= KEYFRAME_REQUEST_INTERVAL);
         if is_due {
             self.picture_requested_at = Some(now);
@@ -76,7 +76,7 @@ impl Track {
         }
         self.meter.add(packet.level_below);
         if let Some(mix) = &self.mix
-            && self.kind == RtpCodecKind::Audio
+            && self.kind == MediaKind::Audio
         {
             mix.push(&TrackPacket {
                 sequence: packet.sequence,

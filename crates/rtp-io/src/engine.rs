@@ -168,7 +168,7 @@ impl Engine {
         if now < self.active_until || !self.handover.is_idle() || self.stops_by.is_some() {
             return next;
         }
-        let sockets = &[self.table.epoll.0.as_fd()];
+        let sockets = [self.table.epoll.0.as_fd()];
         match (0..SLOTS).find(|ahead| !self.slots[(next + ahead) % SLOTS].is_empty()) {
             Some(0) => next,
             Some(empty) => {

@@ -51,4 +51,4 @@ pub use relay::{
 };
 pub use track::{TrackInput, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
-pub use webrtc::dtls_fingerprint;
+pub use webrtc::{Dtls, IceCheck, dtls_fingerprint};

@@ -66,6 +66,16 @@ impl<T> Sender<T> {
         self.push(state.unwrap_or_else(PoisonError::into_inner), command);
     }
 
+    /// Like [`Self::send`], for a command that can wait until the receiver wakes for another reason.
+    pub fn send_lazily(&self, command: T) {
+        let mut state = self.0.locked();
+        if state.is_closed || state.commands.len() >= self.0.bound / 2 {
+            drop(state);
+            return self.send(command);
+        }
+        state.commands.push_back(command);
+    }
+
     /// Returns the command if the queue is congested, which leaves the remaining room to [`Self::send`].
     pub fn try_send(&self, command: T) -> Result<(), T> {
         if self.is_congested() {
@@ -106,21 +116,28 @@ impl<T> Receiver<T> {
     }
 
     /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
-    pub fn wait(&self, sockets: &[BorrowedFd<'_>], timeout: Option<Duration>) {
+    ///
+    /// Returns `false` for each socket that was found empty.
+    pub fn wait<const N: usize>(
+        &self,
+        sockets: [BorrowedFd<'_>; N],
+        timeout: Option<Duration>,
+    ) -> [bool; N] {
         let mut state = self.queue.locked();
         if !state.commands.is_empty() || !self.taken.is_empty() {
-            return;
+            return [true; N];
         }
         state.needs_waking = true;
         drop(state);
         let waker = &self.queue.waker;
-        let all = [waker.as_fd()].into_iter().chain(sockets.iter().copied());
+        let all = sockets.into_iter().chain([waker.as_fd()]);
         let mut all: Vec<_> = all.map(|fd| PollFd::new(fd, PollFlags::POLLIN)).collect();
-        if ppoll(&mut all, timeout.map(Into::into), None).is_ok() && all[0].any() == Some(true) {
+        if ppoll(&mut all, timeout.map(Into::into), None).is_ok() && all[N].any() == Some(true) {
             // Resets the counter, whose value means nothing.
             let _ = waker.read();
         }
         self.queue.locked().needs_waking = false;
+        std::array::from_fn(|index| all[index].any() != Some(false))
     }
 }
 
@@ -151,6 +168,17 @@ mod tests {
     }
 
     #[test]
+    fn lazy_commands_wake_only_when_they_pile_up() {
+        let (sender, receiver) = bounded(4).expect("a queue");
+        receiver.queue.locked().needs_waking = true;
+        let has_woken = [0, 1, 2].map(|command| {
+            sender.send_lazily(command);
+            receiver.queue.waker.read().is_ok()
+        });
+        assert_eq!(has_woken, [false, false, true]);
+    }
+
+    #[test]
     fn full_queue_and_waiting_receiver_lose_nothing() {
         let (sender, mut receiver) = bounded(2).expect("a queue");
         let numbers = || 0..200;
@@ -158,7 +186,7 @@ mod tests {
         let never = EventFd::new().expect("a descriptor");
         let mut received = Vec::new();
         while received.len() < numbers().count() {
-            receiver.wait(&[never.as_fd()], None);
+            receiver.wait([never.as_fd()], None);
             received.extend(receiver.try_recv());
         }
         assert!(numbers().eq(received));

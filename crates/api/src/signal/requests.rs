@@ -22,8 +22,8 @@ const MAX_LISTED: usize = 1_024;
 const MAX_FEATURES: usize = 16;
 /// A request that other participants notice counts as this many octets, which allows 64 in a second.
 const VISIBLE_COST: usize = 8 << 10;
-/// An octet of a description counts as this many, because the thread of all media parses it.
-const DESCRIPTION_COST: usize = 8;
+/// A media section of a description counts as this many octets, because the thread of all media answers it.
+const SECTION_COST: usize = 4 << 10;
 
 impl Session {
     pub(super) async fn handle_request(
@@ -100,11 +100,11 @@ impl Session {
     }
 
     fn description(&mut self, sdp: &str, connection: &mut Connection) -> Result<Description, End> {
-        let description = Description::new(sdp).map_err(|error| {
+        let description = Description::parse(sdp).map_err(|error| {
             webrtc_limited(WebrtcLimit::Description);
             self.rejected(&error.to_string())
         })?;
-        connection.charge(description.as_str().len() * DESCRIPTION_COST);
+        connection.charge(description.section_count() * SECTION_COST);
         self.candidates = 0;
         Ok(description)
     }

@@ -1,199 +1,16 @@
-//! A connection and a client of the same library, without sockets and in simulated time.
-
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
+use rand::SeedableRng as _;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
-use rtc::peer_connection::RTCPeerConnectionBuilder;
-use rtc::peer_connection::configuration::media_engine::MediaEngine;
-use rtc::peer_connection::configuration::setting_engine::SettingEngineBuilder;
-use rtc::peer_connection::sdp::RTCSessionDescription;
+use rtc::peer_connection::transport::RTCDtlsRole;
+use tandem_rtp_proto::sdp::Fingerprint;
 
+use super::pair::{IP, NODE, Pair, damaged, packet};
 use super::*;
-use crate::connection::host_candidate;
+use crate::description::tests::with_sections;
 use crate::peers::Peers;
-use crate::subscription::SentTrack;
 use crate::{Description, PeerEvents, PeerId};
-
-const IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
-const NODE: Candidates = Candidates {
-    ip: IP,
-    udp_port: 7885,
-    tcp_port: 7881,
-};
-const CLIENT: SocketAddr = SocketAddr::new(IP, 40_000);
-const STEP: Duration = Duration::from_millis(20);
-
-struct Pair {
-    peer: Peer,
-    client: RTCPeerConnection,
-    channel: rtc::data_channel::RTCDataChannelId,
-    voice: Subscription,
-    sequence: u16,
-    /// The client's address as the node sees it. Datagrams to others are lost.
-    route: Route,
-    /// If set, a damaged copy accompanies each datagram of the client.
-    damage: Option<StdRng>,
-    now: Instant,
-    events: Vec<PeerEvent>,
-    received: Vec<Received>,
-}
-
-impl Pair {
-    fn new() -> Self {
-        let now = Instant::now();
-        let mut media = MediaEngine::default();
-        media.register_default_codecs().expect("codecs");
-        let settings = SettingEngineBuilder::new()
-            .with_multicast_dns_mode(rtc::ice::mdns::MulticastDnsMode::Disabled);
-        let client = RTCPeerConnectionBuilder::new()
-            .with_media_engine(media)
-            .with_setting_engine(settings.build());
-        let mut client = client.build(now).expect("a client");
-        let candidate = host_candidate(CLIENT, "udp").expect("a candidate");
-        client.add_local_candidate(candidate).expect("added");
-        let channel = client
-            .create_data_channel("_reliable", None)
-            .expect("a channel")
-            .id();
-        let mut voice = Subscription::new(publisher(), track(), RtpCodecKind::Audio);
-        let sender = client.add_track(voice.media_track(1)).expect("a track");
-        voice.sent = Some(SentTrack {
-            sender,
-            mid: String::new(),
-            ssrc: 1,
-            payload_type: 111,
-        });
-        Self {
-            peer: Peer::new(NODE, false, now).expect("a connection"),
-            client,
-            channel,
-            voice,
-            sequence: 0,
-            route: Route::Udp(CLIENT),
-            damage: None,
-            now,
-            events: Vec::new(),
-            received: Vec::new(),
-        }
-    }
-
-    fn negotiated() -> Self {
-        let mut pair = Self::new();
-        pair.negotiate();
-        pair.peer.publish(pair.voice.track.to_string(), track());
-        pair
-    }
-
-    fn connected() -> Self {
-        let mut pair = Self::negotiated();
-        pair.run(1);
-        assert_eq!(std::mem::take(&mut pair.events), [PeerEvent::Connected]);
-        pair
-    }
-
-    fn negotiate(&mut self) {
-        let offer = self.client.create_offer(None).expect("an offer");
-        let sdp = Description::new(&offer.sdp).expect("short");
-        self.client
-            .set_local_description(self.now, offer)
-            .expect("valid");
-        let answer = self.peer.answer(1, &sdp, self.now).expect("answered");
-        let answer = RTCSessionDescription::answer(answer.sdp).expect("valid");
-        self.client
-            .set_remote_description(self.now, answer)
-            .expect("valid");
-    }
-
-    /// Lets the client speak, and returns how many of its packets have arrived.
-    fn run(&mut self, seconds: u32) -> usize {
-        for _ in 0..seconds * 50 {
-            self.now += STEP;
-            self.speak();
-            let _ = self.client.handle_timeout(self.now);
-            while self.client.poll_event().is_some() {}
-            while let Some(datagram) = self.client.poll_write() {
-                self.deliver(&datagram.message);
-            }
-            self.run_peer();
-        }
-        self.received.drain(..).count()
-    }
-
-    fn speak(&mut self) {
-        self.sequence += 1;
-        let (sender, packet) = self
-            .voice
-            .rewrite(&packet(self.sequence), false)
-            .expect("placed");
-        let mut sender = self.client.rtp_sender(sender).expect("a sender");
-        sender.write_rtp(self.now, packet).expect("negotiated");
-    }
-
-    fn deliver(&mut self, datagram: &[u8]) {
-        let copy = self.damage.as_mut().map(|random| damaged(datagram, random));
-        for datagram in copy.as_deref().into_iter().chain([datagram]) {
-            if is_stun(datagram) {
-                self.peer.receive_check(datagram, self.route, self.now);
-            } else {
-                self.peer.receive(datagram, self.route, self.now);
-            }
-        }
-    }
-
-    fn run_peer(&mut self) {
-        let now = self.now;
-        if self.peer.poll_timeout(now).is_some_and(|due| due <= now) {
-            self.peer.handle_timeout(now);
-        }
-        self.peer.take_received(&mut self.received);
-        self.events
-            .extend(std::iter::from_fn(|| self.peer.poll_event(now)));
-        let sent = std::iter::from_fn(|| self.peer.poll_datagram());
-        for (message, _) in sent.filter(|(_, route)| *route == self.route) {
-            let transport = TransportContext {
-                local_addr: CLIENT,
-                peer_addr: SocketAddr::new(IP, NODE.udp_port),
-                ..TransportContext::default()
-            };
-            let _ = self.client.handle_read(TaggedBytesMut {
-                now,
-                transport,
-                message,
-            });
-        }
-    }
-}
-
-fn publisher() -> ParticipantSid {
-    ParticipantSid::from_random(rand::random())
-}
-
-fn track() -> TrackId {
-    TrackId::from_random(rand::random())
-}
-
-fn packet(sequence: u16) -> MediaPacket {
-    MediaPacket {
-        sequence,
-        timestamp: u32::from(sequence) * 960,
-        is_marked: false,
-        level_below: 30,
-        payload: Bytes::from_static(&[0x78; 60]),
-    }
-}
-
-/// A copy with one changed octet, or without its end.
-fn damaged(octets: &[u8], random: &mut StdRng) -> Vec<u8> {
-    let mut copy = octets.to_vec();
-    let at = random.random_range(..copy.len());
-    match random.random_ratio(1, 4) {
-        true => copy.truncate(at),
-        false => copy[at] ^= random.random_range(1..=u8::MAX),
-    }
-    copy
-}
 
 impl PeerEvents for Mutex<Vec<PeerEvent>> {
     fn peer_event(&self, event: PeerEvent) {
@@ -236,10 +53,7 @@ fn flood_of_messages_is_slowed_down_and_complete() {
     let mut pair = Pair::connected();
     let messages = (0..5_000).map(|number| format!("{number:100}"));
     for message in messages.clone() {
-        let mut channel = pair.client.data_channel(pair.channel).expect("open");
-        channel
-            .send(pair.now, message.as_str().into())
-            .expect("queued");
+        pair.send(message.as_bytes());
     }
     assert_eq!(pair.run(2), 100, "media passes the messages");
     assert!(pair.events.len() < 2_400, "{}", pair.events.len());
@@ -252,8 +66,7 @@ fn flood_of_messages_is_slowed_down_and_complete() {
 fn sections_are_requested_once() {
     let mut pair = Pair::connected();
     for _ in 0..3 {
-        pair.peer
-            .subscribe(publisher(), track(), RtpCodecKind::Audio);
+        pair.subscribe();
         pair.run_peer();
     }
     assert_eq!(
@@ -264,23 +77,167 @@ fn sections_are_requested_once() {
 
 #[test]
 fn muted_packets_leave_no_gap() {
-    let mut voice = Pair::new().voice;
-    let sent = (1..=5).filter_map(|at| voice.rewrite(&packet(at), matches!(at, 2 | 3)));
-    assert!(
-        sent.map(|(_, packet)| packet.header.sequence_number)
-            .eq([1, 2, 3])
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    for at in 1..=5 {
+        pair.peer
+            .send_media(&track, &packet(at), matches!(at, 2 | 3), pair.now);
+    }
+    pair.run_peer();
+    assert_eq!(pair.heard(), [1, 2, 3]);
+}
+
+#[test]
+fn srtp_index_is_never_used_twice() {
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    for sequence in [7, 9, 7, 8, 9] {
+        pair.peer
+            .send_media(&track, &packet(sequence), false, pair.now);
+    }
+    assert_eq!(
+        std::iter::from_fn(|| pair.peer.transport.poll_datagram()).count(),
+        3
     );
 }
 
 #[test]
-fn check_needs_the_password() {
+fn forty_tracks_survive_a_wrap_of_their_numbers() {
+    let mut pair = Pair::connected();
+    let tracks = pair.receive_tracks(40);
+    for sequence in [u16::MAX, 0, 1] {
+        for track in &tracks {
+            pair.forward(track, [sequence]);
+        }
+        assert_eq!(pair.heard(), [sequence; 40]);
+    }
+}
+
+#[test]
+fn lost_packets_are_repeated_in_both_directions() {
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    let mut to_lose = vec![3_u16, 60];
+    pair.loses = Box::new(move |datagram| {
+        let is_chosen = |sequence: &mut u16| {
+            is_media(datagram) && !is_rtcp(datagram) && datagram[2..4] == sequence.to_be_bytes()
+        };
+        to_lose.extract_if(.., is_chosen).count() > 0
+    });
+    pair.forward(&track, 1..=5);
+    assert_eq!(pair.run(1), 50);
+    assert_eq!(pair.heard(), [1, 2, 4, 5, 3]);
+}
+
+#[test]
+fn section_of_an_ended_track_rests_for_one_answer() {
+    let mut pair = Pair::connected();
+    let first = pair.receive_tracks(1).remove(0);
+    let ssrc = |pair: &Pair| {
+        pair.peer.subscriptions[0]
+            .sent
+            .as_ref()
+            .map(|sent| sent.ssrc)
+    };
+    let first_ssrc = ssrc(&pair);
+    pair.peer.unsubscribe(&first);
+    let second = pair.subscribe();
+    assert!(pair.negotiate().track_by_mid.is_empty());
+    assert_eq!(
+        pair.peer.poll_event(pair.now),
+        Some(PeerEvent::SectionsNeeded { audio: 0, video: 0 })
+    );
+    assert!(pair.negotiate().track_by_mid.into_values().eq([second]));
+    assert_ne!(ssrc(&pair), first_ssrc);
+}
+
+#[test]
+fn client_restarts_ice() {
+    let mut pair = Pair::connected();
+    let before = pair.peer.transport.local.clone();
+    pair.negotiate();
+    assert_eq!(pair.peer.transport.local, before);
+    pair.client.restart_ice();
+    pair.negotiate();
+    assert_ne!(pair.peer.transport.local, before);
+    pair.run(60);
+    assert_eq!((pair.run(1), pair.events), (50, Vec::new()));
+}
+
+#[test]
+fn older_client_answers_in_either_role() {
+    for role in [RTCDtlsRole::Client, RTCDtlsRole::Server] {
+        let mut pair = Pair::answering(role);
+        pair.peer
+            .send_data(Channel::Reliable, "early".into(), pair.now);
+        pair.answer_offer();
+        pair.run(1);
+        assert_eq!(pair.events, [PeerEvent::Connected]);
+        assert!(pair.client.poll_data_read().is_some(), "{role:?}");
+        let track = pair.subscribe();
+        assert_eq!(pair.answer_offer().track_by_mid["1"], track);
+        pair.peer.restart_ice();
+        pair.answer_offer();
+        pair.run(60);
+        pair.forward(&track, 1..=2);
+        assert_eq!(pair.heard(), [1, 2], "{role:?}");
+    }
+}
+
+#[test]
+fn handshakes_survive_the_loss_of_any_datagram() {
+    for lost in 0..24 {
+        let (mut pair, mut count) = (Pair::negotiated(), 0..);
+        pair.loses = Box::new(move |datagram| !is_media(datagram) && count.next() == Some(lost));
+        pair.peer
+            .send_data(Channel::Reliable, "early".into(), pair.now);
+        pair.run(10);
+        assert_eq!(pair.events, [PeerEvent::Connected], "datagram {lost}");
+        assert!(pair.client.poll_data_read().is_some(), "datagram {lost}");
+    }
+}
+
+#[test]
+fn check_needs_the_current_credentials() {
     let mut pair = Pair::negotiated();
-    let mut check = pair.peer.ice.nomination().expect("a check");
-    // The last octet of MESSAGE-INTEGRITY, which FINGERPRINT follows.
-    let at = check.len() - 9;
-    check[at] ^= 1;
-    assert_eq!(pair.peer.receive_check(&check, pair.route, pair.now), None);
-    assert_eq!(pair.peer.poll_datagram(), None);
+    pair.peer.transport.local.password.push('x');
+    assert_eq!((pair.run(1), pair.events), (0, Vec::new()));
+}
+
+#[test]
+fn certificate_must_match_the_fingerprint() {
+    let mut pair = Pair::new();
+    let other = format!("a=fingerprint:{}\r\na=x:", Fingerprint::of(b"another"));
+    pair.negotiate_with(|offer| offer.replace("a=fingerprint:", &other));
+    assert_eq!((pair.run(1), pair.events), (0, vec![PeerEvent::Failed]));
+}
+
+#[test]
+fn answer_keeps_every_section_and_pauses_smaller_layers() {
+    let offer = with_sections(
+        "m=video 9 UDP/TLS/RTP/SAVPF 98\na=mid:a\na=rtpmap:98 H264/90000\n\
+         m=video 0 UDP/TLS/RTP/SAVPF 98 120\na=mid:b\na=bundle-only\na=rtpmap:120 VP8/90000\na=sendonly\na=simulcast:send q;f\n\
+         m=audio 0 UDP/TLS/RTP/SAVPF 111\na=mid:c\na=rtpmap:111 opus/48000/2\n",
+    );
+    let (offer, now) = (Description::parse(&offer).expect("valid"), Instant::now());
+    let answer = Peer::new(NODE, false, now).answer(1, offer, now).sdp;
+    let is_shown = |line: &&str| {
+        ["m=", "a=group", "a=simulcast", "a=recvonly"]
+            .iter()
+            .any(|start| line.starts_with(start))
+    };
+    let expected = [
+        "a=group:BUNDLE b",
+        "m=video 0 UDP/TLS/RTP/SAVPF 98",
+        "m=video 9 UDP/TLS/RTP/SAVPF 120",
+        "a=simulcast:recv ~q;f",
+        "a=recvonly",
+        "m=audio 0 UDP/TLS/RTP/SAVPF 111",
+    ];
+    assert_eq!(
+        answer.lines().filter(is_shown).collect::<Vec<_>>(),
+        expected
+    );
 }
 
 #[test]
@@ -288,8 +245,7 @@ fn damaged_stun_dtls_and_rtp_are_ignored() {
     let mut pair = Pair::connected();
     pair.damage = Some(StdRng::seed_from_u64(1));
     for _ in 0..60 {
-        let mut channel = pair.client.data_channel(pair.channel).expect("open");
-        channel.send(pair.now, "hello".into()).expect("queued");
+        pair.send(b"hello");
         assert_eq!(pair.run(1), 50);
     }
     assert_eq!(
@@ -316,9 +272,10 @@ fn damaged_offers_are_answered_or_rejected() {
     let mut random = StdRng::seed_from_u64(1);
     let answered = (0..1_000).filter(|_| {
         let offer = damaged(offer.as_bytes(), &mut random);
-        let offer = Description::new(&String::from_utf8_lossy(&offer)).expect("short");
-        let mut peer = Peer::new(NODE, false, now).expect("a connection");
-        peer.answer(1, &offer, now).is_ok()
+        let offer = Description::parse(&String::from_utf8_lossy(&offer));
+        offer.is_ok_and(|offer| {
+            Description::parse(&Peer::new(NODE, false, now).answer(1, offer, now).sdp).is_ok()
+        })
     });
     assert!((100..990).contains(&answered.count()));
 }
@@ -348,10 +305,7 @@ fn slow_receiver_slows_its_sender() {
     });
     assert_eq!(sent, Some(32));
     for _ in 0..20 {
-        let mut channel = sender.client.data_channel(sender.channel).expect("open");
-        channel
-            .send(sender.now, message.clone().into())
-            .expect("queued");
+        sender.send(&message);
     }
     sender.peer.channels.slow_down(sender.now);
     sender.run(1);

@@ -2,6 +2,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Instant;
 
+use bytes::Bytes;
 use rtc_dtls::config::{
     ClientAuthType, ConfigBuilder, ExtendedMasterSecretType, VerifyPeerCertificateFn,
 };
@@ -17,7 +18,7 @@ use super::PROVIDER;
 
 /// The library finds an association by its address, which ICE may change. So it only sees this one.
 const PEER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 9);
-/// The most datagrams read for one association, which limits its memory and processor time. A handshake has about five.
+/// The most datagrams read for one handshake, which limits its memory and processor time. A handshake has about five.
 const MAX_DATAGRAMS: usize = 128;
 /// The protection profiles, best first (RFC 5764 §4.1.2, RFC 7714 §14.2).
 const PROFILES: [(Profile, Suite); 3] = [
@@ -34,14 +35,14 @@ static CERTIFICATE: LazyLock<Certificate> = LazyLock::new(|| {
         .expect("ring supports P-256")
 });
 
-/// The fingerprint of the DTLS certificate of all legs. The first call creates the certificate.
+/// The fingerprint of the DTLS certificate of all legs and clients. The first call creates the certificate.
 #[must_use]
 pub fn dtls_fingerprint() -> Fingerprint {
     Fingerprint::of(&CERTIFICATE.certificate[0])
 }
 
-/// A DTLS association, which only serves to agree on SRTP keys (RFC 5764).
-pub(super) struct Dtls {
+/// A DTLS association, which agrees on SRTP keys (RFC 5764) and may then carry data (RFC 8261). Performs no I/O.
+pub struct Dtls {
     endpoint: Endpoint,
     /// Whether the peer's certificate has a signalled fingerprint. Set once the peer has proven to own it.
     is_authentic: Arc<OnceLock<bool>>,
@@ -49,8 +50,9 @@ pub(super) struct Dtls {
 }
 
 impl Dtls {
-    /// Begins the handshake as a client, or waits for it as a server.
-    pub(super) fn start(parameters: &DtlsParameters, now: Instant) -> Result<Self, Error> {
+    /// Begins the handshake as a client, or waits for it as a server. `None` if the library fails to.
+    #[must_use]
+    pub fn start(parameters: &DtlsParameters, now: Instant) -> Option<Self> {
         let is_authentic = Arc::new(OnceLock::new());
         let (verdict, fingerprints) = (Arc::clone(&is_authentic), parameters.fingerprints.clone());
         let verify: VerifyPeerCertificateFn = Arc::new(move |chain, _| {
@@ -70,13 +72,14 @@ impl Dtls {
             .with_insecure_skip_verify(true)
             .with_verify_peer_certificate(Some(verify))
             .with_server_name("tandem".to_owned())
-            .build(parameters.role == DtlsRole::Client, None)?;
+            .build(parameters.role == DtlsRole::Client, None)
+            .ok()?;
         let mut endpoint = Endpoint::new(PEER, TransportProtocol::UDP, None);
         match parameters.role {
-            DtlsRole::Client => endpoint.connect(now, PEER, Arc::new(config), None)?,
+            DtlsRole::Client => endpoint.connect(now, PEER, Arc::new(config), None).ok()?,
             DtlsRole::Server => endpoint.set_server_config(Some(Arc::new(config))),
         }
-        Ok(Self {
+        Some(Self {
             endpoint,
             is_authentic,
             datagrams: 0,
@@ -84,7 +87,7 @@ impl Dtls {
     }
 
     /// Returns the keys if this datagram completes the handshake. Invalid ones are ignored (RFC 6347 §4.1.2.7).
-    pub(super) fn receive(&mut self, datagram: &[u8], now: Instant) -> Option<SrtpKeys> {
+    pub fn receive(&mut self, datagram: &[u8], now: Instant) -> Option<SrtpKeys> {
         if self.datagrams == MAX_DATAGRAMS {
             return None;
         }
@@ -102,12 +105,41 @@ impl Dtls {
         self.export_keys()
     }
 
-    pub(super) fn has_wrong_certificate(&self) -> bool {
+    /// The data in a datagram. Only for datagrams after [`Self::receive`] has returned the keys.
+    pub fn read(&mut self, datagram: &[u8], now: Instant) -> impl Iterator<Item = Bytes> + use<> {
+        let events = self.endpoint.read(now, PEER, None, datagram.into());
+        events.into_iter().flatten().filter_map(|event| {
+            let EndpointEvent::ApplicationData(data) = event else {
+                return None;
+            };
+            Some(data.freeze())
+        })
+    }
+
+    /// Queues data for [`Self::transmit`]. It is lost before the handshake and after a close.
+    pub fn write(&mut self, data: &[u8], now: Instant) {
+        let _ = self.endpoint.write(now, PEER, data);
+    }
+
+    /// Queues the alert that ends the association.
+    pub fn close(&mut self, now: Instant) {
+        self.endpoint.stop(now, PEER);
+    }
+
+    /// The time at which [`Self::transmit`] repeats a part of the handshake.
+    #[must_use]
+    pub fn poll_timeout(&self) -> Option<Instant> {
+        self.endpoint.poll_timeout(&PEER)
+    }
+
+    /// Whether the handshake has failed, because the peer's certificate has none of the signalled fingerprints.
+    #[must_use]
+    pub fn has_wrong_certificate(&self) -> bool {
         self.is_authentic.get() == Some(&false)
     }
 
     /// Sends new datagrams, and those whose retransmission is due.
-    pub(super) fn transmit(&mut self, now: Instant, mut send: impl FnMut(&[u8])) {
+    pub fn transmit(&mut self, now: Instant, mut send: impl FnMut(&[u8])) {
         // Fails while there is no association, and after the last retransmission. The transport has its own timeout.
         let _ = self.endpoint.handle_timeout(PEER, now);
         while let Some(transmit) = self.endpoint.poll_transmit() {

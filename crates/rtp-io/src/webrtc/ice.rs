@@ -1,14 +1,9 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 
-use rtc_stun::attributes::{ATTR_MESSAGE_INTEGRITY, ATTR_USE_CANDIDATE, ATTR_USERNAME};
-use rtc_stun::fingerprint::FINGERPRINT;
-use rtc_stun::integrity::MessageIntegrity;
-use rtc_stun::message::{BINDING_REQUEST, BINDING_SUCCESS, Message, Setter};
-use rtc_stun::xoraddr::XorMappedAddress;
 use tandem_rtp_proto::sdp::{IceCredentials, WebRtcParameters};
 
-use super::PROVIDER;
+use super::IceCheck;
 
 /// The most checked addresses. Beyond that, the one with the oldest check is forgotten.
 const MAX_PAIRS: usize = 16;
@@ -65,66 +60,21 @@ impl IceLite {
         self.selected == Some(source) || self.pairs.iter().any(|pair| pair.source == source)
     }
 
-    /// The response to a connectivity check. Invalid ones get none, because their source may be forged.
+    /// The response to a connectivity check; `None` unless it is valid.
     pub(super) fn answer(&mut self, datagram: &[u8], source: SocketAddr) -> Option<Vec<u8>> {
-        let mut request = Message::new();
-        request.unmarshal_binary(datagram).ok()?;
-        let pair = self.authenticate(&mut request, source)?;
-        if pair.is_nominated || self.selected.is_none() {
+        let check = IceCheck::verify(datagram, source, &self.local, self.remote_ufrag.as_deref())?;
+        if check.is_nominated || self.selected.is_none() {
             self.selected = Some(source);
         }
         self.pairs.retain(|other| other.source != source);
         if self.pairs.len() == MAX_PAIRS {
             self.pairs.pop_front();
         }
-        self.pairs.push_back(pair);
-        let mapped = XorMappedAddress {
-            ip: source.ip(),
-            port: source.port(),
-        };
-        signed(
-            &[&BINDING_SUCCESS, &request.transaction_id, &mapped],
-            &self.local.password,
-        )
-    }
-
-    fn authenticate(&self, request: &mut Message, source: SocketAddr) -> Option<Pair> {
-        let username = request.get(ATTR_USERNAME).ok()?;
-        let (local, remote) = str::from_utf8(&username).ok()?.split_once(':')?;
-        if request.typ != BINDING_REQUEST
-            || local != self.local.ufrag
-            || self
-                .remote_ufrag
-                .as_ref()
-                .is_some_and(|expected| expected != remote)
-        {
-            return None;
-        }
-        MessageIntegrity::check(request, self.local.password.as_bytes(), PROVIDER.crypto()).ok()?;
-        // Attributes after the hash are not authenticated (RFC 8489 §14.5).
-        let kinds = request.attributes.0.iter().map(|attribute| attribute.typ);
-        let is_nominated = kinds
-            .take_while(|kind| *kind != ATTR_MESSAGE_INTEGRITY)
-            .any(|kind| kind == ATTR_USE_CANDIDATE);
-        Some(Pair {
+        self.pairs.push_back(Pair {
             source,
-            remote_ufrag: remote.to_owned(),
-            is_nominated,
-        })
+            remote_ufrag: check.remote_ufrag,
+            is_nominated: check.is_nominated,
+        });
+        Some(check.response)
     }
-}
-
-/// A STUN message of these parts, with short-term credentials (RFC 8489 §9.1).
-pub(super) fn signed(parts: &[&dyn Setter], password: &str) -> Option<Vec<u8>> {
-    let integrity =
-        MessageIntegrity::new_raw_integrity_with_provider(password.as_bytes(), PROVIDER.crypto());
-    let trailer: [&dyn Setter; 2] = [&integrity, &FINGERPRINT];
-    let mut message = Message::new();
-    message.write_header();
-    parts
-        .iter()
-        .chain(&trailer)
-        .try_for_each(|part| part.add_to(&mut message))
-        .ok()?;
-    Some(message.raw)
 }

@@ -1,6 +1,7 @@
 //! ICE and DTLS for the leg of a phone in a browser. They provide the address and the SRTP keys that other legs take from
-//! the session description.
+//! the session description. `tandem-rtc-io` uses the same [`IceCheck`] and [`Dtls`] for its clients.
 
+mod check;
 mod dtls;
 mod ice;
 #[cfg(test)]
@@ -14,8 +15,8 @@ use std::time::{Duration, Instant};
 use rtc_crypto::{RTCCryptoProvider, default_provider};
 use tandem_rtp_proto::sdp::{DtlsParameters, WebRtcParameters};
 
-use self::dtls::Dtls;
-pub use self::dtls::dtls_fingerprint;
+pub use self::check::IceCheck;
+pub use self::dtls::{Dtls, dtls_fingerprint};
 use self::ice::IceLite;
 use crate::DropReason;
 use crate::srtp_context::SrtpContext;
@@ -166,7 +167,7 @@ impl Association {
             let mut dtls = self
                 .dtls
                 .take()
-                .or_else(|| Dtls::start(&self.parameters, now).ok())?;
+                .or_else(|| Dtls::start(&self.parameters, now))?;
             if let Some(keys) = datagram.and_then(|datagram| dtls.receive(datagram, now)) {
                 self.srtp = Some(SrtpContext::new(keys));
             }

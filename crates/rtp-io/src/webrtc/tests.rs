@@ -58,7 +58,7 @@ fn nomination(username: &str, password: &str) -> Vec<u8> {
         typ: ATTR_USE_CANDIDATE,
         ..Default::default()
     };
-    ice::signed(&[&BINDING_REQUEST, &username, &use_candidate], password).expect("short")
+    check::signed(&[&BINDING_REQUEST, &username, &use_candidate], password).expect("short")
 }
 
 fn is_answered(leg: &mut WebRtcTransport, datagram: &[u8], port: u16) -> bool {

@@ -35,7 +35,9 @@ impl Fingerprint {
         digest(self.algorithm, certificate).as_ref() == self.octets
     }
 
-    pub(super) fn parse(value: &str) -> Option<Self> {
+    /// Reads the value of `a=fingerprint`. `None` if it is malformed, or its hash is not supported.
+    #[must_use]
+    pub fn parse(value: &str) -> Option<Self> {
         let (hash, hex) = value.split_once(' ')?;
         let &(name, algorithm) = HASHES
             .iter()

@@ -238,10 +238,15 @@ impl WebRtc {
 }
 
 impl IceCredentials {
-    /// 48 and 144 random bits, where RFC 8445 §5.3 asks for 24 and 128.
     fn derive(seed: &Seed, restarts: u64) -> Self {
         let mut octets = [0; 24];
         seed.fill(&format!("ICE {restarts}"), &mut octets);
+        Self::from_random(octets)
+    }
+
+    /// Credentials of 48 and 144 bits, where RFC 8445 §5.3 asks for 24 and 128.
+    #[must_use]
+    pub fn from_random(octets: [u8; 24]) -> Self {
         let (ufrag, password) = octets.split_at(6);
         Self {
             ufrag: STANDARD_NO_PAD.encode(ufrag),
@@ -257,7 +262,11 @@ impl fmt::Debug for IceCredentials {
 }
 
 impl DtlsRole {
-    fn opposite_of(setup: &str) -> Result<Self, Rejected> {
+    /// Our role if the peer's `a=setup` has this value.
+    ///
+    /// # Errors
+    /// [`Rejected::WebRtc`] unless it is `active` or `passive`.
+    pub fn opposite_of(setup: &str) -> Result<Self, Rejected> {
         match setup {
             "active" => Ok(Self::Server),
             "passive" => Ok(Self::Client),

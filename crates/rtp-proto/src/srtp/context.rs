@@ -1,3 +1,5 @@
+use std::num::NonZero;
+
 use smallvec::SmallVec;
 
 use super::cipher::{Cipher, GCM_TAG};
@@ -8,7 +10,7 @@ use crate::rtp::payload_at;
 
 /// The most octets that protection adds to a packet: an authentication tag, the SRTCP index, and an MKI.
 pub const MAX_OVERHEAD: usize = 16 + 4 + Mki::LONGEST;
-/// The most sources tracked for one key. Beyond that, the oldest one is forgotten.
+/// The most sources tracked for one key, by default. Beyond that, the oldest one is forgotten.
 const SOURCE_BOUND: usize = 16;
 /// Octets of RTCP that are not encrypted: the first header and its source.
 const RTCP_HEAD: usize = 8;
@@ -52,24 +54,35 @@ pub enum BadSrtp {
 }
 
 /// The replay window of each source.
-#[derive(Default)]
-struct Sources(Vec<(u32, Window)>);
+struct Sources {
+    windows: Vec<(u32, Window)>,
+    bound: usize,
+}
+
+impl Default for Sources {
+    fn default() -> Self {
+        Self {
+            windows: Vec::new(),
+            bound: SOURCE_BOUND,
+        }
+    }
+}
 
 impl Sources {
     fn window(&self, ssrc: u32) -> Window {
-        let found = self.0.iter().find(|(known, _)| *known == ssrc);
+        let found = self.windows.iter().find(|(known, _)| *known == ssrc);
         found.map_or_else(Window::default, |(_, window)| *window)
     }
 
     fn keep(&mut self, ssrc: u32, window: Window) {
-        if let Some(known) = self.0.iter_mut().find(|(known, _)| *known == ssrc) {
+        if let Some(known) = self.windows.iter_mut().find(|(known, _)| *known == ssrc) {
             known.1 = window;
             return;
         }
-        if self.0.len() == SOURCE_BOUND {
-            self.0.remove(0);
+        if self.windows.len() >= self.bound {
+            self.windows.remove(0);
         }
-        self.0.push((ssrc, window));
+        self.windows.push((ssrc, window));
     }
 }
 
@@ -115,6 +128,26 @@ impl Protector {
             sources: Sources::default(),
             rtcp_index: 0,
         }
+    }
+
+    /// Tracks up to `bound` sources in place of 16, for the streams of a bundle (RFC 9143).
+    #[must_use]
+    pub fn with_sources(mut self, bound: NonZero<usize>) -> Self {
+        self.sources.bound = bound.get();
+        self
+    }
+
+    /// Frees the state of a source that never sends again.
+    pub fn forget(&mut self, ssrc: u32) {
+        self.sources.windows.retain(|(known, _)| *known != ssrc);
+    }
+
+    /// Whether no packet with this number has been protected. A second payload under one index would reveal both
+    /// (RFC 3711 §9.1), so numbers that another peer has chosen must be checked.
+    #[must_use]
+    pub fn is_unused(&self, ssrc: u32, sequence: u16) -> bool {
+        let window = self.sources.window(ssrc);
+        window.is_new(index(&window, sequence))
     }
 
     /// Protects the RTP packet in the first `length` octets in place. Returns its new length.
@@ -191,12 +224,19 @@ impl Unprotector {
         }
     }
 
+    /// As [`Protector::with_sources`].
+    #[must_use]
+    pub fn with_sources(mut self, bound: NonZero<usize>) -> Self {
+        (self.sources.bound, self.rtcp_sources.bound) = (bound.get(), bound.get());
+        self
+    }
+
     /// Verifies and decrypts an RTP packet in place. Returns its new length.
     ///
     /// # Errors
     /// [`BadSrtp`]. The octets may have changed.
     pub fn unprotect(&mut self, packet: &mut [u8]) -> Result<usize, BadSrtp> {
-        match self.sources.0.is_empty() {
+        match self.sources.windows.is_empty() {
             true => self.unprotect_first(packet),
             false => self.unprotect_with(packet, 0),
         }

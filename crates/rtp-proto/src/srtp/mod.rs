@@ -1,4 +1,4 @@
-//! SRTP and SRTCP (RFC 3711, RFC 6188, RFC 7714), with keys from the session description.
+//! SRTP and SRTCP (RFC 3711, RFC 6188, RFC 7714), with keys from the session description or from DTLS.
 
 mod cipher;
 mod context;

@@ -1,5 +1,8 @@
 //! The client's side of a connection, for callers in rooms of another server.
 
+mod outbox;
+pub(crate) mod settings;
+
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
@@ -17,15 +20,15 @@ use rtc::rtp_transceiver::{
     RTCRtpSenderId, RTCRtpTransceiverDirection as Direction, RTCRtpTransceiverInit,
 };
 use rtc::sansio::Protocol as _;
+use rtc::sdp::extmap::AUDIO_LEVEL_URI;
 use rtc::shared::error::Error;
 use rtc::shared::{TaggedBytesMut, TransportContext, TransportProtocol};
 use tandem_rtp_io::TrackPacket;
 
-use crate::channels::{Channels, create_channels};
-use crate::connection::{build, codec, host_candidate};
-use crate::offer::sections;
-use crate::subscription::media_track;
-use crate::{Channel, Description, DescriptionError};
+use self::outbox::Outbox;
+use self::settings::{audio_track, build, host_candidate};
+use crate::media::MediaKind;
+use crate::{Description, DescriptionError};
 
 /// Silence of the server after which the connection counts as lost. LiveKit's server itself waits for 15 s.
 const SILENCE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -42,10 +45,10 @@ const LOCAL_V6: SocketAddr = SocketAddr::new(IpAddr::V6(Ipv6Addr::LOCALHOST), 9)
 
 /// A connection that offers, sends one Opus track and receives others. Performs no I/O.
 ///
-/// Each one needs a UDP socket of its own, because the server tells its clients apart by their addresses.
+/// It is the library's whole peer connection, because this side needs a full ICE agent. Each one needs a UDP socket of its own, because the server tells its clients apart by their addresses.
 pub struct ClientConnection {
     connection: RTCPeerConnection,
-    channels: Channels,
+    outbox: Outbox,
     sender: RTCRtpSenderId,
     ssrc: u32,
     level_extension: Option<u8>,
@@ -76,7 +79,7 @@ pub enum NegotiationError {
     #[error(transparent)]
     Invalid(#[from] Error),
     #[error(transparent)]
-    TooLarge(#[from] DescriptionError),
+    Unusable(#[from] DescriptionError),
 }
 
 impl ClientConnection {
@@ -95,24 +98,18 @@ impl ClientConnection {
             .with_srflx_acceptance_min_wait(Some(Duration::ZERO));
         let mut connection = build(settings.build(), now)?;
         for address in [LOCAL_V4, LOCAL_V6] {
-            connection.add_local_candidate(host_candidate(address, "udp")?)?;
+            connection.add_local_candidate(host_candidate(address)?)?;
         }
-        create_channels(&mut connection)?;
+        let outbox = Outbox::new(&mut connection)?;
         let ssrc = rand::random();
-        let track = media_track(
-            Self::TRACK.to_owned(),
-            Self::TRACK,
-            RtpCodecKind::Audio,
-            ssrc,
-        );
-        let sender = connection.add_track(track)?;
+        let sender = connection.add_track(audio_track(Self::TRACK, ssrc))?;
         let first = connection.get_transceivers().next();
         if let Some(mut section) = first.and_then(|id| connection.rtp_transceiver(id)) {
             section.set_direction(Direction::Sendonly);
         }
         let mut client = Self {
             connection,
-            channels: Channels::new(now),
+            outbox,
             sender,
             ssrc,
             level_extension: None,
@@ -144,9 +141,13 @@ impl ClientConnection {
     ///
     /// # Errors
     /// [`NegotiationError`].
-    pub fn offer(&mut self, now: Instant) -> Result<Description, NegotiationError> {
+    pub fn offer(&mut self, now: Instant) -> Result<String, NegotiationError> {
         let offer = self.connection.create_offer(None)?;
-        let description = Description::new(&offer.sdp)?;
+        let lines = offer.sdp.split_inclusive('\n');
+        let is_candidate = |line: &str| {
+            line.starts_with("a=candidate:") || line.starts_with("a=end-of-candidates")
+        };
+        let description = lines.filter(|line| !is_candidate(line)).collect();
         self.connection.set_local_description(now, offer)?;
         Ok(description)
     }
@@ -156,7 +157,10 @@ impl ClientConnection {
     /// # Errors
     /// [`NegotiationError`].
     pub fn take_answer(&mut self, sdp: String, now: Instant) -> Result<(), NegotiationError> {
-        self.level_extension = sections(&sdp).first().and_then(|sent| sent.level_extension);
+        let sections = Description::parse(&sdp)?.sections;
+        self.level_extension = sections
+            .first()
+            .and_then(|sent| sent.media()?.extension(AUDIO_LEVEL_URI));
         Ok(self
             .connection
             .set_remote_description(now, RTCSessionDescription::answer(sdp)?)?)
@@ -192,7 +196,7 @@ impl ClientConnection {
     pub fn send_audio(&mut self, packet: TrackPacket, now: Instant) {
         let mut header = rtc::rtp::Header {
             version: 2,
-            payload_type: codec(RtpCodecKind::Audio).payload_type,
+            payload_type: MediaKind::Audio.codec().payload_type,
             sequence_number: packet.sequence,
             timestamp: packet.timestamp,
             ssrc: self.ssrc,
@@ -214,13 +218,12 @@ impl ClientConnection {
 
     /// Sends a reliable message, as soon as the channel is open.
     pub fn send_data(&mut self, octets: Bytes, now: Instant) {
-        self.channels
-            .send(&mut self.connection, Channel::Reliable, octets, now);
+        self.outbox.send(&mut self.connection, octets, now);
     }
 
     /// Whether the server has acknowledged all messages.
     pub fn is_data_delivered(&mut self) -> bool {
-        self.channels.is_delivered(&mut self.connection)
+        self.outbox.is_delivered(&mut self.connection)
     }
 
     /// The next event.
@@ -228,7 +231,7 @@ impl ClientConnection {
         use RTCPeerConnectionState::{Closed, Connected, Disconnected, Failed};
         while let Some(event) = self.connection.poll_event() {
             if let RTCPeerConnectionEvent::OnDataChannel(RTCDataChannelEvent::OnOpen(id)) = event {
-                self.channels.open(&mut self.connection, id, now);
+                self.outbox.open(&mut self.connection, id, now);
             } else if let RTCPeerConnectionEvent::OnConnectionStateChangeEvent(state) = event {
                 if state == Connected {
                     return Some(ClientEvent::Connected);
@@ -237,8 +240,12 @@ impl ClientConnection {
                 }
             }
         }
-        while let Some(read) = self.connection.poll_media_read() {
-            if let RTCMessage::RtpPacket(track, rtc::rtp::Packet { header, payload }) = read.message
+        loop {
+            let message = self.connection.poll_read()?.message;
+            if let RTCMessage::DataChannelMessage(_, message) = message {
+                return Some(ClientEvent::Data(message.data.freeze()));
+            } else if let RTCMessage::RtpPacket(track, rtc::rtp::Packet { header, payload }) =
+                message
             {
                 let packet = TrackPacket {
                     sequence: header.sequence_number,
@@ -254,8 +261,6 @@ impl ClientConnection {
                 });
             }
         }
-        let (_, octets) = self.channels.poll(&mut self.connection, now)?;
-        Some(ClientEvent::Data(octets))
     }
 
     /// The next datagram and its destination.

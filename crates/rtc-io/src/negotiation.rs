@@ -1,0 +1,256 @@
+//! Offers and answers, which place the tracks for a client in media sections.
+//!
+//! Clients offer, and are asked for more sections when they have too few. Only older clients have a second connection, on
+//! which this side offers and adds the sections itself.
+
+use std::collections::{BTreeMap, HashSet};
+use std::time::Instant;
+
+use tandem_model::TrackId;
+use tandem_rtp_proto::sdp::DtlsRole;
+
+use crate::description::MAX_SECTIONS;
+use crate::local_description::{Candidates, LocalDescription};
+use crate::media::MediaKind;
+use crate::peer::Peer;
+use crate::section::Section;
+use crate::subscription::SentTrack;
+use crate::{Answer, Description, Offer, OfferedTrack, PeerEvent};
+
+/// The state of a connection's offers and answers.
+pub(crate) struct Negotiation {
+    candidates: Candidates,
+    session_id: u32,
+    /// Counts our descriptions.
+    version: u64,
+    /// The sections of the last offer; empty before the first.
+    sections: Vec<Section>,
+    /// A subscription has changed since the last offer, or since the client was asked for one.
+    pub(crate) needs_offer: bool,
+    offerer: Offerer,
+}
+
+enum Offerer {
+    /// With the sections that it has been asked for since its last offer.
+    Client { audio: u32, video: u32 },
+    /// The next offer follows when the client has answered the last.
+    Node { last_id: u32, is_pending: bool },
+}
+
+impl Negotiation {
+    pub(crate) fn new(candidates: Candidates, is_offering: bool) -> Self {
+        let (offerer, sections) = match is_offering {
+            true => (
+                Offerer::Node {
+                    last_id: 0,
+                    is_pending: false,
+                },
+                vec![Section::for_data()],
+            ),
+            false => (Offerer::Client { audio: 0, video: 0 }, Vec::new()),
+        };
+        Self {
+            candidates,
+            session_id: rand::random(),
+            version: 0,
+            sections,
+            needs_offer: is_offering,
+            offerer,
+        }
+    }
+
+    pub(crate) fn is_offering(&self) -> bool {
+        matches!(self.offerer, Offerer::Node { .. })
+    }
+}
+
+impl Peer {
+    /// Answers an offer, and places as many tracks as it has sections for.
+    pub(crate) fn answer(&mut self, id: u32, offer: Description, now: Instant) -> Answer {
+        if self.transport.set_remote(offer.peer, now) {
+            self.transport.restart_ice();
+        }
+        self.rtp.set_sources(&offer.sections);
+        self.negotiation.sections = offer.sections;
+        self.negotiation.offerer = Offerer::Client { audio: 0, video: 0 };
+        self.place_tracks();
+        let setup = match self.transport.role() {
+            DtlsRole::Client => "active",
+            DtlsRole::Server => "passive",
+        };
+        let sdp = self.describe(setup, offer.allows_mixed_extensions);
+        let published = self.published().filter_map(|media| {
+            Some(OfferedTrack {
+                client_id: media.published()?.to_owned(),
+                is_video: media.kind == MediaKind::Video,
+            })
+        });
+        Answer {
+            id,
+            sdp,
+            track_by_mid: self.track_by_mid(),
+            published: published.collect(),
+        }
+    }
+
+    /// Takes the answer to the last offer. Others are ignored.
+    pub(crate) fn take_answer(&mut self, id: u32, answer: Description, now: Instant) {
+        // Older clients do not number their answers.
+        if let Offerer::Node {
+            last_id,
+            is_pending: is_pending @ true,
+        } = &mut self.negotiation.offerer
+            && (id == 0 || id == *last_id)
+        {
+            *is_pending = false;
+            self.transport.set_remote(answer.peer, now);
+        }
+    }
+
+    /// Lets the client repeat its connectivity checks, after its network has changed.
+    pub(crate) fn restart_ice(&mut self) {
+        if let Offerer::Node { is_pending, .. } = &mut self.negotiation.offerer {
+            // The client has never seen an offer that is still pending, or its answer is lost.
+            *is_pending = false;
+            self.negotiation.needs_offer = true;
+            self.transport.restart_ice();
+        }
+    }
+
+    /// Offers, or asks for an offer, if a subscription has changed.
+    pub(crate) fn poll_negotiation(&mut self) -> Option<PeerEvent> {
+        // The client's first offer comes without a request.
+        if !self.negotiation.needs_offer || self.negotiation.sections.is_empty() {
+            return None;
+        }
+        match self.negotiation.offerer {
+            Offerer::Node {
+                is_pending: true, ..
+            } => None,
+            Offerer::Node { last_id, .. } => Some(PeerEvent::Offered(self.offer(last_id + 1))),
+            Offerer::Client { audio, video } => Some(self.request_sections(audio, video)),
+        }
+    }
+
+    /// Clients add sections for each request, so those of earlier requests are subtracted.
+    fn request_sections(&mut self, requested_audio: u32, requested_video: u32) -> PeerEvent {
+        let audio = self
+            .missing(MediaKind::Audio)
+            .saturating_sub(requested_audio);
+        let video = self
+            .missing(MediaKind::Video)
+            .saturating_sub(requested_video);
+        self.negotiation.needs_offer = false;
+        self.negotiation.offerer = Offerer::Client {
+            audio: requested_audio + audio,
+            video: requested_video + video,
+        };
+        PeerEvent::SectionsNeeded { audio, video }
+    }
+
+    /// Offers all tracks that the client shall receive.
+    fn offer(&mut self, id: u32) -> Offer {
+        for kind in [MediaKind::Audio, MediaKind::Video] {
+            let (missing, sections) = (self.missing(kind) as usize, &mut self.negotiation.sections);
+            let indexes = (sections.len()..MAX_SECTIONS).take(missing);
+            sections.extend(indexes.map(|index| Section::for_track(index, kind)));
+        }
+        let frees_sections = self.subscriptions.iter().any(|one| one.is_ended);
+        self.place_tracks();
+        // Otherwise the remaining tracks are beyond the most sections, and another offer would not help.
+        self.negotiation.needs_offer &= frees_sections;
+        self.negotiation.offerer = Offerer::Node {
+            last_id: id,
+            is_pending: true,
+        };
+        Offer {
+            id,
+            sdp: self.describe("actpass", false),
+            track_by_mid: self.track_by_mid(),
+        }
+    }
+
+    /// Removes ended tracks from their sections, and gives free sections to new tracks.
+    ///
+    /// Clients must see an end first. So neither the section of an ended track, nor a new subscription to that track, is
+    /// used before the next description.
+    fn place_tracks(&mut self) {
+        let mut used: HashSet<String> = self.used_mids().map(str::to_owned).collect();
+        let sections = &self.negotiation.sections;
+        for subscription in &mut self.subscriptions {
+            let is_offered = |sent: &SentTrack| {
+                let media = sections
+                    .iter()
+                    .find(|one| one.mid == sent.mid)
+                    .and_then(Section::media);
+                media.is_some_and(|media| media.receives && media.kind == subscription.kind)
+            };
+            if let Some(sent) = subscription
+                .sent
+                .take_if(|sent| subscription.is_ended || !is_offered(sent))
+            {
+                self.rtp.remove_sent(sent.ssrc, &mut self.transport);
+            }
+        }
+        let ended = self.subscriptions.extract_if(.., |one| one.is_ended);
+        let ended: Vec<_> = ended.map(|one| one.track).collect();
+        let subscriptions = self.subscriptions.iter_mut();
+        for waiting in subscriptions.filter(|one| one.sent.is_none() && !ended.contains(&one.track))
+        {
+            let mut free = sections.iter().filter(|one| !used.contains(&one.mid));
+            if let Some((mid, media)) =
+                free.find_map(|one| Some((&one.mid, one.slot(waiting.kind)?)))
+            {
+                let sent = waiting.sent.insert(SentTrack {
+                    mid: mid.clone(),
+                    ssrc: rand::random(),
+                    payload_type: media.payload_type,
+                });
+                self.rtp.add_sent(sent.ssrc, media);
+                used.insert(mid.clone());
+            }
+        }
+        self.negotiation.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
+    }
+
+    /// How many more sections of a kind the tracks need.
+    fn missing(&self, kind: MediaKind) -> u32 {
+        let subscriptions = self.subscriptions.iter();
+        let wanted = subscriptions.filter(|one| one.sent.is_none() && one.kind == kind);
+        let used: HashSet<&str> = self.used_mids().collect();
+        let sections = self.negotiation.sections.iter();
+        let free = sections.filter(|one| one.slot(kind).is_some() && !used.contains(&*one.mid));
+        u32::try_from(wanted.count().saturating_sub(free.count())).unwrap_or(u32::MAX)
+    }
+
+    fn used_mids(&self) -> impl Iterator<Item = &str> {
+        self.subscriptions
+            .iter()
+            .filter_map(|one| Some(one.sent.as_ref()?.mid.as_str()))
+    }
+
+    /// The sections in which the client receives tracks.
+    fn track_by_mid(&self) -> BTreeMap<String, TrackId> {
+        let sent = self.subscriptions.iter().filter_map(|one| {
+            let mid = one.sent.as_ref()?.mid.clone();
+            Some((mid, one.track.clone()))
+        });
+        sent.collect()
+    }
+
+    fn describe(&mut self, setup: &'static str, allows_mixed_extensions: bool) -> String {
+        let negotiation = &mut self.negotiation;
+        negotiation.version += 1;
+        let description = LocalDescription {
+            session_id: negotiation.session_id,
+            version: negotiation.version,
+            candidates: negotiation.candidates,
+            ice: &self.transport.local,
+            setup,
+            allows_mixed_extensions,
+            sections: &negotiation.sections,
+            subscriptions: &self.subscriptions,
+        };
+        description.to_string()
+    }
+}

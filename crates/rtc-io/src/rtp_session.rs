@@ -1,0 +1,248 @@
+use std::time::Instant;
+
+use rtc::interceptor::{
+    AttributedPacket, Interceptor, NackGeneratorBuilder, NackResponderBuilder, Packet,
+    ReceiverReportBuilder, Registry, SenderReportBuilder, Slot, StreamInfo, TaggedPacket,
+    TwccReceiverBuilder,
+};
+use rtc::rtp::Header;
+use rtc::sdp::extmap::{SDES_MID_URI, SDES_RTP_STREAM_ID_URI};
+use rtc::shared::TransportContext;
+use rtc::shared::marshal::{Marshal as _, MarshalSize as _};
+
+use crate::media::Media;
+use crate::section::Section;
+use crate::transport::Transport;
+
+/// Sent packets of a track that are kept for retransmission: 5 s of audio, or 1 s of a sharp video.
+const NACK_HISTORY: u16 = 256;
+/// How often a lost packet is requested. Later it would be too late to play.
+const MAX_NACKS: u16 = 3;
+
+/// The RTP streams of a connection. The library's interceptors send their reports, and repair losses.
+///
+/// Errors of the interceptors are ignored: each concerns one packet, and their chain only logs them.
+pub(crate) struct RtpSession {
+    interceptors: Box<dyn Interceptor>,
+    sources: Vec<Source>,
+}
+
+/// A section in which the client sends.
+pub(crate) struct Source {
+    mid: String,
+    pub(crate) media: Media,
+    /// `None` until a packet has named the section, unless the offer has it.
+    pub(crate) ssrc: Option<u32>,
+}
+
+/// Reports (RFC 3550), retransmissions (RFC 4585 §6.2.1) and transport-cc.
+pub(crate) fn interceptors() -> Registry {
+    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
+    let generator = NackGeneratorBuilder::new().with_max_nacks_per_packet(MAX_NACKS);
+    Registry::new()
+        .with(Slot::ReceiverReport, ReceiverReportBuilder::new().build())
+        .with(Slot::SenderReport, SenderReportBuilder::new().build())
+        .with(Slot::NackResponder, responder.build())
+        .with(Slot::NackGenerator, generator.build())
+        .with(Slot::TwccReceiver, TwccReceiverBuilder::new().build())
+}
+
+impl RtpSession {
+    pub(crate) fn new() -> Self {
+        Self {
+            interceptors: Box::new(interceptors().build()),
+            sources: Vec::new(),
+        }
+    }
+
+    pub(crate) fn sources(&self) -> impl Iterator<Item = &Source> {
+        self.sources.iter()
+    }
+
+    /// Expects the streams of a new offer. A learned SSRC is kept, because browsers name their section only at first.
+    pub(crate) fn set_sources(&mut self, sections: &[Section]) {
+        let mut former = std::mem::take(&mut self.sources);
+        let mut added = Vec::new();
+        for section in sections {
+            let Some(media) = section.media().filter(|media| media.sends) else {
+                continue;
+            };
+            let is_same = |old: &mut Source| old.mid == section.mid && old.media.ssrc == media.ssrc;
+            let kept = former.extract_if(.., is_same).next();
+            if kept.is_none() {
+                added.extend(media.ssrc.map(|ssrc| media.stream_info(ssrc)));
+            }
+            self.sources.push(Source {
+                mid: section.mid.clone(),
+                media: media.clone(),
+                ssrc: kept.map_or(media.ssrc, |kept| kept.ssrc),
+            });
+        }
+        // Ended streams go first, because a new one may have the same SSRC.
+        for ssrc in former.iter().filter_map(|ended| ended.ssrc) {
+            self.interceptors.unbind_remote_stream(&stream(ssrc));
+        }
+        for info in &added {
+            self.interceptors.bind_remote_stream(info);
+        }
+    }
+
+    /// Begins a stream to the client.
+    pub(crate) fn add_sent(&mut self, ssrc: u32, media: &Media) {
+        self.interceptors
+            .bind_local_stream(&media.stream_info(ssrc));
+    }
+
+    pub(crate) fn remove_sent(&mut self, ssrc: u32, transport: &mut Transport) {
+        self.interceptors.unbind_local_stream(&stream(ssrc));
+        if let Some(protector) = transport.protector() {
+            protector.forget(ssrc);
+        }
+    }
+
+    /// Counts a packet of the client. Returns it with its section, unless it belongs to none.
+    pub(crate) fn receive_rtp(
+        &mut self,
+        packet: rtc::rtp::Packet,
+        now: Instant,
+    ) -> Option<(rtc::rtp::Packet, &Media)> {
+        let index = self.find_source(&packet.header);
+        // Packets of other streams count for transport-cc.
+        let _ = self
+            .interceptors
+            .handle_read(tagged(Packet::Rtp(packet), now));
+        let Packet::Rtp(packet) = self.interceptors.poll_read()?.message.packet else {
+            return None;
+        };
+        let media = &self.sources[index?].media;
+        (packet.header.payload_type == media.payload_type).then_some((packet, media))
+    }
+
+    /// Finds the section of a packet (RFC 9143 §9.2).
+    fn find_source(&mut self, header: &Header) -> Option<usize> {
+        if let Some(index) = self
+            .sources
+            .iter()
+            .position(|one| one.ssrc == Some(header.ssrc))
+        {
+            return Some(index);
+        }
+        let index = self
+            .sources
+            .iter()
+            .position(|one| one.ssrc.is_none() && one.is_named_by(header))?;
+        let source = &mut self.sources[index];
+        source.ssrc = Some(header.ssrc);
+        self.interceptors
+            .bind_remote_stream(&source.media.stream_info(header.ssrc));
+        Some(index)
+    }
+
+    /// Takes reports and requests for retransmission.
+    pub(crate) fn receive_rtcp(&mut self, packets: Vec<Box<dyn rtc::rtcp::Packet>>, now: Instant) {
+        let _ = self
+            .interceptors
+            .handle_read(tagged(Packet::Rtcp(packets), now));
+        while self.interceptors.poll_read().is_some() {}
+    }
+
+    /// Queues a packet for [`Self::transmit`].
+    pub(crate) fn send(&mut self, packet: Packet, now: Instant) {
+        let _ = self.interceptors.handle_write(tagged(packet, now));
+    }
+
+    /// Sends all packets that are due.
+    pub(crate) fn transmit(&mut self, transport: &mut Transport) {
+        while let Some(written) = self.interceptors.poll_write() {
+            if let Packet::Rtp(packet) = &written.message.packet {
+                transport.send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok());
+            } else if let Packet::Rtcp(packets) = &written.message.packet
+                && let Ok(octets) = rtc::rtcp::packet::marshal(packets)
+            {
+                transport.send_rtcp(&octets);
+            }
+        }
+    }
+
+    pub(crate) fn poll_timeout(&mut self) -> Option<Instant> {
+        self.interceptors.poll_timeout()
+    }
+
+    pub(crate) fn handle_timeout(&mut self, now: Instant) {
+        let _ = self.interceptors.handle_timeout(now);
+    }
+}
+
+impl Source {
+    /// Whether a packet has the `mid` of this section, and the id of its forwarded layer (RFC 8852 §3.1).
+    fn is_named_by(&self, header: &Header) -> bool {
+        let has = |uri, value: &str| {
+            let found = self
+                .media
+                .extension(uri)
+                .and_then(|number| header.get_extension(number));
+            found.is_some_and(|found| found == value.as_bytes())
+        };
+        has(SDES_MID_URI, &self.mid)
+            && self
+                .media
+                .largest_layer()
+                .is_none_or(|layer| has(SDES_RTP_STREAM_ID_URI, layer))
+    }
+}
+
+fn tagged(packet: Packet, now: Instant) -> TaggedPacket {
+    TaggedPacket {
+        now,
+        transport: TransportContext::default(),
+        message: AttributedPacket::new(packet),
+    }
+}
+
+/// Names a stream to end.
+fn stream(ssrc: u32) -> StreamInfo {
+    StreamInfo {
+        ssrc,
+        ..StreamInfo::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Description;
+    use crate::description::tests::with_sections;
+
+    #[test]
+    fn largest_layer_is_learned_and_kept() {
+        let offer = with_sections(&format!(
+            "m=video 9 UDP/TLS/RTP/SAVPF 96\na=mid:v\na=rtpmap:96 VP8/90000\na=extmap:4 {SDES_MID_URI}\n\
+             a=extmap:10 {SDES_RTP_STREAM_ID_URI}\na=simulcast:send q;f\n"
+        ));
+        let sections = Description::parse(&offer).expect("valid").sections;
+        let mut session = RtpSession::new();
+        let mut is_forwarded = |ssrc, layer: Option<&'static str>| {
+            session.set_sources(&sections);
+            let mut packet = rtc::rtp::Packet::default();
+            (packet.header.ssrc, packet.header.payload_type) = (ssrc, 96);
+            for (number, value) in layer.into_iter().flat_map(|layer| [(4, "v"), (10, layer)]) {
+                packet
+                    .header
+                    .set_extension(number, value.into())
+                    .expect("short");
+            }
+            session.receive_rtp(packet, Instant::now()).is_some()
+        };
+        let packets = [
+            (1, Some("q")),
+            (2, None),
+            (2, Some("f")),
+            (2, None),
+            (3, Some("f")),
+        ];
+        assert_eq!(
+            packets.map(|(ssrc, layer)| is_forwarded(ssrc, layer)),
+            [false, false, true, true, false]
+        );
+    }
+}

@@ -1,0 +1,250 @@
+use std::collections::VecDeque;
+use std::num::NonZero;
+use std::time::{Duration, Instant};
+
+use bytes::{Bytes, BytesMut};
+use tandem_rtp_io::{Dtls, IceCheck};
+use tandem_rtp_proto::sdp::{DtlsRole, IceCredentials, WebRtcPeer};
+use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector, SrtpKeys, Unprotector};
+
+use crate::PeerEvent;
+use crate::description::MAX_SECTIONS;
+use crate::port::Route;
+use crate::stun::is_rtcp;
+
+/// Silence of the client until its connection is lost (RFC 7675 §5.1).
+const CONSENT_TIMEOUT: Duration = Duration::from_secs(30);
+/// The most SRTP sources in each direction: three layers in each section, and some for RTCP.
+const MAX_SOURCES: NonZero<usize> = NonZero::new(4 * MAX_SECTIONS).expect("there are sections");
+
+/// The ICE-lite agent (RFC 8445 §2.5), the DTLS association and the SRTP state of a connection.
+pub(crate) struct Transport {
+    /// Our credentials, which change with each ICE restart.
+    pub(crate) local: IceCredentials,
+    /// `None` before the client's first description.
+    remote: Option<WebRtcPeer>,
+    /// The route of datagrams for the client; `None` before its first valid check.
+    selected: Option<Route>,
+    state: State,
+    /// `None` before the client's first description, and after a failure.
+    fails_at: Option<Instant>,
+    event: Option<PeerEvent>,
+    outgoing: VecDeque<(Vec<u8>, Route)>,
+}
+
+enum State {
+    /// ICE has found no route for the handshake yet.
+    New,
+    Handshaking(Box<Dtls>),
+    Connected(Box<Dtls>, Box<Srtp>),
+    Failed,
+}
+
+struct Srtp {
+    protector: Protector,
+    unprotector: Unprotector,
+}
+
+impl Transport {
+    pub(crate) fn new() -> Self {
+        Self {
+            local: IceCredentials::from_random(rand::random()),
+            remote: None,
+            selected: None,
+            state: State::New,
+            fails_at: None,
+            event: None,
+            outgoing: VecDeque::new(),
+        }
+    }
+
+    /// Takes the settings of a description. Those of DTLS count only once. Returns whether the client has restarted ICE.
+    pub(crate) fn set_remote(&mut self, peer: WebRtcPeer, now: Instant) -> bool {
+        let Some(remote) = &mut self.remote else {
+            (self.remote, self.fails_at) = (Some(peer), Some(now + CONSENT_TIMEOUT));
+            return false;
+        };
+        std::mem::replace(&mut remote.ice, peer.ice) != remote.ice
+    }
+
+    /// Media keeps its route until the client uses another (RFC 8445 §9).
+    pub(crate) fn restart_ice(&mut self) {
+        self.local = IceCredentials::from_random(rand::random());
+    }
+
+    pub(crate) fn role(&self) -> DtlsRole {
+        self.remote
+            .as_ref()
+            .map_or(DtlsRole::Server, |peer| peer.dtls.role)
+    }
+
+    /// Answers a connectivity check. `None` if it is not authentic.
+    pub(crate) fn receive_check(
+        &mut self,
+        datagram: &[u8],
+        route: Route,
+        now: Instant,
+    ) -> Option<()> {
+        let remote = self.remote.as_ref()?;
+        let check = IceCheck::verify(
+            datagram,
+            route.address(),
+            &self.local,
+            Some(&remote.ice.ufrag),
+        )?;
+        self.outgoing.push_back((check.response, route));
+        if check.is_nominated || self.selected.is_none() {
+            self.selected = Some(route);
+        }
+        // Some clients drop our first message unless they have chosen a pair, which would cost a second.
+        if matches!(self.state, State::New)
+            && (check.is_nominated || remote.dtls.role == DtlsRole::Server)
+        {
+            match Dtls::start(&remote.dtls, now) {
+                Some(dtls) => self.state = State::Handshaking(Box::new(dtls)),
+                None => self.fail(),
+            }
+            self.transmit_dtls(now);
+        }
+        self.renew_consent(now);
+        Some(())
+    }
+
+    /// Some clients nominate every pair. The one that they send on is their choice.
+    pub(crate) fn select(&mut self, route: Route) {
+        self.selected = Some(route);
+    }
+
+    /// Handles a datagram of DTLS, and returns the SCTP packets in it.
+    pub(crate) fn receive_dtls(&mut self, datagram: &[u8], now: Instant) -> Vec<Bytes> {
+        let mut packets = Vec::new();
+        match std::mem::replace(&mut self.state, State::Failed) {
+            State::Handshaking(mut dtls) => match dtls.receive(datagram, now) {
+                Some(keys) => {
+                    self.state = State::Connected(dtls, Srtp::new(&keys));
+                    self.event = Some(PeerEvent::Connected);
+                }
+                None if dtls.has_wrong_certificate() => self.fail(),
+                None => self.state = State::Handshaking(dtls),
+            },
+            State::Connected(mut dtls, srtp) => {
+                packets.extend(dtls.read(datagram, now));
+                self.state = State::Connected(dtls, srtp);
+            }
+            other @ (State::New | State::Failed) => self.state = other,
+        }
+        self.transmit_dtls(now);
+        packets
+    }
+
+    /// Verifies and decrypts RTP or RTCP.
+    pub(crate) fn receive_media(&mut self, datagram: &[u8], now: Instant) -> Option<Bytes> {
+        let (unprotector, mut packet) = (&mut self.srtp()?.unprotector, BytesMut::from(datagram));
+        let length = match is_rtcp(datagram) {
+            true => unprotector.unprotect_rtcp(&mut packet),
+            false => unprotector.unprotect(&mut packet),
+        };
+        packet.truncate(length.ok()?);
+        self.renew_consent(now);
+        Some(packet.freeze())
+    }
+
+    /// `None` unless the connection is established.
+    pub(crate) fn protector(&mut self) -> Option<&mut Protector> {
+        Some(&mut self.srtp()?.protector)
+    }
+
+    /// Sends an RTP packet of `length` octets, which `write` produces. `None` if it is dropped.
+    pub(crate) fn send_rtp(
+        &mut self,
+        length: usize,
+        write: impl FnOnce(&mut [u8]) -> Option<usize>,
+    ) -> Option<()> {
+        let mut datagram = vec![0; length + MAX_OVERHEAD];
+        let length = write(&mut datagram)?;
+        let length = self.protector()?.protect(&mut datagram, length)?;
+        datagram.truncate(length);
+        self.outgoing.push_back((datagram, self.selected?));
+        Some(())
+    }
+
+    /// `None` if the packet is dropped.
+    pub(crate) fn send_rtcp(&mut self, packet: &[u8]) -> Option<()> {
+        let datagram = self.protector()?.protect_rtcp(packet)?;
+        self.outgoing.push_back((datagram, self.selected?));
+        Some(())
+    }
+
+    pub(crate) fn send_sctp(&mut self, packet: &[u8], now: Instant) {
+        if let State::Connected(dtls, _) = &mut self.state {
+            dtls.write(packet, now);
+            self.transmit_dtls(now);
+        }
+    }
+
+    /// Tells the client that the connection has ended.
+    pub(crate) fn close(&mut self, now: Instant) {
+        if let State::Connected(dtls, _) = &mut self.state {
+            dtls.close(now);
+            self.transmit_dtls(now);
+        }
+    }
+
+    /// [`PeerEvent::Connected`] or [`PeerEvent::Failed`], each at most once.
+    pub(crate) fn poll_event(&mut self) -> Option<PeerEvent> {
+        self.event.take()
+    }
+
+    pub(crate) fn poll_datagram(&mut self) -> Option<(Vec<u8>, Route)> {
+        self.outgoing.pop_front()
+    }
+
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        let State::Handshaking(dtls) = &self.state else {
+            return self.fails_at;
+        };
+        dtls.poll_timeout().into_iter().chain(self.fails_at).min()
+    }
+
+    pub(crate) fn handle_timeout(&mut self, now: Instant) {
+        if self.fails_at.is_some_and(|at| at <= now) {
+            self.fail();
+        } else if let State::Handshaking(_) = self.state {
+            self.transmit_dtls(now);
+        }
+    }
+
+    fn transmit_dtls(&mut self, now: Instant) {
+        if let (State::Handshaking(dtls) | State::Connected(dtls, _), Some(route)) =
+            (&mut self.state, self.selected)
+        {
+            dtls.transmit(now, |datagram| {
+                self.outgoing.push_back((datagram.to_vec(), route))
+            });
+        }
+    }
+
+    fn srtp(&mut self) -> Option<&mut Srtp> {
+        let State::Connected(_, srtp) = &mut self.state else {
+            return None;
+        };
+        Some(srtp)
+    }
+
+    fn renew_consent(&mut self, now: Instant) {
+        self.fails_at = self.fails_at.map(|_| now + CONSENT_TIMEOUT);
+    }
+
+    fn fail(&mut self) {
+        (self.state, self.fails_at, self.event) = (State::Failed, None, Some(PeerEvent::Failed));
+    }
+}
+
+impl Srtp {
+    fn new(keys: &SrtpKeys) -> Box<Self> {
+        Box::new(Self {
+            protector: Protector::new(keys).with_sources(MAX_SOURCES),
+            unprotector: Unprotector::new(keys).with_sources(MAX_SOURCES),
+        })
+    }
+}
