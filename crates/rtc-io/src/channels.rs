@@ -7,7 +7,7 @@ use rtc::datachannel::message::message_channel_ack::DataChannelAck;
 use rtc::datachannel::message::message_channel_open::{
     CHANNEL_PRIORITY_NORMAL, ChannelType, DataChannelOpen,
 };
-use rtc::sctp::{PayloadProtocolIdentifier as Protocol, Stream, StreamId};
+use rtc::sctp::{PayloadProtocolIdentifier as Protocol, StreamId};
 use rtc::shared::marshal::{Marshal as _, Unmarshal as _};
 use tandem_rtp_proto::sdp::DtlsRole;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
@@ -28,6 +28,8 @@ const SLOW_FACTOR: usize = 32;
 const SLOW_TIME: Duration = Duration::from_secs(1);
 /// The most octets of messages that wait for a client to open its channel.
 pub(crate) const MAX_EARLY: usize = 256 << 10;
+/// The most channels that a client may open during its connection. LiveKit's clients open three.
+const MAX_OPENED: u8 = 64;
 /// The octets of messages that a client may send in a second, and the time for which it may send them at once.
 const OCTETS_PER_SECOND: u32 = 2 << 20;
 const BURST: Duration = Duration::from_millis(250);
@@ -43,6 +45,8 @@ pub(crate) struct Channels {
     /// Channels that wait for the client's acknowledgement.
     requested: Vec<(StreamId, Channel)>,
     open: Vec<(StreamId, Channel)>,
+    /// Counts the channels that the client has opened.
+    opened: u8,
     /// Reliable messages from before the client opened its channel.
     early: Vec<Bytes>,
     early_octets: usize,
@@ -57,6 +61,7 @@ impl Channels {
             to_request: None,
             requested: Vec::new(),
             open: Vec::new(),
+            opened: 0,
             early: Vec::new(),
             early_octets: 0,
             slow_until: now,
@@ -74,10 +79,9 @@ impl Channels {
     pub(crate) fn receive(&mut self, packet: Bytes, now: Instant) {
         let Some(sctp) = &mut self.sctp else { return };
         sctp.receive(packet, now);
-        let Some((association, first)) = sctp.established().zip(self.to_request) else {
+        let Some(first) = self.to_request.take_if(|_| sctp.established().is_some()) else {
             return;
         };
-        self.to_request = None;
         for (id, (label, channel)) in (first..).step_by(2).zip(LABELS) {
             let request = DataChannelOpen {
                 channel_type: match channel {
@@ -89,9 +93,13 @@ impl Channels {
                 label: label.into(),
                 protocol: Vec::new(),
             };
-            if let Ok(stream) = association.open_stream(id, Protocol::Binary) {
+            if sctp
+                .established()
+                .is_some_and(|association| association.open_stream(id, Protocol::Binary).is_ok())
+            {
                 set_up(
-                    stream,
+                    sctp,
+                    id,
                     &request,
                     &Message::DataChannelOpen(request.clone()),
                     now,
@@ -104,15 +112,25 @@ impl Channels {
     /// Sends a message, unless the client is too slow. Reliable ones wait until it has opened the channel, because
     /// others may talk to it as soon as it has joined.
     pub(crate) fn send(&mut self, channel: Channel, octets: Bytes, now: Instant) {
-        let may_wait = self.early_octets + octets.len() <= MAX_EARLY;
-        match self.stream(channel) {
-            Some(mut stream) if buffered(&stream) + octets.len() <= MAX_BUFFERED => {
-                if let Err(error) = stream.write_sctp(now, &octets, Protocol::Binary) {
-                    tracing::debug!(%error, "a message for a WebRTC client was dropped");
-                }
+        let stream = self
+            .open
+            .iter()
+            .find(|(_, other)| *other == channel)
+            .map(|(id, _)| *id);
+        match stream.zip(self.sctp.as_mut()) {
+            Some((stream, sctp)) if sctp.buffered() + octets.len() <= MAX_BUFFERED => {
+                let protocol = Protocol::Binary;
+                sctp.send(
+                    &SctpMessage {
+                        stream,
+                        protocol,
+                        octets,
+                    },
+                    now,
+                );
             }
             None if channel == Channel::Lossy => {}
-            None if may_wait => {
+            None if self.early_octets + octets.len() <= MAX_EARLY => {
                 self.early_octets += octets.len();
                 self.early.push(octets);
             }
@@ -160,15 +178,13 @@ impl Channels {
         let Ok(Message::DataChannelOpen(request)) = Message::unmarshal(&mut message) else {
             return;
         };
-        let Some(stream) = self.sctp.as_mut().and_then(|sctp| sctp.stream(id)) else {
-            return;
+        let Some(sctp) = self.sctp.as_mut().filter(|_| self.opened < MAX_OPENED) else {
+            return webrtc_limited(WebrtcLimit::DataBuffer);
         };
-        if buffered(&stream) > 0 {
-            // A client that never reads must not collect acknowledgements here.
-            return;
-        }
+        self.opened += 1;
         set_up(
-            stream,
+            sctp,
+            id,
             &request,
             &Message::DataChannelAck(DataChannelAck),
             now,
@@ -186,25 +202,17 @@ impl Channels {
         self.open.retain(|(_, other)| *other != channel);
         self.open.push((id, channel));
         if channel == Channel::Reliable {
-            self.early_octets = 0;
             for message in std::mem::take(&mut self.early) {
                 self.send(channel, message, now);
             }
         }
     }
 
-    fn stream(&mut self, channel: Channel) -> Option<Stream<'_>> {
-        let (id, _) = self.open.iter().find(|(_, other)| *other == channel)?;
-        self.sctp.as_mut()?.stream(*id)
-    }
-
     /// Whether messages reach the client more slowly than they are sent.
-    pub(crate) fn is_congested(&mut self) -> bool {
-        let mut channels = LABELS.into_iter().map(|(_, channel)| channel);
-        channels.any(|channel| {
-            self.stream(channel)
-                .is_some_and(|stream| buffered(&stream) > CONGESTED)
-        })
+    pub(crate) fn is_congested(&self) -> bool {
+        self.sctp
+            .as_ref()
+            .is_some_and(|sctp| sctp.buffered() > CONGESTED)
     }
 
     /// Reads the client's messages more slowly for a while.
@@ -223,20 +231,27 @@ impl Channels {
 }
 
 /// Sends the first message of a channel, and gives its stream the requested reliability.
-fn set_up(mut stream: Stream<'_>, request: &DataChannelOpen, first: &Message, now: Instant) {
+fn set_up(
+    sctp: &mut Sctp,
+    stream: StreamId,
+    request: &DataChannelOpen,
+    first: &Message,
+    now: Instant,
+) {
+    let Ok(octets) = first.marshal() else { return };
+    let (protocol, octets) = (Protocol::Dcep, octets.freeze());
+    sctp.send(
+        &SctpMessage {
+            stream,
+            protocol,
+            octets,
+        },
+        now,
+    );
     let (is_unordered, reliability) = DataChannel::get_reliability_params(request.channel_type);
-    let result = first
-        .marshal()
-        .and_then(|octets| stream.write_sctp(now, &octets.freeze(), Protocol::Dcep))
-        .and_then(|_| {
-            stream.set_reliability_params(is_unordered, reliability, request.reliability_parameter)
-        });
-    if let Err(error) = result {
-        tracing::debug!(%error, "a data channel could not be opened");
+    if let Some(mut stream) = sctp.stream(stream) {
+        // Fails only if the stream is closed.
+        let _ =
+            stream.set_reliability_params(is_unordered, reliability, request.reliability_parameter);
     }
-}
-
-/// The octets that the client has not acknowledged.
-fn buffered(stream: &Stream<'_>) -> usize {
-    stream.buffered_amount().unwrap_or_default()
 }

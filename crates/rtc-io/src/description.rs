@@ -60,7 +60,7 @@ impl Description {
                 return Err(DescriptionError::TooManySections);
             }
             let section = Section::parse(lines)?;
-            if sections.iter().any(|other| other.mid == section.mid) {
+            if !section.mid.is_empty() && sections.iter().any(|other| other.mid == section.mid) {
                 return Err(DescriptionError::RepeatedMid);
             }
             // All sections use the transport of the first accepted one (RFC 9143 §7.3.1).
@@ -161,6 +161,15 @@ pub(crate) mod tests {
             .peer;
         assert_eq!((&*peer.ice.ufrag, &*peer.ice.password), ("first", "secret"));
         assert_eq!(peer.dtls.role, DtlsRole::Client);
+    }
+
+    #[test]
+    fn declined_sections_need_no_mid() {
+        let sections = data(0) + &"m=video 0 UDP/TLS/RTP/SAVPF 0\n".repeat(2);
+        assert_eq!(
+            Description::parse(&with_sections(&sections)).map(|one| one.section_count()),
+            Ok(3)
+        );
     }
 
     #[test]

@@ -74,12 +74,16 @@ impl LocalDescription<'_> {
             profile,
             format,
             content,
+            ..
         } = section;
         let port = if *content == Content::Declined { 0 } else { 9 };
         write!(
             f,
-            "m={name} {port} {profile} {format}\r\nc=IN IP4 0.0.0.0\r\na=mid:{mid}\r\n"
+            "m={name} {port} {profile} {format}\r\nc=IN IP4 0.0.0.0\r\n"
         )?;
+        if !mid.is_empty() {
+            write!(f, "a=mid:{mid}\r\n")?;
+        }
         match content {
             Content::Declined => return Ok(()),
             Content::Data => write!(

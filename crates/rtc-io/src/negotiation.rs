@@ -14,7 +14,7 @@ use crate::local_description::{Candidates, LocalDescription};
 use crate::media::MediaKind;
 use crate::peer::Peer;
 use crate::section::Section;
-use crate::subscription::SentTrack;
+use crate::subscription::{SentTrack, Subscription};
 use crate::{Answer, Description, Offer, OfferedTrack, PeerEvent};
 
 /// The state of a connection's offers and answers.
@@ -210,13 +210,26 @@ impl Peer {
                 used.insert(mid.clone());
             }
         }
-        self.negotiation.needs_offer = self.subscriptions.iter().any(|one| one.sent.is_none());
+        let needs_offer = self.unplaced().next().is_some();
+        self.negotiation.needs_offer = needs_offer;
+    }
+
+    /// The subscriptions that wait for a section. Those whose codec the client lacks would wait for ever.
+    fn unplaced(&self) -> impl Iterator<Item = &Subscription> {
+        let is_refused = |kind| {
+            self.negotiation
+                .sections
+                .iter()
+                .any(|one| one.refuses(kind))
+        };
+        self.subscriptions
+            .iter()
+            .filter(move |one| one.sent.is_none() && !is_refused(one.kind))
     }
 
     /// How many more sections of a kind the tracks need.
     fn missing(&self, kind: MediaKind) -> u32 {
-        let subscriptions = self.subscriptions.iter();
-        let wanted = subscriptions.filter(|one| one.sent.is_none() && one.kind == kind);
+        let wanted = self.unplaced().filter(|one| one.kind == kind);
         let used: HashSet<&str> = self.used_mids().collect();
         let sections = self.negotiation.sections.iter();
         let free = sections.filter(|one| one.slot(kind).is_some() && !used.contains(&*one.mid));

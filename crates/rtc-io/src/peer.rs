@@ -56,7 +56,7 @@ impl Peer {
     pub(crate) fn new(candidates: Candidates, is_offering: bool, now: Instant) -> Self {
         Self {
             transport: Transport::new(),
-            rtp: RtpSession::new(),
+            rtp: RtpSession::new(now),
             channels: Channels::new(now),
             negotiation: Negotiation::new(candidates, is_offering),
             budget: Budget::new(OCTETS_PER_SECOND, BURST, now),

@@ -1,4 +1,4 @@
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rtc::interceptor::{
     AttributedPacket, Interceptor, NackGeneratorBuilder, NackResponderBuilder, Packet,
@@ -6,10 +6,12 @@ use rtc::interceptor::{
     TwccReceiverBuilder,
 };
 use rtc::rtp::Header;
-use rtc::sdp::extmap::{SDES_MID_URI, SDES_RTP_STREAM_ID_URI};
+use rtc::sdp::extmap::{SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
 use rtc::shared::TransportContext;
 use rtc::shared::marshal::{Marshal as _, MarshalSize as _};
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use crate::Budget;
 use crate::media::Media;
 use crate::section::Section;
 use crate::transport::Transport;
@@ -18,6 +20,8 @@ use crate::transport::Transport;
 const NACK_HISTORY: u16 = 256;
 /// How often a lost packet is requested. Later it would be too late to play.
 const MAX_NACKS: u16 = 3;
+/// The sequence numbers that a client may skip in a second. The interceptors visit each one, also for each subscriber.
+const SKIPPED_PER_SECOND: u32 = 1 << 15;
 
 /// The RTP streams of a connection. The library's interceptors send their reports, and repair losses.
 ///
@@ -25,6 +29,9 @@ const MAX_NACKS: u16 = 3;
 pub(crate) struct RtpSession {
     interceptors: Box<dyn Interceptor>,
     sources: Vec<Source>,
+    /// The highest number of transport-cc.
+    highest: Option<u16>,
+    skipped: Budget,
 }
 
 /// A section in which the client sends.
@@ -33,6 +40,8 @@ pub(crate) struct Source {
     pub(crate) media: Media,
     /// `None` until a packet has named the section, unless the offer has it.
     pub(crate) ssrc: Option<u32>,
+    /// The highest sequence number.
+    highest: Option<u16>,
 }
 
 /// Reports (RFC 3550), retransmissions (RFC 4585 §6.2.1) and transport-cc.
@@ -48,10 +57,12 @@ pub(crate) fn interceptors() -> Registry {
 }
 
 impl RtpSession {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(now: Instant) -> Self {
         Self {
             interceptors: Box::new(interceptors().build()),
             sources: Vec::new(),
+            highest: None,
+            skipped: Budget::new(SKIPPED_PER_SECOND, Duration::from_secs(1), now),
         }
     }
 
@@ -64,7 +75,16 @@ impl RtpSession {
         let mut former = std::mem::take(&mut self.sources);
         let mut added = Vec::new();
         for section in sections {
-            let Some(media) = section.media().filter(|media| media.sends) else {
+            // A track has one sequence of numbers, and so one source.
+            let is_new = |id| {
+                self.sources
+                    .iter()
+                    .all(|one| one.media.published() != Some(id))
+            };
+            let Some(media) = section
+                .media()
+                .filter(|media| media.sends && media.published().is_none_or(is_new))
+            else {
                 continue;
             };
             let is_same = |old: &mut Source| old.mid == section.mid && old.media.ssrc == media.ssrc;
@@ -75,7 +95,8 @@ impl RtpSession {
             self.sources.push(Source {
                 mid: section.mid.clone(),
                 media: media.clone(),
-                ssrc: kept.map_or(media.ssrc, |kept| kept.ssrc),
+                ssrc: kept.as_ref().map_or(media.ssrc, |kept| kept.ssrc),
+                highest: kept.and_then(|kept| kept.highest),
             });
         }
         // Ended streams go first, because a new one may have the same SSRC.
@@ -107,6 +128,9 @@ impl RtpSession {
         now: Instant,
     ) -> Option<(rtc::rtp::Packet, &Media)> {
         let index = self.find_source(&packet.header);
+        if !self.admit(&packet.header, index, now) {
+            return None;
+        }
         // Packets of other streams count for transport-cc.
         let _ = self
             .interceptors
@@ -116,6 +140,37 @@ impl RtpSession {
         };
         let media = &self.sources[index?].media;
         (packet.header.payload_type == media.payload_type).then_some((packet, media))
+    }
+
+    /// Refuses a packet that skips numbers while the client has skipped too many.
+    fn admit(&mut self, header: &Header, source: Option<usize>, now: Instant) -> bool {
+        let extension = self
+            .sources()
+            .find_map(|one| one.media.extension(TRANSPORT_CC_URI));
+        let number = extension.and_then(|extension| header.get_extension(extension));
+        let number = number.and_then(|octets| Some(u16::from_be_bytes(*octets.first_chunk()?)));
+        let sequence =
+            source.map(|index| (&mut self.sources[index].highest, header.sequence_number));
+        let mut counters = [sequence, number.map(|number| (&mut self.highest, number))];
+        let ahead = |highest: Option<u16>, new: u16| {
+            highest.map_or(1, |highest| new.wrapping_sub(highest).cast_signed())
+        };
+        let gaps = counters
+            .iter()
+            .flatten()
+            .map(|(highest, new)| ahead(**highest, *new).max(1).unsigned_abs() - 1);
+        let skipped: usize = gaps.map(usize::from).sum();
+        if skipped > 0 && self.skipped.overdrawn_until(now).is_some() {
+            webrtc_limited(WebrtcLimit::DatagramRate);
+            return false;
+        }
+        self.skipped.spend(skipped, now);
+        for (highest, new) in counters.iter_mut().flatten() {
+            if ahead(**highest, *new) > 0 {
+                **highest = Some(*new);
+            }
+        }
+        true
     }
 
     /// Finds the section of a packet (RFC 9143 §9.2).
@@ -214,13 +269,39 @@ mod tests {
     use crate::description::tests::with_sections;
 
     #[test]
+    fn skipped_numbers_are_limited() {
+        let offer = with_sections(
+            "m=audio 9 UDP/TLS/RTP/SAVPF 0\na=mid:a\na=rtpmap:0 opus/48000/2\na=ssrc:0 cname:x\n",
+        );
+        let start = Instant::now();
+        let mut session = RtpSession::new(start);
+        session.set_sources(&Description::parse(&offer).expect("valid").sections);
+        let packets = [
+            (0, 0),
+            (20_000, 0),
+            (40_000, 0),
+            (40_001, 0),
+            (40_003, 0),
+            (40_003, 1),
+        ];
+        let forwarded = packets.map(|(sequence, second)| {
+            let mut packet = rtc::rtp::Packet::default();
+            packet.header.sequence_number = sequence;
+            session
+                .receive_rtp(packet, start + Duration::from_secs(second))
+                .is_some()
+        });
+        assert_eq!(forwarded, [true, true, true, true, false, true]);
+    }
+
+    #[test]
     fn largest_layer_is_learned_and_kept() {
         let offer = with_sections(&format!(
             "m=video 9 UDP/TLS/RTP/SAVPF 96\na=mid:v\na=rtpmap:96 VP8/90000\na=extmap:4 {SDES_MID_URI}\n\
              a=extmap:10 {SDES_RTP_STREAM_ID_URI}\na=simulcast:send q;f\n"
         ));
         let sections = Description::parse(&offer).expect("valid").sections;
-        let mut session = RtpSession::new();
+        let mut session = RtpSession::new(Instant::now());
         let mut is_forwarded = |ssrc, layer: Option<&'static str>| {
             session.set_sources(&sections);
             let mut packet = rtc::rtp::Packet::default();

@@ -28,9 +28,11 @@ pub(crate) struct Sctp {
     associations: Vec<(AssociationHandle, Association)>,
     /// Streams that may have a message. They take turns.
     readable: VecDeque<StreamId>,
+    /// Octets that the client has not acknowledged. A stream's own count is lost when the client resets it.
+    buffered: usize,
 }
 
-/// A message of the client.
+/// A message on a stream.
 pub(crate) struct SctpMessage {
     pub(crate) stream: StreamId,
     pub(crate) protocol: PayloadProtocolIdentifier,
@@ -63,6 +65,7 @@ impl Sctp {
             endpoint,
             associations,
             readable: VecDeque::new(),
+            buffered: 0,
         }
     }
 
@@ -101,9 +104,27 @@ impl Sctp {
         self.established()?.stream(id).ok()
     }
 
+    /// Queues a message.
+    pub(crate) fn send(&mut self, message: &SctpMessage, now: Instant) {
+        let stream = self.stream(message.stream);
+        match stream.map(|mut stream| stream.write_sctp(now, &message.octets, message.protocol)) {
+            Some(Ok(octets)) => self.buffered += octets,
+            Some(Err(error)) => {
+                tracing::debug!(%error, "a message for a WebRTC client was dropped")
+            }
+            None => {}
+        }
+    }
+
+    pub(crate) fn buffered(&self) -> usize {
+        self.buffered
+    }
+
     /// The next message. Unread ones close the receive window, which slows the client down.
     pub(crate) fn poll_message(&mut self) -> Option<SctpMessage> {
         self.take_events();
+        // Data may overtake the end of the handshake.
+        self.established()?;
         loop {
             let id = self.readable.pop_front()?;
             let Some(chunks) = self.stream(id).and_then(|mut stream| stream.read().ok()?) else {
@@ -141,6 +162,11 @@ impl Sctp {
                     && !self.readable.contains(&id)
                 {
                     self.readable.push_back(id);
+                } else if let Event::Stream(StreamEvent::BufferedAmountReleased {
+                    n_bytes, ..
+                }) = event
+                {
+                    self.buffered = self.buffered.saturating_sub(n_bytes);
                 }
             }
         }

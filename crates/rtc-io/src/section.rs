@@ -8,12 +8,15 @@ const DATA_FORMAT: &str = "webrtc-datachannel";
 /// A media section (RFC 8866 §5.14), as the client sees it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Section {
+    /// Empty if a declined section has none, as in pion's answers.
     pub(crate) mid: String,
     /// The words of the `m=` line, without the port and with only one format.
     pub(crate) name: String,
     pub(crate) profile: String,
     pub(crate) format: String,
     pub(crate) content: Content,
+    /// The client would receive here, but not in our codec.
+    lacks_decoder: bool,
 }
 
 /// The use of a section.
@@ -38,9 +41,10 @@ impl Section {
                 .ok_or(DescriptionError::Missing("m="))
         };
         let (name, port, profile, mut format) = (word()?, word()?, word()?, word()?);
+        // With `bundle-only`, port 0 only asks for the bundle's transport (RFC 9143 §6).
+        let is_closed = port == "0" && !lines.has("a=bundle-only");
         let content = match &*name {
-            // With `bundle-only`, port 0 only asks for the bundle's transport (RFC 9143 §6).
-            _ if port == "0" && !lines.has("a=bundle-only") => None,
+            _ if is_closed => None,
             "audio" => Media::parse(MediaKind::Audio, lines).map(Content::Media),
             "video" => Media::parse(MediaKind::Video, lines).map(Content::Media),
             _ => (format == DATA_FORMAT).then_some(Content::Data),
@@ -48,12 +52,16 @@ impl Section {
         if let Some(Content::Media(media)) = &content {
             format = media.payload_type.to_string();
         }
-        let mid = lines.values("a=mid:").find_map(token);
+        let mid = lines
+            .values("a=mid:")
+            .find_map(token)
+            .or(is_closed.then(String::new));
         Ok(Self {
             mid: mid.ok_or(DescriptionError::Missing("a=mid:"))?,
             name,
             profile,
             format,
+            lacks_decoder: content.is_none() && !is_closed && lines.has("a=recvonly"),
             content: content.unwrap_or(Content::Declined),
         })
     }
@@ -67,6 +75,7 @@ impl Section {
             profile: "UDP/TLS/RTP/SAVPF".to_owned(),
             format: media.payload_type.to_string(),
             content: Content::Media(media),
+            lacks_decoder: false,
         }
     }
 
@@ -78,6 +87,7 @@ impl Section {
             profile: "UDP/DTLS/SCTP".to_owned(),
             format: DATA_FORMAT.to_owned(),
             content: Content::Data,
+            lacks_decoder: false,
         }
     }
 
@@ -86,6 +96,11 @@ impl Section {
             Content::Media(media) => Some(media),
             Content::Data | Content::Declined => None,
         }
+    }
+
+    /// Whether the section shows that the client cannot receive tracks of a kind.
+    pub(crate) fn refuses(&self, kind: MediaKind) -> bool {
+        self.lacks_decoder && self.name == kind.name()
     }
 
     /// The media of a section in which the client only waits for a track of a kind.

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex};
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 use rtc::peer_connection::transport::RTCDtlsRole;
+use rtc::sansio::Protocol as _;
 use tandem_rtp_proto::sdp::Fingerprint;
 
 use super::pair::{IP, NODE, Pair, damaged, packet};
@@ -91,7 +92,7 @@ fn muted_packets_leave_no_gap() {
 fn srtp_index_is_never_used_twice() {
     let mut pair = Pair::connected();
     let track = pair.receive_tracks(1).remove(0);
-    for sequence in [7, 9, 7, 8, 9] {
+    for sequence in [7, 9, 7, 65_500, 8, 9] {
         pair.peer
             .send_media(&track, &packet(sequence), false, pair.now);
     }
@@ -149,6 +150,35 @@ fn section_of_an_ended_track_rests_for_one_answer() {
     );
     assert!(pair.negotiate().track_by_mid.into_values().eq([second]));
     assert_ne!(ssrc(&pair), first_ssrc);
+}
+
+#[test]
+fn no_sections_are_requested_for_a_missing_codec() {
+    let offer = with_sections(
+        "m=application 9 UDP/DTLS/SCTP webrtc-datachannel\na=mid:0\n\
+         m=audio 9 UDP/TLS/RTP/SAVPF 0\na=mid:1\na=recvonly\n",
+    );
+    let mut pair = Pair::new();
+    pair.subscribe();
+    pair.peer
+        .answer(1, Description::parse(&offer).expect("valid"), pair.now);
+    assert_eq!(pair.peer.poll_event(pair.now), None);
+}
+
+#[test]
+fn lost_lossy_messages_leave_the_buffer() {
+    let mut pair = Pair::answering(RTCDtlsRole::Client);
+    pair.answer_offer();
+    pair.run(1);
+    let mut count = 0..;
+    pair.loses = Box::new(move |_| count.next().is_some_and(|number| number % 7 == 0));
+    for _ in 0..100 {
+        pair.peer
+            .send_data(Channel::Lossy, vec![0; 3_000].into(), pair.now);
+    }
+    pair.run(60);
+    assert!((1..100).contains(&std::iter::from_fn(|| pair.client.poll_read()).count()));
+    assert_eq!(pair.peer.channels.sctp.map(|sctp| sctp.buffered()), Some(0));
 }
 
 #[test]

@@ -147,7 +147,12 @@ impl Protector {
     #[must_use]
     pub fn is_unused(&self, ssrc: u32, sequence: u16) -> bool {
         let window = self.sources.window(ssrc);
-        window.is_new(index(&window, sequence))
+        let index = index(&window, sequence);
+        // A number from before the first packet would move the window forward by almost a whole cycle.
+        let is_before_first = window
+            .newest()
+            .is_some_and(|newest| index > newest + (1 << 15));
+        window.is_new(index) && !is_before_first
     }
 
     /// Protects the RTP packet in the first `length` octets in place. Returns its new length.
