@@ -1,6 +1,7 @@
 //! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
 
+mod idle;
 mod pause;
 mod receive;
 mod shared;
@@ -9,7 +10,6 @@ mod tests;
 
 use std::collections::HashMap;
 use std::io;
-use std::os::fd::AsFd;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant, SystemTime};
@@ -38,8 +38,6 @@ use crate::tick_clock::{Tick, TickClock};
 const SLOTS: usize = 4;
 /// Ready sockets that one call of `epoll_wait` returns at most.
 const MAX_READY: usize = 1024;
-/// After a command or a packet, the thread runs every slot for this long, so that the next ones need not wake it.
-const ACTIVE_TIME: Duration = Duration::from_millis(25);
 /// How often unused sockets are closed and late packets are reported, while the shard has sockets.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// Sockets closed in one slot at most.
@@ -143,7 +141,7 @@ impl Engine {
         let mut clock = TickClock::new(Instant::now());
         let mut slot = 0;
         loop {
-            slot = self.skip_empty_slots(slot, &mut clock);
+            slot = self.skip_empty_slots(slot, &mut clock, &mut ready);
             std::thread::sleep(clock.wait(Instant::now()));
             let began = Instant::now();
             let behind = clock.behind(began);
@@ -159,29 +157,6 @@ impl Engine {
             self.sweep(began);
             self.count(tick, began);
             slot = (slot + 1) % SLOTS;
-        }
-    }
-
-    /// Sleeps until a slot has legs, or a command or a packet arrives. Returns the slot to run in place of `next`.
-    fn skip_empty_slots(&self, next: usize, clock: &mut TickClock) -> usize {
-        let now = Instant::now();
-        if now < self.active_until || !self.handover.is_idle() || self.stops_by.is_some() {
-            return next;
-        }
-        let sockets = [self.table.epoll.0.as_fd()];
-        match (0..SLOTS).find(|ahead| !self.slots[(next + ahead) % SLOTS].is_empty()) {
-            Some(0) => next,
-            Some(empty) => {
-                self.commands
-                    .wait(sockets, Some(clock.wait_after(empty, now)));
-                (next + clock.skip(empty, Instant::now())) % SLOTS
-            }
-            None => {
-                let timeout = (!self.table.is_empty()).then(|| self.sweep_at - now);
-                self.commands.wait(sockets, timeout);
-                clock.restart(Instant::now());
-                next
-            }
         }
     }
 
@@ -235,11 +210,11 @@ impl Engine {
 
     fn take_commands(&mut self, now: Instant) {
         self.handover.flush();
-        for _ in 0..COMMAND_BUDGET {
+        for count in 0..COMMAND_BUDGET {
             let Some(command) = self.commands.try_recv() else {
                 return;
             };
-            self.active_until = now + ACTIVE_TIME;
+            self.note_command(&command, count, now);
             self.handle(command, now);
         }
     }

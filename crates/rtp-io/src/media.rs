@@ -503,6 +503,10 @@ impl Media {
         self.shared.router.deliver(leg, command)
     }
 
+    pub(crate) fn deliver_lazily(&self, leg: LegId, command: Command) {
+        self.shared.router.deliver_lazily(leg, command);
+    }
+
     fn send(&self, leg: LegId, command: Command) {
         self.shared.router.send_to_leg(leg, command);
     }

@@ -68,12 +68,9 @@ impl<T> Sender<T> {
 
     /// Like [`Self::send`], for a command that can wait until the receiver wakes for another reason.
     pub fn send_lazily(&self, command: T) {
-        let mut state = self.0.locked();
-        if state.is_closed || state.commands.len() >= self.0.bound / 2 {
-            drop(state);
-            return self.send(command);
+        if let Err(command) = self.try_send_lazily(command) {
+            self.send(command);
         }
-        state.commands.push_back(command);
     }
 
     /// Returns the command if the queue is congested, which leaves the remaining room to [`Self::send`].
@@ -82,6 +79,16 @@ impl<T> Sender<T> {
             return Err(command);
         }
         self.push(self.0.locked(), command);
+        Ok(())
+    }
+
+    /// Like [`Self::send_lazily`], but returns the command if the queue is congested.
+    pub fn try_send_lazily(&self, command: T) -> Result<(), T> {
+        let mut state = self.0.locked();
+        if state.is_closed || state.commands.len() >= self.0.bound / 2 {
+            return Err(command);
+        }
+        state.commands.push_back(command);
         Ok(())
     }
 

@@ -68,6 +68,13 @@ impl Router {
         }
     }
 
+    /// Like [`Self::deliver`], for audio that is not needed before the next slot of its leg.
+    pub(crate) fn deliver_lazily(&self, leg: LegId, command: Command) {
+        if let Some(shard) = self.locked().shard_by_leg.get(&leg) {
+            let _ = self.shards[*shard].try_send_lazily(command);
+        }
+    }
+
     /// Adds a leg to a mix, and moves it to the shard of the mix if necessary.
     pub(crate) fn join(&self, leg: LegId, mix: MixId) {
         let mut legs = self.locked();

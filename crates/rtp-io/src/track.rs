@@ -84,7 +84,7 @@ impl TrackInput {
         };
         let at = Instant::now();
         let command = Command::Relayed(self.leg, Box::new(RelayedFrame { frame, at }));
-        self.media.deliver(self.leg, command);
+        self.media.deliver_lazily(self.leg, command);
     }
 }
 

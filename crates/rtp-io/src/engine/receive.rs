@@ -4,7 +4,7 @@ use std::time::Instant;
 use nix::sys::epoll::{EpollEvent, EpollTimeout};
 use tandem_rtp_proto::RtpPacket;
 
-use super::{ACTIVE_TIME, Engine};
+use super::Engine;
 use crate::batch::BATCH;
 use crate::dropped::DropReason;
 use crate::leg::{LONGEST_PACKET, Received, Work};
@@ -18,15 +18,15 @@ const MAX_DISCARDED: usize = 512;
 
 /// Reading sockets.
 impl Engine {
-    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
-    pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
+    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times. Returns whether any was ready.
+    pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) -> bool {
         let mut buffer = [0; LONGEST_PACKET];
         let now = Instant::now();
-        for _ in 0..MAX_POLLS {
+        for polls in 0..MAX_POLLS {
             let Ok(count @ 1..) = self.table.epoll.wait(ready, EpollTimeout::ZERO) else {
-                return;
+                return polls > 0;
             };
-            self.active_until = now + ACTIVE_TIME;
+            self.note_packet(now);
             // A packet must not overtake the command that opens its leg.
             self.take_commands(now);
             let legs = ready[..count]
@@ -60,9 +60,10 @@ impl Engine {
                 }
             }
             if !has_more {
-                return;
+                break;
             }
         }
+        true
     }
 
     /// Empties the socket of an ended call, so that the next call finds nothing in it.
