@@ -19,7 +19,7 @@ use crate::text::{self, Incoming};
 
 /// The first retransmission interval (RFC 3261 §17.1.1.1).
 const T1: Duration = Duration::from_millis(500);
-/// The timeout for a response (RFC 3261 §17.1.1.2).
+/// The timeout for a final response (RFC 3261 §17.1.1.2).
 const TIMER_B: Duration = Duration::from_secs(32);
 /// The maximum wait for the socket.
 const MAX_WAIT: Duration = Duration::from_millis(5);
@@ -331,6 +331,10 @@ impl Uac {
             return self.close(index, State::Failed(408));
         }
         self.repeat_after(index, now, interval * 2);
+        // A ringing call keeps its timeout, because a stateless server never repeats a lost 200.
+        if state == State::Proceeding {
+            return;
+        }
         self.retransmitted += 1;
         if state == State::Leaving {
             self.send_bye(index);
@@ -371,7 +375,7 @@ impl Uac {
         let call = &mut self.calls[index];
         if status < 200 {
             if call.state == State::Calling {
-                (call.state, call.resend) = (State::Proceeding, None);
+                call.state = State::Proceeding;
             }
             return;
         }
