@@ -2,12 +2,12 @@
 FROM rust:1-bookworm AS build
 WORKDIR /src
 COPY . .
-RUN cargo build --profile dist --bin tandem
+RUN cargo build --release --bin tandem
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/* \
     && useradd --system --create-home --home-dir /var/lib/tandem tandem
-COPY --from=build /src/target/dist/tandem /usr/local/bin/tandem
+COPY --from=build /src/target/release/tandem /usr/local/bin/tandem
 USER tandem
 WORKDIR /var/lib/tandem
 VOLUME /var/lib/tandem
