@@ -31,6 +31,9 @@ const CLIENT: SocketAddr = SocketAddr::new(IP, 40_000);
 const STEP: Duration = Duration::from_millis(20);
 const MICROPHONE: &str = "microphone";
 
+/// Decides whether a datagram is lost, in either direction.
+type Loss = Box<dyn FnMut(&[u8]) -> bool>;
+
 pub(super) struct Pair {
     pub(super) peer: Peer,
     pub(super) client: RTCPeerConnection,
@@ -41,8 +44,7 @@ pub(super) struct Pair {
     pub(super) route: Route,
     /// If set, a damaged copy accompanies each datagram of the client.
     pub(super) damage: Option<StdRng>,
-    /// Whether a datagram is lost, in either direction.
-    pub(super) loses: Box<dyn FnMut(&[u8]) -> bool>,
+    pub(super) loses: Loss,
     pub(super) now: Instant,
     pub(super) events: Vec<PeerEvent>,
     received: Vec<Received>,
