@@ -182,6 +182,25 @@ fn lost_lossy_messages_leave_the_buffer() {
 }
 
 #[test]
+fn new_channel_inherits_unacknowledged_data() {
+    let mut pair = Pair::connected();
+    pair.client
+        .create_data_channel("_reliable", None)
+        .expect("a channel");
+    // The client's request arrives, and all long datagrams for it are lost.
+    pair.loses = Box::new(|datagram| datagram.len() > 500);
+    for _ in 0..40 {
+        pair.peer
+            .send_data(Channel::Reliable, vec![0; 16 << 10].into(), pair.now);
+    }
+    pair.run(1);
+    assert!(
+        pair.peer
+            .send_data(Channel::Reliable, "more".into(), pair.now)
+    );
+}
+
+#[test]
 fn client_restarts_ice() {
     let mut pair = Pair::connected();
     let before = pair.peer.transport.local.clone();
