@@ -119,15 +119,7 @@ impl Channels {
             .map(|(id, _)| *id);
         match stream.zip(self.sctp.as_mut()) {
             Some((stream, sctp)) if sctp.buffered() + octets.len() <= MAX_BUFFERED => {
-                let protocol = Protocol::Binary;
-                sctp.send(
-                    &SctpMessage {
-                        stream,
-                        protocol,
-                        octets,
-                    },
-                    now,
-                );
+                sctp.send(stream, Protocol::Binary, &octets, now);
             }
             None if channel == Channel::Lossy => {}
             None if self.early_octets + octets.len() <= MAX_EARLY => {
@@ -239,15 +231,7 @@ fn set_up(
     now: Instant,
 ) {
     let Ok(octets) = first.marshal() else { return };
-    let (protocol, octets) = (Protocol::Dcep, octets.freeze());
-    sctp.send(
-        &SctpMessage {
-            stream,
-            protocol,
-            octets,
-        },
-        now,
-    );
+    sctp.send(stream, Protocol::Dcep, &octets.freeze(), now);
     let (is_unordered, reliability) = DataChannel::get_reliability_params(request.channel_type);
     if let Some(mut stream) = sctp.stream(stream) {
         // Fails only if the stream is closed.

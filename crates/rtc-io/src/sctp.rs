@@ -32,7 +32,7 @@ pub(crate) struct Sctp {
     buffered: usize,
 }
 
-/// A message on a stream.
+/// A message of the client.
 pub(crate) struct SctpMessage {
     pub(crate) stream: StreamId,
     pub(crate) protocol: PayloadProtocolIdentifier,
@@ -105,10 +105,18 @@ impl Sctp {
     }
 
     /// Queues a message.
-    pub(crate) fn send(&mut self, message: &SctpMessage, now: Instant) {
-        let stream = self.stream(message.stream);
-        match stream.map(|mut stream| stream.write_sctp(now, &message.octets, message.protocol)) {
-            Some(Ok(octets)) => self.buffered += octets,
+    pub(crate) fn send(
+        &mut self,
+        id: StreamId,
+        protocol: PayloadProtocolIdentifier,
+        octets: &Bytes,
+        now: Instant,
+    ) {
+        match self
+            .stream(id)
+            .map(|mut stream| stream.write_sctp(now, octets, protocol))
+        {
+            Some(Ok(length)) => self.buffered += length,
             Some(Err(error)) => {
                 tracing::debug!(%error, "a message for a WebRTC client was dropped")
             }
