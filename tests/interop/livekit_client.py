@@ -3,6 +3,7 @@ import asyncio
 import math
 import os
 import sys
+from urllib.parse import urlsplit
 
 from livekit import api, rtc
 
@@ -36,7 +37,10 @@ class Client:
         self.identity = identity
         self.options = rtc.RoomOptions(single_peer_connection=not is_older)
         self.audio, self.data, self.keys, self.left, self.tasks = {}, [], [], {}, []
+        self.events = []
         self.room = rtc.Room()
+        for event in ["reconnecting", "reconnected", "disconnected"]:
+            self.room.on(event, lambda *_, event=event: self.events.append(event))
         self.room.on("track_subscribed", self.subscribed)
         self.room.on("data_received", lambda packet: self.data.append((packet.participant.identity, packet.data)))
         self.room.on("sip_dtmf_received", lambda key: self.keys.append((key.participant.identity, key.digit)))
@@ -79,10 +83,31 @@ class Client:
         own = level(samples, TONES[identity])
         return own > 1000 and all(level(samples, hertz) < own / 10 for hertz in others)
 
+    async def has_media_at(self, url):
+        """Whether the candidates that the client has got are all at the host of a URL."""
+        stats = await self.room.get_rtc_stats()
+        candidates = [one.remote_candidate.candidate for one in [*stats.publisher_stats, *stats.subscriber_stats]
+                      if one.WhichOneof("stats") == "remote_candidate"]
+        return {one.address for one in candidates} == {urlsplit(url).hostname}
+
     async def leave(self):
         for task in self.tasks:
             task.cancel()
         await self.room.disconnect()
+
+
+async def until_all_hear(text, clients):
+    """Waits until each client hears all others, in audio that arrives from now on."""
+    def unheard():
+        return [(one.identity, other.identity, len(one.audio.get(other.identity, []))) for one in clients for other in clients
+                if other is not one and not one.hears(other.identity)]
+
+    for client in clients:
+        client.audio.clear()
+    try:
+        await until(text, lambda: not unheard())
+    except TimeoutError:
+        raise AssertionError(f"{text}: listener, speaker and samples of unheard tracks: {unheard()}") from None
 
 
 def run(main):

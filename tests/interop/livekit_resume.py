@@ -6,40 +6,26 @@ too. Prints "done" and exits with 0 if all checks pass.
 """
 import os
 
-from livekit_client import Client, run, until
+from livekit_client import Client, run, until, until_all_hear
 
 INTERRUPTED = ["reconnecting", "reconnected"]
 
 
-class Traveller(Client):
-    def __init__(self, identity, is_older):
-        super().__init__(identity, is_older)
-        self.events = []
-        for event in ["reconnecting", "reconnected", "disconnected"]:
-            self.room.on(event, lambda *_, event=event: self.events.append(event))
-
-
-def all_hear(clients):
-    return all(one.hears(other.identity) for one in clients for other in clients if other is not one)
-
-
 async def main():
-    travellers = [Traveller("ben", is_older=False), Traveller("dora", is_older=True)]
+    travellers = [Client("ben", is_older=False), Client("dora", is_older=True)]
     cleo = Client("cleo")
     clients = [cleo, *travellers]
     for traveller in travellers:
         await traveller.join(os.environ["PROXY"])
     await cleo.join()
-    await until("talking", lambda: all_hear(clients))
+    await until_all_hear("talking", clients)
     sids = [one.room.local_participant.sid for one in travellers]
     await until("reconnected", lambda: all(one.events == INTERRUPTED for one in travellers))
     assert [one.room.local_participant.sid for one in travellers] == sids, "they have joined again"
     assert cleo.left == {}, cleo.left
     await cleo.room.local_participant.publish_data(b"welcome back", reliable=True)
     await until("data", lambda: all(one.data == [("cleo", b"welcome back")] for one in travellers))
-    for client in clients:
-        client.audio.clear()
-    await until("resumed", lambda: all_hear(clients))
+    await until_all_hear("resumed", clients)
 
     # The SDK tries to resume once, and then joins again.
     await until("interrupted", lambda: all(one.events[2:] == ["reconnecting"] for one in travellers))
@@ -47,9 +33,7 @@ async def main():
     await until("heard meanwhile", lambda: all(cleo.hears(one.identity) for one in travellers))
     await until("reconnected", lambda: all(one.events[2:] == INTERRUPTED for one in travellers))
     assert set(cleo.room.remote_participants) == {"ben", "dora"}, cleo.room.remote_participants
-    for client in clients:
-        client.audio.clear()
-    await until("done", lambda: all_hear(clients))
+    await until_all_hear("done", clients)
     for client in clients:
         await client.leave()
 

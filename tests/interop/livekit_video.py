@@ -1,8 +1,9 @@
 """Tests video with LiveKit's unmodified Python SDK (livekit): two clients see a camera and a shared screen of a third.
 
-Reads LIVEKIT_URL, LIVEKIT_API_KEY, LIVEKIT_API_SECRET and ROOM. Exits with 0 if all checks pass.
+The clients join the URLs in NODES in turn. Reads LIVEKIT_API_KEY, LIVEKIT_API_SECRET and ROOM. Exits with 0 if all checks pass.
 """
 import asyncio
+import itertools
 import os
 
 from livekit import api, rtc
@@ -11,6 +12,7 @@ from livekit_client import run, until
 # Brightness, blue and red (YCbCr) of both videos, and their sizes.
 CAMERA, SCREEN = (180, 60, 200), (90, 200, 70)
 SIZES = {CAMERA: (1280, 720), SCREEN: (640, 400)}
+URLS = itertools.cycle(os.environ["NODES"].split())
 
 
 async def join(identity):
@@ -27,8 +29,7 @@ async def join(identity):
 
     room.on("track_subscribed", lambda track, publication, _: tasks.append(
         asyncio.create_task(watch(track, publication.name))))
-    await room.connect(os.environ["LIVEKIT_URL"],
-                       api.AccessToken().with_identity(identity).with_grants(grants).to_jwt())
+    await room.connect(next(URLS), api.AccessToken().with_identity(identity).with_grants(grants).to_jwt())
     return room, seen
 
 

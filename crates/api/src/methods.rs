@@ -10,8 +10,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tandem_telemetry::spans;
-use tandem_wire::internal::SignalFrame;
 use tandem_wire::internal::signal_frame::Frame;
+use tandem_wire::internal::{PeerCommand, SignalFrame};
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
@@ -21,7 +21,7 @@ use crate::context::Context;
 use crate::forward::answer::LocalMethods;
 use crate::forward::message::MethodName;
 use crate::livekit::json;
-use crate::signal::{Signal, Transport};
+use crate::signal::{EventStream, Signal, Transport};
 use crate::videosdk::{self, VideoSdk};
 use crate::{Answer, Api, ApiError, Code};
 
@@ -267,6 +267,10 @@ impl LocalMethods for Services {
                 "the first frame must be `join` or `worker`",
             )),
         }
+    }
+
+    async fn serve_peer(&self, commands: Streaming<PeerCommand>) -> Result<EventStream, Status> {
+        self.signal.serve_peer(commands).await
     }
 }
 

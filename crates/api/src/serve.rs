@@ -90,6 +90,8 @@ pub struct ApiConfig {
     pub livekit_webhooks: LiveKitWebhooks,
     /// The media of WebRTC clients; `None` if this node has no rooms.
     pub rtc: Option<Rtc>,
+    /// Whether `rtc` also carries the media of clients whose room is on another node.
+    pub relays_media: bool,
     /// The TURN server of this node, if it has one.
     pub ice_servers: Option<IceServers>,
     /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.

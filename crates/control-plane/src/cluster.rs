@@ -160,7 +160,8 @@ impl ControlPlane {
     }
 
     /// The connection to a member; `None` if the node is no member or has no valid address.
-    pub(crate) fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
+    #[must_use]
+    pub fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
         let status = self.status();
         let address = &status.members.get(&node)?.member.address;
         self.channel(address).ok()

@@ -469,6 +469,7 @@ fn api_config(
         webhooks: config.webhook_delivery().context("webhooks.ca")?,
         livekit_webhooks: config.livekit_webhooks(),
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
+        relays_media: config.webrtc.relay,
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
         test_phone: None,
         sounds: config.sounds.keys().cloned().collect(),

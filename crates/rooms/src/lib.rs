@@ -37,9 +37,11 @@ pub use tandem_room::{
     TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
-    Answer, Budget, Channel, Description, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,
-    Quality, Rtc, RtcConfig, RtcOwner, Speaker, start as start_rtc,
+    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,
+    PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport, RelayedEvent, Rtc,
+    RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
 };
+pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
 
 /// The name of the built-in room that returns each participant's own media.
 pub const ECHO_ROOM: &str = tandem_room::Room::ECHO;

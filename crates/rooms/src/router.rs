@@ -9,7 +9,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::MediaPath;
-use tandem_rtc_io::{PeerId, Rtc};
+use tandem_rtc_io::{PeerCommand, PeerId, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
 
 /// A map by ids that this node has drawn. Peers cannot choose them, so a new room needs no random seeds.
@@ -128,7 +128,8 @@ impl Bridge for Engines {
     }
 
     fn unsubscribe(&self, peer: PeerId, track: &TrackId) {
-        self.rtc.unsubscribe(peer, track.clone());
+        self.rtc
+            .command(peer, PeerCommand::Unsubscribe(track.clone()));
     }
 
     fn set_muted(&self, track: &TrackId, is_muted: bool) {

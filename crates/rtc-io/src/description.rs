@@ -16,6 +16,7 @@ const MAX_FINGERPRINTS: usize = 4;
 /// Candidates are not among them. A client's addresses follow from its checks, so it cannot direct datagrams at others.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Description {
+    text: Box<str>,
     pub(crate) peer: WebRtcPeer,
     pub(crate) sections: Vec<Section>,
     /// Whether header extensions may have numbers above 14 (RFC 8285 §6).
@@ -69,10 +70,17 @@ impl Description {
         }
         let bundle = bundle.ok_or(DescriptionError::NothingInCommon)?;
         Ok(Self {
+            text: sdp.into(),
             peer: peer([bundle, session])?,
             sections,
             allows_mixed_extensions: session.has("a=extmap-allow-mixed"),
         })
+    }
+
+    /// The text that was read, for the node that has the connection.
+    #[must_use]
+    pub fn into_text(self) -> String {
+        self.text.into()
     }
 
     /// The number of media sections, 1 to 256.

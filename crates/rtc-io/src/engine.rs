@@ -4,25 +4,30 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use bytes::Bytes;
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::TrackId;
 use tandem_rtp_io::queue::Receiver;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use crate::feedback::Feedback;
 use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
 use crate::peers::Peers;
 use crate::port::Port;
+use crate::relay::{End, Link, Links};
 use crate::rtc_handle::Command;
 use crate::track::{MediaPacket, Track};
-use crate::{Channel, MAX_PEERS, PeerEvent, PeerEvents, PeerId, Quality, Speaker};
+use crate::{
+    MAX_PEERS, Offerer, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
+    RelayedEvent, Speaker, TrackHeader,
+};
 
 /// With more than this many connections, the thread collects their datagrams for a tick, as waking for each costs more.
 const FEW_PEERS: usize = 2;
 /// The shortest interval between two rounds of a thread with more connections.
 const TICK: Duration = Duration::from_millis(5);
-/// The interval of speaker updates and of bitrate limits.
+/// The longest wait of a thread with links. Commands that do not wake it may be meant for another node.
+const LINK_WAIT: Duration = Duration::from_millis(20);
+/// The interval of speaker updates, of bitrate limits and of the keep-alives of links.
 const SPEAKER_INTERVAL: Duration = Duration::from_millis(400);
 /// The interval of quality updates.
 const QUALITY_INTERVAL: Duration = Duration::from_secs(5);
@@ -34,6 +39,7 @@ pub(crate) struct Engine {
     port: Port,
     commands: Receiver<Command>,
     peers: Peers,
+    links: Links,
     tracks: HashMap<TrackId, Track, RandomState>,
     speakers_due: Instant,
     quality_due: Instant,
@@ -47,6 +53,7 @@ impl Engine {
             port,
             commands,
             peers: Peers::default(),
+            links: Links::default(),
             tracks: HashMap::default(),
             speakers_due: now,
             quality_due: now,
@@ -65,12 +72,14 @@ impl Engine {
                 self.handle(command, begun);
             }
             self.tick(readable, Instant::now());
-            if self.peers.len() > FEW_PEERS || self.port.tcp.is_stalled {
+            if self.peers.len().max(self.links.by_peer.len()) > FEW_PEERS
+                || self.port.tcp.is_stalled
+            {
                 std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
             }
         }
         for id in self.peers.ids() {
-            self.close(id);
+            self.close(id, Instant::now());
         }
     }
 
@@ -81,7 +90,10 @@ impl Engine {
             .next_timeout()
             .map_or(self.quality_due, |due| due.min(self.speakers_due));
         // A timer that a library leaves in the past must not keep the thread busy.
-        let timeout = due.saturating_duration_since(Instant::now()).max(TICK);
+        let mut timeout = due.saturating_duration_since(Instant::now()).max(TICK);
+        if !self.links.by_peer.is_empty() {
+            timeout = timeout.min(LINK_WAIT);
+        }
         self.commands.wait(self.port.descriptors(), Some(timeout))
     }
 
@@ -90,16 +102,19 @@ impl Engine {
             self.peers.receive(datagram, route, now)
         });
         self.peers.handle_timeouts(now);
-        for received in self.peers.take_received() {
+        for (id, received) in self.peers.take_received() {
             match received {
-                Received::Media(track, packet) => self.forward(&track, &packet, now),
-                Received::PictureLost(track) => self.request_picture(&track, now),
+                Received::Media(track, packet) => self.forward(&track, &packet, false, now),
+                Received::PictureLost(track) => {
+                    self.report(id, ReceiverReport::PictureLost(track), now)
+                }
             }
         }
         if now >= self.speakers_due {
             self.speakers_due = now + SPEAKER_INTERVAL;
             self.report_speakers();
             self.limit_bitrates(now);
+            self.maintain_links(now);
         }
         if now >= self.quality_due {
             self.quality_due = now + QUALITY_INTERVAL;
@@ -115,57 +130,25 @@ impl Engine {
                 peer,
                 candidates,
                 events,
-                is_offering,
-            } => self.open(peer, candidates, events, is_offering, now),
-            Command::Offer { peer, id, sdp } => {
-                if let Some(answer) = self.peers.with(peer, |peer| peer.answer(id, sdp, now)) {
-                    self.peers.notify(peer, PeerEvent::Answered(answer));
-                }
-            }
-            Command::Answer { peer, id, sdp } => {
-                self.peers.with(peer, |peer| peer.take_answer(id, sdp, now));
-            }
-            Command::RestartIce(peer) => {
-                self.peers.with(peer, Peer::restart_ice);
-            }
-            Command::Publish {
-                peer,
-                participant,
-                client_id,
-                track,
-            } => self.publish(peer, participant, client_id, track),
-            Command::Subscribe {
-                peer,
-                publisher,
-                track,
-            } => self.subscribe(peer, publisher, track),
-            Command::Unsubscribe(id, track) => {
-                self.peers.with(id, |peer| peer.unsubscribe(&track));
-                if let Some(track) = self.tracks.get_mut(&track) {
-                    track.subscribers.retain(|other| *other != id);
-                }
-            }
-            Command::SetPaused(id, track, is_paused) => {
-                self.peers
-                    .with(id, |peer| peer.set_paused(&track, is_paused));
-                self.request_picture(&track, now);
-            }
+                offerer,
+            } => self.open(peer, candidates, events, offerer, now),
+            Command::Link(peer, link) => self.link(peer, *link),
+            Command::Peer(peer, command) => self.command(peer, command, now),
+            Command::Report(peer, report) => self.report(peer, report, now),
+            Command::Datagram(peer, datagram) => self.receive_relayed(peer, datagram, now),
             Command::SetMix(track, input) => {
                 if let Some(track) = self.tracks.get_mut(&track) {
                     track.mix = input;
                 }
             }
             Command::SetMuted(track, is_muted) => {
-                if let Some(track) = self.tracks.get_mut(&track) {
-                    track.is_muted = is_muted;
+                if let Some(publisher) = self.publisher(&track) {
+                    self.command(publisher, PeerCommand::SetMuted(track, is_muted), now);
                 }
             }
-            Command::Packet(track, packet) => self.forward(&track, &packet.into(), now),
-            Command::Send(id, channel, octets, from) => {
-                self.send_data(id, channel, octets, from, now)
-            }
-            Command::End(track) => self.end_track(&track),
-            Command::Close(id) => self.close(id),
+            Command::Packet(track, packet) => self.forward(&track, &packet.into(), false, now),
+            Command::End(track) => self.end_track(&track, now),
+            Command::Close(id) => self.close(id, now),
             Command::Stop => self.is_stopped = true,
         }
     }
@@ -175,107 +158,207 @@ impl Engine {
         id: PeerId,
         candidates: Candidates,
         events: Arc<dyn PeerEvents>,
-        is_offering: bool,
+        offerer: Offerer,
         now: Instant,
     ) {
         if self.peers.len() >= MAX_PEERS {
-            webrtc_limited(WebrtcLimit::Connections);
-            let reason = format!("this node has its maximum of {MAX_PEERS} connections");
-            return events.peer_event(PeerEvent::Rejected(reason));
+            return reject(&*events);
         }
-        self.peers
-            .insert(id, Peer::new(candidates, is_offering, now), events);
+        self.peers.insert(
+            id,
+            Peer::new(candidates, offerer == Offerer::Server, now),
+            events,
+        );
     }
 
-    fn publish(
-        &mut self,
-        id: PeerId,
-        publisher: ParticipantSid,
-        client_id: String,
-        track: TrackId,
-    ) {
-        if let Some(kind) = self
-            .peers
-            .with(id, |peer| peer.publish(client_id, track.clone()))
-        {
-            let track = self.track(track, publisher);
-            track.peer = Some(id);
-            track.kind = kind;
+    fn link(&mut self, id: PeerId, link: Link) {
+        if self.links.by_peer.len() >= MAX_PEERS {
+            return reject(&*link.end.events());
+        }
+        self.links.by_peer.insert(id, link);
+    }
+
+    /// Applies a command to the tracks, and then to its connection. With a link, both of its nodes do that.
+    fn command(&mut self, id: PeerId, mut command: PeerCommand, now: Instant) {
+        if self.peers.get(id).is_none() && self.links.to_connection(id).is_none() {
+            return;
+        }
+        let mut sender = None;
+        match &mut command {
+            PeerCommand::Publish { track, .. } => self.track(track).peer = Some(id),
+            PeerCommand::Unpublish(track) => return self.end_track(track, now),
+            PeerCommand::SetMuted(track, is_muted) => {
+                if let Some(track) = self.tracks.get_mut(track) {
+                    track.is_muted = *is_muted;
+                }
+            }
+            PeerCommand::Subscribe(header) => {
+                let track = self.track(header);
+                track.subscribers.push(id);
+                header.kind = track.kind;
+            }
+            PeerCommand::Unsubscribe(track) => self.remove_subscriber(track, id),
+            PeerCommand::SetPaused(track, false) if self.peers.get(id).is_some() => {
+                self.report(id, ReceiverReport::PictureLost(track.clone()), now);
+            }
+            PeerCommand::Send { from, .. } => sender = *from,
+            PeerCommand::Offer { .. }
+            | PeerCommand::Answer { .. }
+            | PeerCommand::RestartIce
+            | PeerCommand::RequestPicture(_)
+            | PeerCommand::LimitBitrate(..)
+            | PeerCommand::SetPaused(..)
+            | PeerCommand::SlowDown => {}
+        }
+        self.deliver(id, command, now);
+        if let Some(sender) = sender.filter(|_| self.is_congested(id)) {
+            self.report(id, ReceiverReport::Congested(sender), now);
         }
     }
 
-    fn subscribe(&mut self, id: PeerId, publisher: ParticipantSid, track: TrackId) {
-        if self.peers.get(id).is_some() {
-            let published = self.track(track.clone(), publisher.clone());
-            published.subscribers.push(id);
-            let kind = published.kind;
-            self.peers
-                .with(id, |peer| peer.subscribe(publisher, track, kind));
+    /// Gives a command to its connection, on this node or on another.
+    fn deliver(&mut self, id: PeerId, command: PeerCommand, now: Instant) {
+        if let Some(connection) = self.links.to_connection(id) {
+            connection.post(command);
+        } else if let Some(Some(event)) = self.peers.with(id, |peer| peer.handle(command, now)) {
+            self.peers.notify(id, event);
         }
     }
 
-    fn send_data(
-        &mut self,
-        id: PeerId,
-        channel: Channel,
-        octets: Bytes,
-        from: Option<PeerId>,
-        now: Instant,
-    ) {
-        let is_congested = self
-            .peers
-            .with(id, |peer| peer.send_data(channel, octets, now));
-        if let (Some(true), Some(sender)) = (is_congested, from) {
-            self.peers.with(sender, |peer| peer.channels.slow_down(now));
+    /// Whether many data packets wait on this node for a client.
+    fn is_congested(&self, id: PeerId) -> bool {
+        match self.links.to_connection(id) {
+            Some(connection) => connection.is_congested(),
+            None => self
+                .peers
+                .get(id)
+                .is_some_and(|peer| peer.channels.is_congested()),
+        }
+    }
+
+    /// Acts on the report of a receiver. Only the room's node does, because it knows all senders and receivers.
+    fn report(&mut self, id: PeerId, report: ReceiverReport, now: Instant) {
+        if let Some(room) = self.links.to_room(id) {
+            return room.post(RelayedEvent::Report(report));
+        }
+        match report {
+            ReceiverReport::PictureLost(track) => self.request_picture(track, now),
+            ReceiverReport::VideoBitrate(bitrate) => {
+                if let Some(link) = self.links.by_peer.get_mut(&id) {
+                    link.video_bitrate = bitrate;
+                }
+            }
+            ReceiverReport::Congested(sender) => self.deliver(sender, PeerCommand::SlowDown, now),
         }
     }
 
     /// The track, which begins with the first command that names it.
-    fn track(&mut self, track: TrackId, publisher: ParticipantSid) -> &mut Track {
-        let entry = self.tracks.entry(track);
-        entry.or_insert_with(|| Track::new(publisher))
+    fn track(&mut self, header: &TrackHeader) -> &mut Track {
+        let entry = self.tracks.entry(header.id.clone());
+        entry.or_insert_with(|| Track::new(header))
     }
 
-    /// Gives a packet of a track to its subscribers and to the mix.
-    fn forward(&mut self, id: &TrackId, packet: &MediaPacket, now: Instant) {
+    fn publisher(&self, track: &TrackId) -> Option<PeerId> {
+        self.tracks.get(track)?.peer
+    }
+
+    /// A track without a publisher on this node ends with its last subscriber.
+    fn remove_subscriber(&mut self, id: &TrackId, subscriber: PeerId) {
+        if let Some(track) = self.tracks.get_mut(id) {
+            track.subscribers.retain(|other| *other != subscriber);
+            if track.peer.is_none() && track.subscribers.is_empty() {
+                self.tracks.remove(id);
+            }
+        }
+    }
+
+    /// Gives a packet of a track to the mix, and to its subscribers on all nodes.
+    fn forward(&mut self, id: &TrackId, packet: &MediaPacket, is_muted: bool, now: Instant) {
+        self.forward_here(id, packet, is_muted, now);
+        if let Some(track) = self.tracks.get(id) {
+            self.links
+                .forward(id, track, packet, is_muted || track.is_muted, now);
+        }
+    }
+
+    fn forward_here(&mut self, id: &TrackId, packet: &MediaPacket, is_muted: bool, now: Instant) {
         let Some(track) = self.tracks.get_mut(id) else {
             return;
         };
-        track.receive(packet);
+        let is_muted = is_muted || track.is_muted;
+        track.receive(packet, is_muted);
         for subscriber in &track.subscribers {
             self.peers.send_media(*subscriber, &mut self.port, |peer| {
-                peer.send_media(id, packet, track.is_muted, now)
+                peer.send_media(id, packet, is_muted, now)
             });
         }
     }
 
-    fn request_picture(&mut self, id: &TrackId, now: Instant) {
-        if let Some(track) = self.tracks.get_mut(id)
+    /// Takes a datagram from the other end of a client's link.
+    fn receive_relayed(&mut self, id: PeerId, datagram: Bytes, now: Instant) {
+        let link = self.links.by_peer.get_mut(&id);
+        let Some(packet) = link.and_then(|link| link.receive(datagram)) else {
+            return;
+        };
+        let (track, media) = (&packet.track, &packet.media);
+        match self.links.to_room(id) {
+            // Packets from a room's node go to no further node, so that none can circle while a room moves.
+            Some(_) => self.forward_here(track, media, packet.is_muted, now),
+            None if self.publisher(track) == Some(id) => {
+                self.forward(track, media, packet.is_muted, now)
+            }
+            None => {}
+        }
+    }
+
+    /// Keeps all links alive, and reports the state of this node's connections to their rooms.
+    fn maintain_links(&mut self, now: Instant) {
+        for (id, link) in &mut self.links.by_peer {
+            link.keep_alive(now);
+            let End::Connection(room) = &link.end else {
+                continue;
+            };
+            let bitrate = self.peers.get(*id).and_then(|peer| peer.video_bitrate(now));
+            if std::mem::replace(&mut link.video_bitrate, bitrate) != bitrate {
+                room.post(RelayedEvent::Report(ReceiverReport::VideoBitrate(bitrate)));
+            }
+            if room.is_congested() {
+                self.peers.with(*id, |peer| peer.channels.slow_down(now));
+            }
+        }
+    }
+
+    fn request_picture(&mut self, id: TrackId, now: Instant) {
+        if let Some(track) = self.tracks.get_mut(&id)
             && let Some(publisher) = track.peer
             && track.may_request_picture(now)
         {
-            self.peers.with(publisher, |peer| {
-                peer.send_feedback(id, Feedback::PictureLost, now)
-            });
+            self.deliver(publisher, PeerCommand::RequestPicture(id), now);
         }
     }
 
     /// Limits each video to the bitrate of its slowest subscriber, because all receive the same layer.
     fn limit_bitrates(&mut self, now: Instant) {
-        let videos = self
-            .tracks
-            .iter_mut()
-            .filter(|(_, track)| track.kind == MediaKind::Video);
-        for (id, track) in videos {
-            let subscribers = track.subscribers.iter();
-            let limit = subscribers
-                .filter_map(|id| self.peers.get(*id)?.video_bitrate(now))
-                .min();
-            let was_limited = std::mem::replace(&mut track.is_limited, limit.is_some());
-            if let Some(publisher) = track.peer.filter(|_| was_limited || track.is_limited) {
-                self.peers
-                    .with(publisher, |peer| peer.limit_bitrate(id, limit, now));
+        let bitrate = |id: &PeerId| match self.peers.get(*id) {
+            Some(peer) => peer.video_bitrate(now),
+            None => self.links.by_peer.get(id)?.video_bitrate,
+        };
+        let mut limits = Vec::new();
+        for (id, track) in &mut self.tracks {
+            if track.kind == MediaKind::Video
+                && let Some(publisher) = track
+                    .peer
+                    .filter(|peer| self.links.to_room(*peer).is_none())
+            {
+                let limit = track.subscribers.iter().filter_map(bitrate).min();
+                let was_limited = std::mem::replace(&mut track.is_limited, limit.is_some());
+                if was_limited || track.is_limited {
+                    limits.push((publisher, PeerCommand::LimitBitrate(id.clone(), limit)));
+                }
             }
+        }
+        for (publisher, limit) in limits {
+            self.deliver(publisher, limit, now);
         }
     }
 
@@ -310,25 +393,40 @@ impl Engine {
         }
     }
 
-    fn end_track(&mut self, id: &TrackId) {
+    fn end_track(&mut self, id: &TrackId, now: Instant) {
         let Some(track) = self.tracks.remove(id) else {
             return;
         };
         for subscriber in track.subscribers {
-            self.peers.with(subscriber, |peer| peer.unsubscribe(id));
+            self.deliver(subscriber, PeerCommand::Unsubscribe(id.clone()), now);
         }
         if let Some(publisher) = track.peer {
-            self.peers.with(publisher, |peer| peer.unpublish(id));
+            self.deliver(publisher, PeerCommand::Unpublish(id.clone()), now);
         }
     }
 
-    fn close(&mut self, peer: PeerId) {
-        for id in self.peers.close(peer, &mut self.port, Instant::now()) {
-            match self.tracks.get_mut(&id) {
-                Some(track) if track.peer == Some(peer) => self.end_track(&id),
-                Some(track) => track.subscribers.retain(|other| *other != peer),
-                None => {}
+    fn close(&mut self, peer: PeerId, now: Instant) {
+        let tracks = match self.links.by_peer.remove(&peer).map(|link| link.end) {
+            Some(End::Room { .. }) => {
+                let tracks = self.tracks.iter();
+                let own = tracks.filter(|(_, track)| {
+                    track.peer == Some(peer) || track.subscribers.contains(&peer)
+                });
+                own.map(|(id, _)| id.clone()).collect()
+            }
+            Some(End::Connection(_)) | None => self.peers.close(peer, &mut self.port, now),
+        };
+        for id in tracks {
+            match self.publisher(&id) == Some(peer) {
+                true => self.end_track(&id, now),
+                false => self.remove_subscriber(&id, peer),
             }
         }
     }
+}
+
+fn reject(events: &dyn PeerEvents) {
+    webrtc_limited(WebrtcLimit::Connections);
+    let reason = format!("this node has its maximum of {MAX_PEERS} connections");
+    events.peer_event(PeerEvent::Rejected(reason));
 }

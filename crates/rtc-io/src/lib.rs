@@ -3,6 +3,7 @@
 //! A thread owns the port and all connections. It answers offers, forwards each published track to its subscribers, and
 //! gives audio tracks to the room's mix. DTLS, SCTP and the repair of losses come from the `rtc` crate. Signalling
 //! happens elsewhere: this crate gets session descriptions and returns them. Read [`Rtc`] and [`PeerEvent`] first.
+//! In a cluster, a connection may be on another node than its room: see [`Rtc::open_remote`].
 //! [`ClientConnection`] is the opposite side, for rooms of another server.
 
 mod budget;
@@ -15,9 +16,11 @@ mod local_description;
 mod media;
 mod negotiation;
 mod peer;
+mod peer_command;
 mod peers;
 mod port;
 mod quality;
+mod relay;
 mod rtc_handle;
 mod rtp_session;
 mod sctp;
@@ -32,8 +35,11 @@ mod transport;
 pub use budget::Budget;
 pub use client::{ClientConnection, ClientEvent, NegotiationError};
 pub use description::{Description, DescriptionError, LONGEST_DESCRIPTION};
+pub use media::MediaKind;
+pub use peer_command::{PeerCommand, TrackHeader};
 pub use quality::Quality;
+pub use relay::{Outbox, ReceiverReport, RelayedEvent};
 pub use rtc_handle::{
-    Answer, COMMAND_BOUND, Channel, MAX_PEERS, Offer, OfferedTrack, PeerEvent, PeerEvents, PeerId,
-    Rtc, RtcConfig, RtcOwner, Speaker, start,
+    Answer, COMMAND_BOUND, Channel, MAX_PEERS, Offer, OfferedTrack, Offerer, PeerEvent, PeerEvents,
+    PeerId, Rtc, RtcConfig, RtcOwner, Speaker, start,
 };

@@ -11,7 +11,7 @@ const MAX_LAYERS: usize = 4;
 
 /// Audio or video.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum MediaKind {
+pub enum MediaKind {
     Audio,
     Video,
 }

@@ -18,7 +18,7 @@ use crate::stun::{is_media, is_rtcp};
 use crate::subscription::Subscription;
 use crate::track::MediaPacket;
 use crate::transport::Transport;
-use crate::{Budget, Channel, PeerEvent};
+use crate::{Budget, PeerCommand, PeerEvent};
 
 /// The octets of datagrams that a client may send in a second, 67 Mbit/s, and the time for which it may send them at once.
 const OCTETS_PER_SECOND: u32 = 8 << 20;
@@ -72,14 +72,36 @@ impl Peer {
         published.chain(self.subscriptions.iter().map(|one| &one.track))
     }
 
-    /// Names a track that the client has offered under its own id, and returns its kind.
-    pub(crate) fn publish(&mut self, client_id: String, track: TrackId) -> MediaKind {
-        let kind = self
-            .published()
-            .find(|media| media.published() == Some(&client_id))
-            .map(|media| media.kind);
+    /// Carries out a command. Returns the event that follows at once.
+    pub(crate) fn handle(&mut self, command: PeerCommand, now: Instant) -> Option<PeerEvent> {
+        match command {
+            PeerCommand::Offer { id, sdp } => {
+                return Some(PeerEvent::Answered(self.answer(id, sdp, now)));
+            }
+            PeerCommand::Answer { id, sdp } => self.take_answer(id, sdp, now),
+            PeerCommand::RestartIce => self.restart_ice(),
+            PeerCommand::Publish { track, client_id } => self.publish(client_id, track.id),
+            PeerCommand::Unpublish(track) => self.publications.retain(|one| one.track != track),
+            // Packets are withheld where they are forwarded.
+            PeerCommand::SetMuted(..) => {}
+            PeerCommand::RequestPicture(track) => {
+                self.send_feedback(&track, Feedback::PictureLost, now)
+            }
+            PeerCommand::LimitBitrate(track, limit) => self.limit_bitrate(&track, limit, now),
+            PeerCommand::Subscribe(track) => self.subscribe(track.publisher, track.id, track.kind),
+            PeerCommand::Unsubscribe(track) => self.unsubscribe(&track),
+            PeerCommand::SetPaused(track, is_paused) => self.set_paused(&track, is_paused),
+            PeerCommand::Send {
+                channel, octets, ..
+            } => self.channels.send(channel, octets, now),
+            PeerCommand::SlowDown => self.channels.slow_down(now),
+        }
+        None
+    }
+
+    /// Names a track that the client has offered under its own id.
+    fn publish(&mut self, client_id: String, track: TrackId) {
         self.publications.push(Publication { client_id, track });
-        kind.unwrap_or(MediaKind::Audio)
     }
 
     /// The sections in which the client has offered a track.
@@ -88,17 +110,13 @@ impl Peer {
         sent.filter(|media| media.published().is_some())
     }
 
-    pub(crate) fn unpublish(&mut self, track: &TrackId) {
-        self.publications.retain(|one| one.track != *track);
-    }
-
-    pub(crate) fn subscribe(&mut self, publisher: ParticipantSid, track: TrackId, kind: MediaKind) {
+    fn subscribe(&mut self, publisher: ParticipantSid, track: TrackId, kind: MediaKind) {
         self.subscriptions
             .push(Subscription::new(publisher, track, kind));
         self.negotiation.needs_offer = true;
     }
 
-    pub(crate) fn unsubscribe(&mut self, track: &TrackId) {
+    fn unsubscribe(&mut self, track: &TrackId) {
         self.subscriptions
             .retain(|one| one.track != *track || one.sent.is_some());
         if let Some(subscription) = self.subscription(track) {
@@ -107,7 +125,7 @@ impl Peer {
         }
     }
 
-    pub(crate) fn set_paused(&mut self, track: &TrackId, is_paused: bool) {
+    fn set_paused(&mut self, track: &TrackId, is_paused: bool) {
         if let Some(subscription) = self.subscription(track) {
             subscription.is_paused = is_paused;
         }
@@ -118,12 +136,12 @@ impl Peer {
         subscriptions.find(|one| one.track == *track && !one.is_ended)
     }
 
-    /// Handles DTLS, RTP or RTCP from a route that the client has checked, and appends its media and feedback.
+    /// Handles DTLS, RTP or RTCP from a route that the client has checked, and passes on its media and feedback.
     pub(crate) fn receive(
         &mut self,
         datagram: &[u8],
         route: Route,
-        received: &mut Vec<Received>,
+        received: impl FnMut(Received),
         now: Instant,
     ) {
         if self.budget.overdrawn_until(now).is_some() {
@@ -136,7 +154,7 @@ impl Peer {
         } else if let Some(packet) = self.transport.receive_media(datagram, now) {
             match is_rtcp(datagram) {
                 true => self.receive_rtcp(packet, received, now),
-                false => received.extend(self.receive_rtp(packet, now)),
+                false => self.receive_rtp(packet, now).into_iter().for_each(received),
             }
         }
     }
@@ -161,7 +179,7 @@ impl Peer {
         Some(Received::Media(publication.track.clone(), packet))
     }
 
-    fn receive_rtcp(&mut self, mut octets: Bytes, received: &mut Vec<Received>, now: Instant) {
+    fn receive_rtcp(&mut self, mut octets: Bytes, received: impl FnMut(Received), now: Instant) {
         let Ok(packets) = rtc::rtcp::packet::unmarshal(&mut octets) else {
             return;
         };
@@ -170,7 +188,8 @@ impl Peer {
             let sent = one.sent.as_ref();
             sent.is_some_and(|sent| requested.contains(&sent.ssrc))
         });
-        received.extend(lost.map(|one| Received::PictureLost(one.track.clone())));
+        lost.map(|one| Received::PictureLost(one.track.clone()))
+            .for_each(received);
         if let Some(bitrate) = estimated_bitrate(&packets) {
             self.bandwidth.update(bitrate, now);
         }
@@ -195,12 +214,6 @@ impl Peer {
         }
     }
 
-    /// Sends a message. Returns whether its sender should slow down.
-    pub(crate) fn send_data(&mut self, channel: Channel, octets: Bytes, now: Instant) -> bool {
-        self.channels.send(channel, octets, now);
-        self.channels.is_congested()
-    }
-
     /// The bit/s that the client can receive of each of its videos; `None` if no limit is known.
     pub(crate) fn video_bitrate(&self, now: Instant) -> Option<u32> {
         let videos = self
@@ -211,7 +224,7 @@ impl Peer {
     }
 
     /// Limits the bit/s of a track that the client publishes; `None` lifts the limit.
-    pub(crate) fn limit_bitrate(&mut self, track: &TrackId, limit: Option<u32>, now: Instant) {
+    fn limit_bitrate(&mut self, track: &TrackId, limit: Option<u32>, now: Instant) {
         // Clients apply the limit to the sum of their videos.
         let videos = self
             .published()
@@ -225,7 +238,7 @@ impl Peer {
     }
 
     /// Sends feedback on a track that the client publishes.
-    pub(crate) fn send_feedback(&mut self, track: &TrackId, feedback: Feedback, now: Instant) {
+    fn send_feedback(&mut self, track: &TrackId, feedback: Feedback, now: Instant) {
         let Some(publication) = self.publications.iter().find(|one| one.track == *track) else {
             return;
         };

@@ -28,7 +28,7 @@ pub(crate) struct Peers {
     /// Connections that may have something to send or report.
     busy: Vec<PeerId>,
     /// Media and feedback that wait to be forwarded.
-    received: Vec<Received>,
+    received: Vec<(PeerId, Received)>,
 }
 
 struct Entry {
@@ -98,7 +98,9 @@ impl Peers {
         *used_at = now;
         let id = *id;
         if let Some(entry) = self.entries.get_mut(&id) {
-            entry.guarded(|peer, _| peer.receive(datagram, route, &mut self.received, now));
+            entry.guarded(|peer, _| {
+                peer.receive(datagram, route, |one| self.received.push((id, one)), now)
+            });
         }
         // RTP causes neither a response nor an event.
         if !is_media(datagram) || is_rtcp(datagram) {
@@ -137,7 +139,7 @@ impl Peers {
     }
 
     /// Takes the media and feedback that clients have sent.
-    pub(crate) fn take_received(&mut self) -> Vec<Received> {
+    pub(crate) fn take_received(&mut self) -> Vec<(PeerId, Received)> {
         std::mem::take(&mut self.received)
     }
 

@@ -8,13 +8,16 @@ use std::thread::JoinHandle;
 use bytes::Bytes;
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rtp_io::queue::{Sender, bounded};
-use tandem_rtp_io::{TrackInput, TrackPacket, TrackSink};
+use tandem_rtp_io::{
+    DatagramSink, NoSession, Relay, RelaySession, RelaySide, TrackInput, TrackPacket, TrackSink,
+};
 
 use crate::engine::Engine;
 use crate::local_description::Candidates;
 use crate::port::Port;
+use crate::relay::{End, Link};
 use crate::tcp::TcpPort;
-use crate::{Description, Quality};
+use crate::{MediaKind, Outbox, PeerCommand, Quality, ReceiverReport, RelayedEvent, TrackHeader};
 
 /// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
 pub const COMMAND_BOUND: usize = 65_536;
@@ -35,6 +38,14 @@ pub struct RtcConfig {
 /// Identifies a connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct PeerId(pub u64);
+
+/// The side of a connection that sends the offers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Offerer {
+    Client,
+    /// The client only receives. [`PeerEvent::Offered`] follows at once, and whenever its tracks have changed.
+    Server,
+}
 
 /// A data channel of LiveKit's clients.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -94,7 +105,7 @@ pub trait PeerEvents: Send + Sync + 'static {
 #[derive(Clone, PartialEq, Debug)]
 pub enum PeerEvent {
     Answered(Answer),
-    /// The client must answer. Only on connections of [`Rtc::open_offering`].
+    /// The client must answer. Only with [`Offerer::Server`].
     Offered(Offer),
     /// The node has too many connections. The text says so.
     Rejected(String),
@@ -119,41 +130,18 @@ pub(crate) enum Command {
         peer: PeerId,
         candidates: Candidates,
         events: Arc<dyn PeerEvents>,
-        /// Whether this side offers.
-        is_offering: bool,
+        offerer: Offerer,
     },
-    Offer {
-        peer: PeerId,
-        id: u32,
-        sdp: Description,
-    },
-    /// The answer to an offer of this side.
-    Answer {
-        peer: PeerId,
-        id: u32,
-        sdp: Description,
-    },
-    RestartIce(PeerId),
-    /// The track that a client's own id stands for.
-    Publish {
-        peer: PeerId,
-        participant: ParticipantSid,
-        client_id: String,
-        track: TrackId,
-    },
-    Subscribe {
-        peer: PeerId,
-        publisher: ParticipantSid,
-        track: TrackId,
-    },
-    Unsubscribe(PeerId, TrackId),
-    SetPaused(PeerId, TrackId, bool),
+    /// The client has its room or its connection on another node.
+    Link(PeerId, Box<Link>),
+    Peer(PeerId, PeerCommand),
+    Report(PeerId, ReceiverReport),
+    /// A datagram from the other end of a link.
+    Datagram(PeerId, Bytes),
     SetMix(TrackId, Option<TrackInput>),
     SetMuted(TrackId, bool),
     /// The next 20 ms of a caller's track.
     Packet(TrackId, TrackPacket),
-    /// A message, and the connection that it came from.
-    Send(PeerId, Channel, Bytes, Option<PeerId>),
     /// The track has ended.
     End(TrackId),
     Close(PeerId),
@@ -218,21 +206,53 @@ impl Rtc {
         self.shared.address
     }
 
-    /// Opens a connection for a client, whose signalling comes from the address `client`. The client offers.
+    /// Opens a connection for a client, whose signalling comes from the address `client`.
     #[must_use]
-    pub fn open(&self, client: IpAddr, events: Arc<dyn PeerEvents>) -> PeerId {
-        self.open_as(client, events, false)
+    pub fn open(&self, client: IpAddr, offerer: Offerer, events: Arc<dyn PeerEvents>) -> PeerId {
+        let peer = self.next_peer();
+        self.open_as(peer, client, offerer, events);
+        peer
     }
 
-    /// Opens a connection on which a client only receives. [`PeerEvent::Offered`] follows now, and whenever its tracks
-    /// have changed.
-    #[must_use]
-    pub fn open_offering(&self, client: IpAddr, events: Arc<dyn PeerEvents>) -> PeerId {
-        self.open_as(client, events, true)
+    /// On the room's node: represents a connection that the client's node opens with [`Self::open_for_node`].
+    ///
+    /// Its commands go to `commands`, and its tracks travel in `session`. The user passes that node's
+    /// [`RelayedEvent`]s on; `events` only gets the failures that this node notices.
+    ///
+    /// # Errors
+    /// [`NoSession`].
+    pub fn open_remote(
+        &self,
+        (relay, session): (&Relay, &RelaySession),
+        commands: Box<dyn Outbox<PeerCommand>>,
+        events: Arc<dyn PeerEvents>,
+    ) -> Result<PeerId, NoSession> {
+        self.link(relay, session, End::Room { commands, events })
     }
 
-    fn open_as(&self, client: IpAddr, events: Arc<dyn PeerEvents>, is_offering: bool) -> PeerId {
-        let peer = PeerId(self.shared.next_peer.fetch_add(1, Ordering::Relaxed));
+    /// On the client's node: opens the connection that the room's node has represented with [`Self::open_remote`].
+    ///
+    /// # Errors
+    /// [`NoSession`].
+    pub fn open_for_node(
+        &self,
+        (relay, session): (&Relay, &RelaySession),
+        client: IpAddr,
+        offerer: Offerer,
+        events: Arc<dyn Outbox<RelayedEvent>>,
+    ) -> Result<PeerId, NoSession> {
+        let end = End::Connection(events);
+        let events = end.events();
+        let peer = self.link(relay, session, end)?;
+        self.open_as(peer, client, offerer, events);
+        Ok(peer)
+    }
+
+    fn next_peer(&self) -> PeerId {
+        PeerId(self.shared.next_peer.fetch_add(1, Ordering::Relaxed))
+    }
+
+    fn open_as(&self, peer: PeerId, client: IpAddr, offerer: Offerer, events: Arc<dyn PeerEvents>) {
         let candidates = Candidates {
             ip: self.ip_for(client),
             udp_port: self.shared.address.port(),
@@ -242,59 +262,43 @@ impl Rtc {
             peer,
             candidates,
             events,
-            is_offering,
+            offerer,
         });
-        peer
     }
 
-    /// Answers an offer. [`PeerEvent::Answered`] follows.
-    pub fn offer(&self, peer: PeerId, id: u32, sdp: Description) {
-        self.send_command(Command::Offer { peer, id, sdp });
+    fn link(&self, relay: &Relay, session: &RelaySession, end: End) -> Result<PeerId, NoSession> {
+        let side = match end {
+            End::Room { .. } => RelaySide::Room,
+            End::Connection(_) => RelaySide::Gateway,
+        };
+        let (peer, commands) = (self.next_peer(), self.shared.commands.clone());
+        let session =
+            relay.open_datagrams(session, side, Arc::new(LinkInput { commands, peer }))?;
+        self.send_command(Command::Link(peer, Box::new(Link::new(end, session))));
+        Ok(peer)
     }
 
-    /// Takes the answer to [`PeerEvent::Offered`].
-    pub fn answer(&self, peer: PeerId, id: u32, sdp: Description) {
-        self.send_command(Command::Answer { peer, id, sdp });
+    /// Passes a command to a connection, on this node or on another. It is ignored if the connection has closed.
+    pub fn command(&self, peer: PeerId, command: PeerCommand) {
+        self.send_command(Command::Peer(peer, command));
     }
 
-    /// Offers again, so that a client whose network has changed finds this node. Only for [`Self::open_offering`].
-    pub fn restart_ice(&self, peer: PeerId) {
-        self.send_command(Command::RestartIce(peer));
-    }
-
-    /// Names a track that a client publishes; `client_id` is the one in its offers.
-    pub fn publish(
-        &self,
-        peer: PeerId,
-        participant: ParticipantSid,
-        client_id: String,
-        track: TrackId,
-    ) {
-        self.send_command(Command::Publish {
+    /// Sends a track of `publisher` to a client. It is a caller's audio, unless a client has published it.
+    pub fn subscribe(&self, peer: PeerId, publisher: ParticipantSid, id: TrackId) {
+        let kind = MediaKind::Audio;
+        self.command(
             peer,
-            participant,
-            client_id,
-            track,
-        });
+            PeerCommand::Subscribe(TrackHeader {
+                id,
+                publisher,
+                kind,
+            }),
+        );
     }
 
-    /// Sends a track of `publisher` to a client. [`PeerEvent::SectionsNeeded`] follows if the client must offer first.
-    pub fn subscribe(&self, peer: PeerId, publisher: ParticipantSid, track: TrackId) {
-        self.send_command(Command::Subscribe {
-            peer,
-            publisher,
-            track,
-        });
-    }
-
-    /// Stops sending a track to a client.
-    pub fn unsubscribe(&self, peer: PeerId, track: TrackId) {
-        self.send_command(Command::Unsubscribe(peer, track));
-    }
-
-    /// Stops or resumes the packets of a track for one subscriber, without another offer.
-    pub fn set_paused(&self, peer: PeerId, track: TrackId, is_paused: bool) {
-        self.send_command(Command::SetPaused(peer, track, is_paused));
+    /// Takes a report about a connection of [`Self::open_remote`].
+    pub fn report(&self, peer: PeerId, report: ReceiverReport) {
+        self.send_command(Command::Report(peer, report));
     }
 
     /// Adds the audio of a track to a mix; `None` removes it.
@@ -321,12 +325,6 @@ impl Rtc {
         })
     }
 
-    /// Sends a message on a data channel. A slow client slows down the connection `from`. Messages are lost if 8 MiB wait
-    /// all the same, and so are lossy ones for a client that has not opened the channel yet.
-    pub fn send(&self, peer: PeerId, channel: Channel, octets: Bytes, from: Option<PeerId>) {
-        self.send_command(Command::Send(peer, channel, octets, from));
-    }
-
     /// Closes a connection. No event follows.
     pub fn close(&self, peer: PeerId) {
         self.send_command(Command::Close(peer));
@@ -337,9 +335,9 @@ impl Rtc {
         let can_wait = matches!(
             command,
             Command::Open {
-                is_offering: false,
+                offerer: Offerer::Client,
                 ..
-            } | Command::Publish { .. }
+            } | Command::Peer(_, PeerCommand::Publish { .. })
                 | Command::SetMix(_, Some(_))
                 | Command::SetMuted(..)
         );
@@ -396,5 +394,17 @@ impl TrackSink for CallerTrack {
             .shared
             .commands
             .try_send(Command::Packet(self.track.clone(), packet));
+    }
+}
+
+struct LinkInput {
+    commands: Sender<Command>,
+    peer: PeerId,
+}
+
+impl DatagramSink for LinkInput {
+    fn datagram(&self, contents: &[u8]) -> bool {
+        let command = Command::Datagram(self.peer, Bytes::copy_from_slice(contents));
+        self.commands.try_send(command).is_ok()
     }
 }

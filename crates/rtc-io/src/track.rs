@@ -4,10 +4,10 @@ use bytes::Bytes;
 use tandem_model::ParticipantSid;
 use tandem_rtp_io::{TrackInput, TrackPacket};
 
-use crate::PeerId;
 use crate::media::MediaKind;
 use crate::quality::LossMeter;
 use crate::speaker::SpeakerMeter;
+use crate::{PeerId, TrackHeader};
 
 /// The minimum time between keyframe requests to a publisher. A keyframe is as large as many other frames.
 const KEYFRAME_REQUEST_INTERVAL: Duration = Duration::from_millis(500);
@@ -15,7 +15,7 @@ const KEYFRAME_REQUEST_INTERVAL: Duration = Duration::from_millis(500);
 /// A published track and its receivers.
 pub(crate) struct Track {
     pub(crate) publisher: ParticipantSid,
-    /// The publisher's connection; `None` for a caller.
+    /// The publisher's connection; `None` for a caller, and for a track that comes from the node of its room.
     pub(crate) peer: Option<PeerId>,
     pub(crate) kind: MediaKind,
     pub(crate) subscribers: Vec<PeerId>,
@@ -31,7 +31,7 @@ pub(crate) struct Track {
 }
 
 /// A packet of audio or video on its way to the subscribers.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct MediaPacket {
     pub(crate) sequence: u16,
     pub(crate) timestamp: u32,
@@ -42,11 +42,11 @@ pub(crate) struct MediaPacket {
 }
 
 impl Track {
-    pub(crate) fn new(publisher: ParticipantSid) -> Self {
+    pub(crate) fn new(header: &TrackHeader) -> Self {
         Self {
-            publisher,
+            publisher: header.publisher.clone(),
             peer: None,
-            kind: MediaKind::Audio,
+            kind: header.kind,
             subscribers: Vec::new(),
             mix: None,
             is_muted: false,
@@ -69,9 +69,9 @@ impl Track {
     }
 
     /// Gives a packet to the room's mix, and to the meters.
-    pub(crate) fn receive(&mut self, packet: &MediaPacket) {
+    pub(crate) fn receive(&mut self, packet: &MediaPacket, is_muted: bool) {
         self.loss.add(packet.sequence);
-        if self.is_muted {
+        if is_muted {
             return;
         }
         self.meter.add(packet.level_below);

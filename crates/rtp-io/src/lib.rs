@@ -46,8 +46,8 @@ pub use media::{
 pub use player::Music;
 pub use ports::{NoPort, PortRange, Reservation};
 pub use relay::{
-    NoSession, RELAY_TIMEOUT, Relay, RelayConfig, RelayCounters, RelayKeys, RelayOwner,
-    RelaySession, SESSION_BOUND,
+    DatagramSession, DatagramSink, NoSession, RELAY_TIMEOUT, Relay, RelayConfig, RelayCounters,
+    RelayKeys, RelayOwner, RelaySession, RelaySide, SESSION_BOUND,
 };
 pub use track::{TrackInput, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;

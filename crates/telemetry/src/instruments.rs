@@ -484,6 +484,8 @@ pub enum WebrtcLimit {
     DataBuffer,
     /// One of its datagrams was dropped.
     DatagramRate,
+    /// Its node and the node of its room receive no datagrams from each other.
+    RelayTimeout,
     /// Its connection has panicked.
     Panic,
 }
@@ -502,6 +504,7 @@ pub fn webrtc_limited(limit: WebrtcLimit) {
         WebrtcLimit::DataRate => "data-rate",
         WebrtcLimit::DataBuffer => "data-buffer",
         WebrtcLimit::DatagramRate => "datagram-rate",
+        WebrtcLimit::RelayTimeout => "relay-timeout",
         WebrtcLimit::Panic => "panic",
     };
     counter!(WEBRTC_LIMITED, "limit" => label).increment(1);

@@ -10,6 +10,7 @@ use tonic::{Status, Streaming};
 use super::message::{answer, read_request, unreadable};
 use crate::ApiError;
 use crate::call::{Call, Reply};
+use crate::signal::EventStream;
 use crate::traced::traced;
 
 /// The methods of this node. The trait keeps the forwarding independent of the protocols that use it.
@@ -36,6 +37,15 @@ pub(crate) trait LocalMethods: Send + Sync {
         from: Streaming<wire::SignalFrame>,
         to: mpsc::Sender<Result<wire::SignalFrame, Status>>,
     ) -> Result<(), Status>;
+
+    /// Serves a WebRTC connection for the node of its room.
+    ///
+    /// # Errors
+    /// A status with the reason for that node.
+    async fn serve_peer(
+        &self,
+        commands: Streaming<wire::PeerCommand>,
+    ) -> Result<EventStream, Status>;
 }
 
 /// Serves a forwarded request. A node that is stopping refuses it.

@@ -10,6 +10,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use super::answer::{LocalMethods, serve};
 use super::stream;
+use crate::signal::EventStream;
 
 /// Messages that may wait for a client on another node.
 const SIGNAL_BOUND: usize = 64;
@@ -44,6 +45,23 @@ impl Forward for ForwardService {
         let (to, frames) = mpsc::channel(SIGNAL_BOUND);
         methods.serve_client(first, from, to).await?;
         Ok(Response::new(ReceiverStream::new(frames)))
+    }
+
+    type PeerStream = EventStream;
+
+    async fn peer(
+        &self,
+        request: Request<Streaming<wire::PeerCommand>>,
+    ) -> Result<Response<EventStream>, Status> {
+        let Some(methods) = self.methods.upgrade() else {
+            return Err(Status::unavailable(
+                "the node of the client is shutting down",
+            ));
+        };
+        methods
+            .serve_peer(request.into_inner())
+            .await
+            .map(Response::new)
     }
 
     type CallsStream = BoxStream<'static, Result<wire::AnswerBatch, Status>>;

@@ -2,8 +2,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use tandem_rooms::{
-    Channel, Checkpoint, ParticipantSink, PeerEvent, PeerEvents, PeerId, RemovalReason, RoomEvent,
-    RoomUpdate, Rtc,
+    Channel, Checkpoint, ParticipantSink, PeerCommand, PeerEvent, PeerEvents, PeerId,
+    RemovalReason, RoomEvent, RoomUpdate, Rtc,
 };
 use tokio::sync::mpsc;
 
@@ -79,6 +79,14 @@ impl ParticipantSink for EventSink {
             true => Channel::Reliable,
             false => Channel::Lossy,
         };
-        rtc.send(*peer, channel, data::packet(data), data.from.peer);
+        let (octets, from) = (data::packet(data), data.from.peer);
+        rtc.command(
+            *peer,
+            PeerCommand::Send {
+                channel,
+                octets,
+                from,
+            },
+        );
     }
 }

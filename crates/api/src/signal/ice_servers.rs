@@ -11,6 +11,23 @@ pub struct IceServers {
     pub host: Option<String>,
 }
 
+/// The TURN server of one client: that of the node with its connection.
+pub(super) enum TurnAccess {
+    /// With the address at which the client reaches this node.
+    Here(IceServers, IpAddr),
+    /// Only that node can renew the credentials. A client that needs new ones after a day joins again.
+    Elsewhere(wire::IceServer),
+}
+
+impl TurnAccess {
+    pub(super) fn ice_server(&self, sid: &str) -> wire::IceServer {
+        match self {
+            Self::Here(servers, ip) => servers.for_participant(sid, *ip),
+            Self::Elsewhere(server) => server.clone(),
+        }
+    }
+}
+
 impl IceServers {
     /// The URLs (RFC 7065) and new credentials for a participant that reaches this node at `ip`.
     pub(super) fn for_participant(&self, sid: &str, ip: IpAddr) -> wire::IceServer {

@@ -4,7 +4,7 @@
 //! client has sections for, it asks for another offer. Older clients have a second connection for receiving, on
 //! which Tandem offers. `request.rs` and `join.rs` read and check the request, `session.rs` is one
 //! participant's connection, and `owner.rs` has the tasks of all. If the room is on another node, `other_node.rs` relays the
-//! signalling there.
+//! signalling there, and `remote_peer` lets that node use a connection on this one.
 
 mod connection;
 mod data;
@@ -13,6 +13,7 @@ mod ice_servers;
 mod join;
 mod other_node;
 mod owner;
+mod remote_peer;
 mod request;
 mod requests;
 mod route;
@@ -24,6 +25,7 @@ mod tracks;
 pub(crate) use connection::Transport;
 pub use ice_servers::IceServers;
 pub(crate) use owner::Signal;
+pub(crate) use remote_peer::EventStream;
 pub(crate) use request::Parameters;
 pub(crate) use requests::now_ms;
 pub(crate) use route::{limited, routes};

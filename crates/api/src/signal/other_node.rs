@@ -1,4 +1,4 @@
-//! Clients whose room is on another node. Their signalling is relayed there, and their media goes there directly.
+//! Clients whose room is on another node. Their signalling is relayed there.
 
 use std::net::IpAddr;
 
@@ -16,6 +16,7 @@ use tonic::{Code, Status, Streaming};
 use super::Signal;
 use super::connection::{Transport, copy};
 use super::join::{Joiner, Refusal};
+use super::owner::Origin;
 use super::request::ClientRequest;
 
 /// Messages that may wait for the other node.
@@ -47,12 +48,8 @@ impl OtherNode {
             request: request.message.encode_to_vec().into(),
             has_two_connections: request.has_two_connections,
             client: client.to_string(),
-            cluster: signal
-                .api
-                .forwarder
-                .cluster_name()
-                .unwrap_or_default()
-                .to_owned(),
+            cluster: signal.cluster_name().to_owned(),
+            media_node: signal.offer_media(client),
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));
@@ -100,9 +97,7 @@ impl Signal {
         node: Transport,
     ) -> Result<(), Status> {
         let malformed = |_| Status::invalid_argument("the request of the other node is malformed");
-        if join.cluster != self.api.forwarder.cluster_name().unwrap_or_default() {
-            return Err(Status::unavailable("the other node is in another cluster"));
-        }
+        self.check_cluster(&join.cluster)?;
         let claims: Map<String, Value> = serde_json::from_str(&join.claims)
             .map_err(|_| Status::invalid_argument("the claims are malformed"))?;
         let client = join.client.parse().map_err(malformed)?;
@@ -111,7 +106,8 @@ impl Signal {
                 .map_err(|_| Status::invalid_argument("the request is malformed"))?,
             has_two_connections: join.has_two_connections,
         };
-        let accepted = self.accept(claims, Ok(request), client, true).await;
+        let origin = Origin::Node(join.media_node.and_then(|offer| self.accept_media(offer)));
+        let accepted = self.accept(claims, Ok(request), client, origin).await;
         let accepted = accepted.map_err(|(status, text)| match status {
             StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
             StatusCode::BAD_REQUEST => Status::invalid_argument(text),
@@ -119,5 +115,17 @@ impl Signal {
         })?;
         self.serve(accepted, node).await;
         Ok(())
+    }
+
+    pub(super) fn cluster_name(&self) -> &str {
+        self.api.forwarder.cluster_name().unwrap_or_default()
+    }
+
+    /// Refuses the request of a node whose cluster has another name.
+    pub(super) fn check_cluster(&self, name: &str) -> Result<(), Status> {
+        match name == self.cluster_name() {
+            true => Ok(()),
+            false => Err(Status::unavailable("the other node is in another cluster")),
+        }
     }
 }

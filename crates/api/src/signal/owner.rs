@@ -19,8 +19,10 @@ use wire::leave_request::Action;
 use super::IceServers;
 use super::connection::Transport;
 use super::events::{EVENT_BOUND, Event, EventSink};
+use super::ice_servers::TurnAccess;
 use super::join::{JoinClaims, Joiner, Refusal};
 use super::other_node::OtherNode;
+use super::remote_peer::MediaNode;
 use super::request::ClientRequest;
 use super::session::{Peers, Session, Shown};
 use super::to_wire;
@@ -38,8 +40,10 @@ pub(crate) struct Signal {
     pub(super) api: Api,
     keys: Keys,
     /// The media of this node's rooms; `None` if it has no rooms.
-    rtc: Option<Rtc>,
-    ice_servers: Option<IceServers>,
+    pub(super) rtc: Option<Rtc>,
+    /// Whether this node carries the media of clients whose room is on another.
+    pub(super) relays_media: bool,
+    pub(super) ice_servers: Option<IceServers>,
     started: mpsc::Sender<BoxFuture<'static, ()>>,
     stopped: watch::Receiver<bool>,
     sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
@@ -54,6 +58,13 @@ struct RunningSession {
 
 /// Owns the tasks of the sessions.
 pub(crate) struct SignalOwner(mpsc::Receiver<BoxFuture<'static, ()>>);
+
+/// The sender of a request to join.
+pub(super) enum Origin {
+    Client,
+    /// The client's node. Unless it carries the client's media, that comes here directly.
+    Node(Option<MediaNode>),
+}
 
 /// An accepted request of a client, which waits for its connection.
 pub(super) enum Accepted {
@@ -76,6 +87,7 @@ impl Signal {
             api: api.clone(),
             keys: config.keys.clone(),
             rtc: config.rtc.clone(),
+            relays_media: config.relays_media,
             ice_servers: config.ice_servers.clone(),
             started,
             stopped: stopped.clone(),
@@ -93,7 +105,7 @@ impl Signal {
         claims: Map<String, Value>,
         request: Result<ClientRequest, Refusal>,
         client: IpAddr,
-        is_forwarded: bool,
+        origin: Origin,
     ) -> Result<Accepted, Refusal> {
         let parsed = JoinClaims::parse(claims.clone())?;
         let joiner = parsed.joiner(claims)?;
@@ -101,6 +113,10 @@ impl Signal {
         let message = &request.message;
         joiner.check(message)?;
         let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
+        let (is_forwarded, media_node) = match origin {
+            Origin::Client => (false, None),
+            Origin::Node(media_node) => (true, media_node),
+        };
         let is_elsewhere = !is_known && !is_forwarded && !self.api.rooms.hosts(&joiner.room);
         if is_elsewhere
             && let Some(node) = OtherNode::connect(self, &joiner, &request, client).await?
@@ -115,7 +131,7 @@ impl Signal {
             });
         }
         let config = parsed.room_config(&self.api)?;
-        let session = self.join(joiner, request, config, client)?;
+        let session = self.join(joiner, request, config, client, media_node)?;
         Ok(Accepted::Joined(Box::new(session)))
     }
 
@@ -141,6 +157,7 @@ impl Signal {
         request: ClientRequest,
         room_config: Option<Box<RoomConfig>>,
         client: IpAddr,
+        media_node: Option<MediaNode>,
     ) -> Result<Session, Refusal> {
         let Some(rtc) = self.rtc.clone() else {
             let text = "this node has no rooms, and no other node answers";
@@ -148,12 +165,12 @@ impl Signal {
         };
         let (events, inbox) = mpsc::channel(EVENT_BOUND);
         let sink = Arc::new(EventSink::new(events.clone()));
-        let peers = Peers {
-            publishing: rtc.open(client, sink.clone()),
-            receiving: request
-                .has_two_connections
-                .then(|| rtc.open_offering(client, sink.clone())),
+        let open = |offerer| match &media_node {
+            Some(node) => self.open_remote(&rtc, node, client, offerer, sink.clone()),
+            None => Ok(rtc.open(client, offerer, sink.clone())),
         };
+        let peers = Peers::open(&rtc, request.has_two_connections, open);
+        let peers = peers.map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
         let request = request.message;
         sink.receiving
             .get_or_init(|| (rtc.clone(), peers.receiving()));
@@ -181,10 +198,7 @@ impl Signal {
         self.remember(&own, &handle.room, events);
         Ok(Session {
             rooms: rooms.clone(),
-            ice_servers: self
-                .ice_servers
-                .clone()
-                .map(|servers| (servers, rtc.ip_for(client))),
+            turn: self.turn(media_node, || rtc.ip_for(client)),
             rtc,
             peers,
             handle,
@@ -199,6 +213,17 @@ impl Signal {
             last_sequence: 0,
             candidates: 0,
         })
+    }
+
+    fn turn(
+        &self,
+        media_node: Option<MediaNode>,
+        own_ip: impl FnOnce() -> IpAddr,
+    ) -> Option<TurnAccess> {
+        match media_node {
+            Some(node) => node.ice_server.map(TurnAccess::Elsewhere),
+            None => Some(TurnAccess::Here(self.ice_servers.clone()?, own_ip())),
+        }
     }
 
     /// Lets the client resume its session.
@@ -231,15 +256,26 @@ impl Signal {
 
     /// Runs another connection beside the sessions, until it ends or the node stops.
     pub(crate) async fn spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+        // Fails only at shutdown.
+        let _ = self.started.send(self.until_stopped(served)).await;
+    }
+
+    /// Like [`Self::spawn`], but drops the task if too many wait to be started.
+    pub(super) fn try_spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+        let _ = self.started.try_send(self.until_stopped(served));
+    }
+
+    fn until_stopped(
+        &self,
+        served: impl Future<Output = Option<()>> + Send + 'static,
+    ) -> BoxFuture<'static, ()> {
         let stopped = until(self.stopped.clone());
-        let served = Box::pin(async {
+        Box::pin(async {
             tokio::select! {
                 _ = served => {}
                 () = stopped => {}
             }
-        });
-        // Fails only at shutdown.
-        let _ = self.started.send(served).await;
+        })
     }
 
     /// Gives a new connection to the session that it belongs to. Without one, the client has to join again.

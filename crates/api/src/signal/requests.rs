@@ -1,7 +1,10 @@
 //! Requests of a client in its room.
 
 use tandem_model::TrackId;
-use tandem_rooms::{Audience, Description, TrackFeatures, TrackInfo, TrackKind, TrackPermission};
+use tandem_rooms::{
+    Audience, Description, MediaKind, PeerCommand, TrackFeatures, TrackHeader, TrackInfo,
+    TrackKind, TrackPermission,
+};
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tandem_wire::livekit::TrackType;
 use tandem_wire::livekit_rtc as wire;
@@ -44,11 +47,17 @@ impl Session {
         match request {
             Request::Offer(offer) => {
                 let sdp = self.description(&offer.sdp, connection)?;
-                self.rtc.offer(self.peers.publishing, offer.id, sdp);
+                self.rtc.command(
+                    self.peers.publishing,
+                    PeerCommand::Offer { id: offer.id, sdp },
+                );
             }
             Request::Answer(answer) => {
                 let sdp = self.description(&answer.sdp, connection)?;
-                self.rtc.answer(self.peers.receiving(), answer.id, sdp);
+                self.rtc.command(
+                    self.peers.receiving(),
+                    PeerCommand::Answer { id: answer.id, sdp },
+                );
             }
             // The addresses of a client follow from its connectivity checks.
             Request::Trickle(_) if self.candidates < MAX_CANDIDATES => self.candidates += 1,
@@ -68,8 +77,10 @@ impl Session {
             Request::SubscriptionPermission(request) => self.set_audience(&request),
             Request::TrackSetting(request) => {
                 for track in track_ids(&request.track_sids) {
-                    self.rtc
-                        .set_paused(self.peers.receiving(), track, request.disabled);
+                    self.rtc.command(
+                        self.peers.receiving(),
+                        PeerCommand::SetPaused(track, request.disabled),
+                    );
                 }
             }
             Request::UpdateMetadata(request) => {
@@ -153,12 +164,19 @@ impl Session {
     pub(super) fn publish_ready(&mut self) {
         while let Some((client_id, track)) = self.tracks.poll_ready() {
             let id = track.id.clone();
-            self.rtc.publish(
-                self.peers.publishing,
-                self.own.sid.clone(),
+            let header = TrackHeader {
+                id: id.clone(),
+                publisher: self.own.sid.clone(),
+                kind: match track.kind {
+                    TrackKind::Audio => MediaKind::Audio,
+                    TrackKind::Video => MediaKind::Video,
+                },
+            };
+            let command = PeerCommand::Publish {
+                track: header,
                 client_id,
-                id.clone(),
-            );
+            };
+            self.rtc.command(self.peers.publishing, command);
             // The permissions may have changed since the announcement.
             if let Err(error) = self.rooms.publish(&self.handle, track) {
                 tracing::info!(%error, "a track was not published");

@@ -12,6 +12,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use super::LONGEST_MESSAGE;
 use super::connection::Transport;
 use super::join::{JoinClaims, Refusal};
+use super::owner::Origin;
 use super::request::{ClientRequest, Parameters};
 use crate::http::state::Http;
 use crate::request::ClientAddress;
@@ -66,7 +67,9 @@ async fn connect(
     let accepted = async {
         let claims = http.claims(&headers, &parameters)?;
         let request = request(&path, &parameters);
-        signal.accept(claims, request, client.0, false).await
+        signal
+            .accept(claims, request, client.0, Origin::Client)
+            .await
     };
     match accepted.await {
         Ok(accepted) => limited(upgrade).on_upgrade(async move |socket| {

@@ -1,13 +1,12 @@
 use std::collections::{HashSet, VecDeque};
 use std::convert::Infallible;
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Channel, Departure, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerEvent, PeerId,
-    Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
+    Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
+    PeerEvent, PeerId, Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
 };
 use tandem_telemetry::instruments::{self, WebrtcLimit};
 use tandem_wire::livekit::DisconnectReason;
@@ -20,9 +19,10 @@ use wire::signal_response::Message;
 
 use super::connection::{Connection, Transport};
 use super::events::{Event, EventSink};
+use super::ice_servers::TurnAccess;
 use super::token::TokenRenewal;
 use super::tracks::Tracks;
-use super::{IceServers, data, to_wire};
+use super::{data, to_wire};
 use crate::livekit::to_wire::{participant, room};
 use crate::serve::until;
 
@@ -41,8 +41,7 @@ const MAX_DEPARTURES: usize = 128;
 pub(crate) struct Session {
     pub(super) rooms: Rooms,
     pub(super) rtc: Rtc,
-    /// With the address at which the client reaches this node.
-    pub(super) ice_servers: Option<(IceServers, IpAddr)>,
+    pub(super) turn: Option<TurnAccess>,
     pub(super) peers: Peers,
     pub(super) handle: ParticipantHandle,
     /// The participant as of the last update.
@@ -71,6 +70,21 @@ pub(super) struct Peers {
 }
 
 impl Peers {
+    /// Opens the connections with `open`. After an error, none is left.
+    pub(super) fn open<E>(
+        rtc: &Rtc,
+        has_two: bool,
+        open: impl Fn(Offerer) -> Result<PeerId, E>,
+    ) -> Result<Self, E> {
+        let publishing = open(Offerer::Client)?;
+        let receiving = has_two.then(|| open(Offerer::Server)).transpose();
+        let receiving = receiving.inspect_err(|_| rtc.close(publishing))?;
+        Ok(Self {
+            publishing,
+            receiving,
+        })
+    }
+
     pub(super) fn receiving(self) -> PeerId {
         self.receiving.unwrap_or(self.publishing)
     }
@@ -227,7 +241,7 @@ impl Session {
         self.shown.room = None;
         self.show_room(connection).await;
         if let Some(receiving) = self.peers.receiving {
-            self.rtc.restart_ice(receiving);
+            self.rtc.command(receiving, PeerCommand::RestartIce);
         }
     }
 
@@ -239,9 +253,8 @@ impl Session {
     }
 
     fn ice_servers(&self) -> Vec<wire::IceServer> {
-        let servers = self.ice_servers.iter();
-        servers
-            .map(|(servers, ip)| servers.for_participant(self.own.sid.as_str(), *ip))
+        let turn = self.turn.iter();
+        turn.map(|turn| turn.ice_server(self.own.sid.as_str()))
             .collect()
     }
 

@@ -140,6 +140,7 @@ impl Servers {
             http_tls: None,
             grpc_tls: None,
             test_phone: None,
+            relays_media: false,
             ice_servers: None,
         };
         let metrics = METRICS.clone();

@@ -3,7 +3,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use serde::Serialize;
 
 use super::nat::{advertised_host, advertised_ip};
-use super::reader::{Section, address, number};
+use super::reader::{Section, address, boolean, number};
 
 /// The default UDP port.
 pub(super) const DEFAULT_PORT: u16 = 7885;
@@ -18,6 +18,8 @@ pub struct WebRtc {
     /// Address that clients send to, if it differs from `listen`, as behind NAT.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertised_ip: Option<IpAddr>,
+    /// Whether this node carries the media of its clients whose room is on another node. Otherwise they send it there.
+    pub relay: bool,
     /// The TURN server; off unless it has an address.
     pub turn: Turn,
 }
@@ -42,6 +44,7 @@ impl Default for WebRtc {
             listen: (Ipv4Addr::LOCALHOST, DEFAULT_PORT).into(),
             tcp_port: 7881,
             advertised_ip: None,
+            relay: true,
             turn: Turn::default(),
         }
     }
@@ -56,6 +59,7 @@ pub(super) fn webrtc(mut section: Section<'_>) -> WebRtc {
         number(value, 0..=65_535)
     });
     section.set("advertised_ip", &mut webrtc.advertised_ip, advertised_ip);
+    section.set("relay", &mut webrtc.relay, boolean);
     webrtc.turn = turn(section.section("turn"));
     section.finish();
     webrtc

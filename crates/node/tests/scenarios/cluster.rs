@@ -2,6 +2,7 @@
 
 mod maintenance;
 mod regions;
+mod relayed_clients;
 mod replication;
 mod room_loss;
 
@@ -122,7 +123,7 @@ impl Cluster {
              [http]\nlisten = \"{ip}:7880\"\n[grpc]\nlisten = \"{ip}:7882\"\n\
              [sip]\nanswer = \"at-once\"\ncalls_without_trunk = \"from-loopback\"\n\
              [[sip.listeners]]\ntransport = \"udp\"\naddress = \"{ip}:5060\"\n\
-             [rtp]\nports = \"20000-20999\"\n\
+             [rtp]\nports = \"20000-20999\"\n[webrtc]\nlisten = \"{ip}:7885\"\n\
              [capture]\nhep = \"{collector}\"\nhep_id = {id}\n\
              [storage]\ndir = \"{data}\"\n[secrets]\nkey_file = \"{dir}/vault.key\"\n\
              [api.keys]\ndevkey = \"secret\"\n[api.videosdk_keys]\nvideosdk-devkey = \"videosdk-secret\"\n\

@@ -41,6 +41,18 @@ impl Script {
         name: &str,
         room: &str,
     ) -> Option<Self> {
+        Self::start_at(proxy, &[node], folder, name, room)
+    }
+
+    /// The same, for clients that are spread over several nodes.
+    pub(crate) fn start_at(
+        proxy: SocketAddr,
+        nodes: &[SocketAddr],
+        folder: &Path,
+        name: &str,
+        room: &str,
+    ) -> Option<Self> {
+        let urls: Vec<_> = nodes.iter().map(|node| format!("ws://{node}")).collect();
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let tools = root.join("target/tools");
         let python = tools.join("python/bin/python").display().to_string();
@@ -60,7 +72,8 @@ impl Script {
             .env("SDK", tools.join("node"))
             .env("GO_CLIENT", &go_client)
             .arg(root.join("tests/interop").join(name))
-            .env("LIVEKIT_URL", format!("ws://{node}"))
+            .env("LIVEKIT_URL", &urls[0])
+            .env("NODES", urls.join(" "))
             .env("LIVEKIT_API_KEY", "devkey")
             .env("LIVEKIT_API_SECRET", "secret")
             .env("ROOM", room)
@@ -283,23 +296,25 @@ fn browsers_connect_over_tcp_and_turn() {
 }
 
 /// A TCP proxy whose connections can be interrupted.
-struct Proxy {
-    address: SocketAddr,
+pub(crate) struct Proxy {
+    pub(crate) address: SocketAddr,
+    target: Arc<Mutex<SocketAddr>>,
     /// The open connections; `None` while new ones are closed at once.
     streams: Arc<Mutex<Option<Vec<TcpStream>>>>,
 }
 
 impl Proxy {
-    fn start(target: SocketAddr) -> Self {
+    pub(crate) fn start(target: SocketAddr) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("bound");
         let streams = Arc::new(Mutex::new(Some(Vec::new())));
-        let open = Arc::clone(&streams);
+        let target = Arc::new(Mutex::new(target));
+        let (open, current) = (Arc::clone(&streams), Arc::clone(&target));
         std::thread::spawn(move || {
             for client in listener.incoming().map_while(Result::ok) {
                 if let Some(open) = &mut *open.lock().expect("no panics") {
-                    let Ok(server) = TcpStream::connect(target) else {
-                        return;
+                    let Ok(server) = TcpStream::connect(*current.lock().expect("no panics")) else {
+                        continue;
                     };
                     for (from, to) in [(&client, &server), (&server, &client)] {
                         let clone = |stream: &TcpStream| stream.try_clone().expect("one more");
@@ -314,11 +329,20 @@ impl Proxy {
                 }
             }
         });
-        Self { address, streams }
+        Self {
+            address,
+            target,
+            streams,
+        }
+    }
+
+    /// Sends new connections to another node, as a load balancer may.
+    pub(crate) fn switch_to(&self, target: SocketAddr) {
+        *self.target.lock().expect("no panics") = target;
     }
 
     /// Closes all connections, and refuses new ones until [`Self::repair`].
-    fn interrupt(&self) {
+    pub(crate) fn interrupt(&self) {
         let streams = self.streams.lock().expect("no panics").take();
         for stream in streams.into_iter().flatten() {
             // The peer may have closed it.
@@ -326,7 +350,7 @@ impl Proxy {
         }
     }
 
-    fn repair(&self) {
+    pub(crate) fn repair(&self) {
         *self.streams.lock().expect("no panics") = Some(Vec::new());
     }
 }
@@ -341,14 +365,12 @@ fn interrupted_client_returns() {
     let Some(mut client) = client else {
         return;
     };
-    until("they talk", || client.has_printed("talking").then_some(()));
+    client.wait_for("talking");
     proxy.interrupt();
     proxy.repair();
-    until("it resumes", || client.has_printed("resumed").then_some(()));
+    client.wait_for("resumed");
     proxy.interrupt();
-    until("media continues", || {
-        client.has_printed("heard meanwhile").then_some(())
-    });
+    client.wait_for("heard meanwhile");
     // A long interruption. The SDK tries for longer than this.
     std::thread::sleep(Duration::from_secs(5));
     proxy.repair();

@@ -207,6 +207,12 @@ impl Cluster {
         &self.rooms
     }
 
+    /// The port for media between nodes; `None` without a cluster.
+    #[must_use]
+    pub fn relay(&self) -> Option<&Relay> {
+        Some(&self.local.as_ref()?.relay)
+    }
+
     /// The owner node of a room; `None` if this is a single node or no node may host rooms.
     #[must_use]
     pub fn owner_of(&self, room: &RoomName) -> Option<RoomNode> {

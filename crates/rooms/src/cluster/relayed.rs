@@ -50,10 +50,7 @@ impl Entry {
     fn session(&self) -> Result<RelaySession, Status> {
         Ok(RelaySession {
             id: self.request.session,
-            keys: RelayKeys {
-                up: rand::random(),
-                down: rand::random(),
-            },
+            keys: RelayKeys::random(),
             peer: from_wire::address(&self.request.relay_address)?,
         })
     }

@@ -19,7 +19,7 @@ use rtc::shared::{TaggedBytesMut, TransportContext};
 use super::*;
 use crate::client::settings::{audio_track, build, host_candidate};
 use crate::stun::is_stun;
-use crate::{Answer, Description, Offer};
+use crate::{Answer, Channel, Description, Offer};
 
 pub(super) const IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 pub(super) const NODE: Candidates = Candidates {
@@ -195,6 +195,12 @@ impl Pair {
         sequences.collect()
     }
 
+    /// Sends the client a message. Returns whether its sender should slow down.
+    pub(super) fn send_data(&mut self, channel: Channel, octets: Bytes) -> bool {
+        self.peer.channels.send(channel, octets, self.now);
+        self.peer.channels.is_congested()
+    }
+
     /// Lets the client send a reliable message.
     pub(super) fn send(&mut self, message: &[u8]) {
         let (channel, _) = self.own.expect("the client offers");
@@ -245,8 +251,12 @@ impl Pair {
                     .transport
                     .receive_check(datagram, self.route, self.now);
             } else {
-                self.peer
-                    .receive(datagram, self.route, &mut self.received, self.now);
+                self.peer.receive(
+                    datagram,
+                    self.route,
+                    |one| self.received.push(one),
+                    self.now,
+                );
             }
         }
     }

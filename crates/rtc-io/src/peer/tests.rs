@@ -9,6 +9,7 @@ use tandem_rtp_proto::sdp::Fingerprint;
 
 use super::pair::{IP, NODE, Pair, damaged, packet};
 use super::*;
+use crate::Channel;
 use crate::description::tests::with_sections;
 use crate::peers::Peers;
 use crate::{Description, PeerEvents, PeerId};
@@ -32,8 +33,7 @@ fn client_changes_its_route_without_a_restart() {
     let mut pair = Pair::connected();
     pair.route = Route::Tcp(SocketAddr::new(IP, 50_000));
     pair.run(60);
-    pair.peer
-        .send_data(Channel::Reliable, "hello".into(), pair.now);
+    pair.send_data(Channel::Reliable, "hello".into());
     assert_eq!(pair.run(1), 50);
     assert!(pair.client.poll_data_read().is_some());
     assert_eq!(pair.events, []);
@@ -173,8 +173,7 @@ fn lost_lossy_messages_leave_the_buffer() {
     let mut count = 0..;
     pair.loses = Box::new(move |_| count.next().is_some_and(|number| number % 7 == 0));
     for _ in 0..100 {
-        pair.peer
-            .send_data(Channel::Lossy, vec![0; 3_000].into(), pair.now);
+        pair.send_data(Channel::Lossy, vec![0; 3_000].into());
     }
     pair.run(60);
     assert!((1..100).contains(&std::iter::from_fn(|| pair.client.poll_read()).count()));
@@ -190,14 +189,10 @@ fn new_channel_inherits_unacknowledged_data() {
     // The client's request arrives, and all long datagrams for it are lost.
     pair.loses = Box::new(|datagram| datagram.len() > 500);
     for _ in 0..40 {
-        pair.peer
-            .send_data(Channel::Reliable, vec![0; 16 << 10].into(), pair.now);
+        pair.send_data(Channel::Reliable, vec![0; 16 << 10].into());
     }
     pair.run(1);
-    assert!(
-        pair.peer
-            .send_data(Channel::Reliable, "more".into(), pair.now)
-    );
+    assert!(pair.send_data(Channel::Reliable, "more".into()));
 }
 
 #[test]
@@ -217,8 +212,7 @@ fn client_restarts_ice() {
 fn older_client_answers_in_either_role() {
     for role in [RTCDtlsRole::Client, RTCDtlsRole::Server] {
         let mut pair = Pair::answering(role);
-        pair.peer
-            .send_data(Channel::Reliable, "early".into(), pair.now);
+        pair.send_data(Channel::Reliable, "early".into());
         pair.answer_offer();
         pair.run(1);
         assert_eq!(pair.events, [PeerEvent::Connected]);
@@ -238,8 +232,7 @@ fn handshakes_survive_the_loss_of_any_datagram() {
     for lost in 0..24 {
         let (mut pair, mut count) = (Pair::negotiated(), 0..);
         pair.loses = Box::new(move |datagram| !is_media(datagram) && count.next() == Some(lost));
-        pair.peer
-            .send_data(Channel::Reliable, "early".into(), pair.now);
+        pair.send_data(Channel::Reliable, "early".into());
         pair.run(10);
         assert_eq!(pair.events, [PeerEvent::Connected], "datagram {lost}");
         assert!(pair.client.poll_data_read().is_some(), "datagram {lost}");
@@ -347,11 +340,7 @@ fn panic_ends_one_connection() {
 fn slow_receiver_slows_its_sender() {
     let (mut sender, mut receiver) = (Pair::connected(), Pair::connected());
     let message = Bytes::from(vec![0; 16 << 10]);
-    let sent = (0..100).position(|_| {
-        receiver
-            .peer
-            .send_data(Channel::Reliable, message.clone(), receiver.now)
-    });
+    let sent = (0..100).position(|_| receiver.send_data(Channel::Reliable, message.clone()));
     assert_eq!(sent, Some(32));
     for _ in 0..20 {
         sender.send(&message);

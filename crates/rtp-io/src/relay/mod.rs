@@ -1,5 +1,6 @@
-//! Relays the audio of calls between nodes, encrypted, over one UDP port on each node.
+//! Relays the audio of calls and the tracks of WebRTC clients between nodes, encrypted, over one UDP port on each node.
 
+mod datagrams;
 mod seal;
 
 use std::collections::HashMap;
@@ -12,14 +13,15 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto};
+use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto, setsockopt, sockopt};
 use tandem_rtp_proto::Codec;
 
 use crate::command::Command;
 use crate::engine::raise_priority;
 use crate::{LegId, Media, MediaEvents};
+pub use datagrams::{DatagramSession, DatagramSink};
 pub(crate) use seal::{Frame, Kind, MediaFormat};
-use seal::{LONGEST, Opener, Sealer, session_of};
+use seal::{LONGEST, LONGEST_DATAGRAM, Opener, Sealer, session_of};
 
 /// Silence of the other node until a relayed leg is lost. A working node sends every 20 ms, or every 500 ms if
 /// there is no audio.
@@ -30,6 +32,8 @@ pub(crate) const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
 pub const SESSION_BOUND: usize = 65_536;
 /// How often the thread checks for shutdown while no packets arrive.
 const SHUTDOWN_CHECK: Duration = Duration::from_millis(200);
+/// Octets of each buffer of the socket, if the system allows them. The keyframes of videos arrive in bursts.
+const SOCKET_BUFFER: usize = 4 << 20;
 
 /// Pause between two reads of the socket. Waking up for each packet would cost more than all other work of the relay.
 const READ_PAUSE: Duration = Duration::from_millis(1);
@@ -52,7 +56,18 @@ pub struct RelayKeys {
     pub down: [u8; 16],
 }
 
-/// The session of one relayed call, identical on both nodes except for `peer`.
+impl RelayKeys {
+    /// New keys, which must serve one session only.
+    #[must_use]
+    pub fn random() -> Self {
+        Self {
+            up: rand::random(),
+            down: rand::random(),
+        }
+    }
+}
+
+/// The session of one relayed call or connection, identical on both nodes except for `peer`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct RelaySession {
     /// Random, and the same on both nodes.
@@ -102,16 +117,23 @@ struct Shared {
 }
 
 /// An end of a session.
-#[derive(Clone, Copy)]
-enum Side {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RelaySide {
+    /// The node that the caller or the client is connected to.
     Gateway,
     Room,
 }
 
 struct Session {
-    leg: LegId,
+    destination: Destination,
     opener: Opener,
     received_at: Option<Instant>,
+}
+
+/// The receiver of a session's packets on this node.
+enum Destination {
+    Leg(LegId),
+    Sink(Arc<dyn DatagramSink>),
 }
 
 /// This node's end of a session. The leg owns it; dropping it ends the session.
@@ -147,6 +169,8 @@ impl Relay {
     pub fn start(config: RelayConfig, media: Media) -> io::Result<(Self, RelayOwner)> {
         let socket = UdpSocket::bind(config.listen)?;
         socket.set_read_timeout(Some(SHUTDOWN_CHECK))?;
+        setsockopt(&socket, sockopt::RcvBuf, &SOCKET_BUFFER)?;
+        setsockopt(&socket, sockopt::SndBuf, &SOCKET_BUFFER)?;
         let announced = match config.announced {
             Some(announced) => announced,
             None => socket.local_addr()?,
@@ -201,7 +225,9 @@ impl Relay {
     /// # Errors
     /// [`NoSession`].
     pub fn attach(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
-        let end = self.shared.begin(leg, session, Side::Gateway)?;
+        let end = self
+            .shared
+            .begin(Destination::Leg(leg), session, RelaySide::Gateway)?;
         self.media.attach(leg, Box::new(end));
         Ok(())
     }
@@ -219,7 +245,9 @@ impl Relay {
         events: Arc<dyn MediaEvents>,
     ) -> Result<LegId, NoSession> {
         let leg = self.media.next_leg();
-        let end = self.shared.begin(leg, session, Side::Room)?;
+        let end = self
+            .shared
+            .begin(Destination::Leg(leg), session, RelaySide::Room)?;
         let relayed = RelayedLeg {
             end: Some(end),
             codec,
@@ -235,7 +263,9 @@ impl Relay {
     /// # Errors
     /// [`NoSession`].
     pub fn reopen(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
-        let end = self.shared.begin(leg, session, Side::Room)?;
+        let end = self
+            .shared
+            .begin(Destination::Leg(leg), session, RelaySide::Room)?;
         self.media.attach(leg, Box::new(end));
         Ok(())
     }
@@ -254,9 +284,9 @@ impl RelayOwner {
 impl Shared {
     fn begin(
         self: &Arc<Self>,
-        leg: LegId,
+        destination: Destination,
         session: &RelaySession,
-        side: Side,
+        side: RelaySide,
     ) -> Result<RelayEnd, NoSession> {
         // Both ends are here after this node has taken over a call of one of its rooms. They then need different ids.
         let down_id = if session.peer == self.announced {
@@ -269,8 +299,8 @@ impl Shared {
             (down_id, &session.keys.down),
         );
         let ((send_id, send_key), (id, receive_key)) = match side {
-            Side::Gateway => (up, down),
-            Side::Room => (down, up),
+            RelaySide::Gateway => (up, down),
+            RelaySide::Room => (down, up),
         };
         let mut sessions = self.locked();
         if sessions.len() >= SESSION_BOUND || sessions.contains_key(&id) {
@@ -280,7 +310,7 @@ impl Shared {
         sessions.insert(
             id,
             Session {
-                leg,
+                destination,
                 opener,
                 received_at: None,
             },
@@ -296,7 +326,7 @@ impl Shared {
     fn run(&self, media: &Media) {
         raise_priority();
         // One octet longer than any valid packet, so that longer packets can be detected.
-        let mut space = [0; LONGEST + 1];
+        let mut space = [0; LONGEST_DATAGRAM + 1];
         while !self.is_over.load(Ordering::Relaxed) {
             // Errors are ignored: they are the read timeout, or ICMP errors of a node that is gone, whose session times
             // out.
@@ -319,16 +349,29 @@ impl Shared {
         let Some(session) = session_of(packet).and_then(|id| sessions.get_mut(&id)) else {
             return count(&self.counters.foreign);
         };
-        let Some(frame) = session.opener.open(packet) else {
-            return count(&self.counters.refused);
+        let is_delivered = match &session.destination {
+            &Destination::Leg(leg) => {
+                let Some(frame) = session.opener.open(packet) else {
+                    return count(&self.counters.refused);
+                };
+                session.received_at = Some(at);
+                drop(sessions);
+                media.deliver(
+                    leg,
+                    Command::Relayed(leg, Box::new(RelayedFrame { frame, at })),
+                )
+            }
+            Destination::Sink(sink) => {
+                let Some(contents) = session.opener.decrypt(packet) else {
+                    return count(&self.counters.refused);
+                };
+                session.received_at = Some(at);
+                let sink = Arc::clone(sink);
+                drop(sessions);
+                sink.datagram(contents)
+            }
         };
-        session.received_at = Some(at);
-        let leg = session.leg;
-        drop(sessions);
-        if !media.deliver(
-            leg,
-            Command::Relayed(leg, Box::new(RelayedFrame { frame, at })),
-        ) {
+        if !is_delivered {
             count(&self.counters.dropped);
         }
         count(&self.counters.opened);
@@ -344,15 +387,18 @@ impl RelayEnd {
     pub(crate) fn send(&mut self, frame: &Frame, payload: &[u8]) {
         let mut space = [0; LONGEST];
         if let Some(packet) = self.sealer.seal(frame, payload, &mut space) {
-            // A packet that the kernel does not accept immediately is lost: a media thread must not wait.
-            let socket = self.shared.socket.as_raw_fd();
-            let _ = sendto(
-                socket,
-                packet,
-                &SockaddrStorage::from(self.peer),
-                MsgFlags::MSG_DONTWAIT,
-            );
+            self.transmit(packet);
         }
+    }
+
+    fn transmit(&self, packet: &[u8]) {
+        // A packet that the kernel does not accept immediately is lost: a media thread must not wait.
+        let _ = sendto(
+            self.shared.socket.as_raw_fd(),
+            packet,
+            &SockaddrStorage::from(self.peer),
+            MsgFlags::MSG_DONTWAIT,
+        );
     }
 
     pub(crate) fn peer(&self) -> SocketAddr {

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! Each direction of a session has its own AES-128-GCM key. The counter is the nonce; the octets before the sealed part
-//! are authenticated.
+//! are authenticated. In a [`DatagramSession`](super::DatagramSession), the sealed part has a format of its user.
 
 use ring::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use tandem_rtp_proto::Codec;
@@ -27,6 +27,10 @@ const TAG: usize = 16;
 pub(crate) const LONGEST_PAYLOAD: usize = 1400;
 /// The longest packet.
 pub(crate) const LONGEST: usize = HEADER + FRAME_HEADER + LONGEST_PAYLOAD + TAG;
+/// The longest contents of a packet in a datagram session. Those above 1,419 octets are fragmented by IP.
+pub(crate) const LONGEST_CONTENTS: usize = 2100;
+/// The longest packet of a datagram session.
+pub(crate) const LONGEST_DATAGRAM: usize = HEADER + LONGEST_CONTENTS + TAG;
 /// Octets of the UDP and IPv6 headers. With them, a packet must fit into 1,500 octets, to avoid fragmentation.
 const IP_HEADERS: usize = 8 + 40;
 const _: () = assert!(LONGEST + IP_HEADERS <= 1500);
@@ -138,8 +142,23 @@ impl Sealer {
         payload: &[u8],
         space: &'a mut [u8; LONGEST],
     ) -> Option<&'a [u8]> {
-        let end = HEADER + FRAME_HEADER + payload.len();
-        if payload.len() > LONGEST_PAYLOAD || self.counter == u64::MAX {
+        let mut fields = [0; FRAME_HEADER];
+        fields[0] = frame.format.codec.payload_type();
+        fields[1] = frame.kind.flags() | frame.format.flags();
+        fields[2..4].copy_from_slice(&frame.sequence.to_be_bytes());
+        fields[4..8].copy_from_slice(&frame.timestamp.to_be_bytes());
+        fields[8..].copy_from_slice(&frame.ssrc.to_be_bytes());
+        self.seal_parts(&[&fields, payload], space)
+    }
+
+    /// Encrypts consecutive parts into `space`. `None` if they are too long for it, or all counters have been used.
+    pub(crate) fn seal_parts<'a>(
+        &mut self,
+        parts: &[&[u8]],
+        space: &'a mut [u8],
+    ) -> Option<&'a [u8]> {
+        let length: usize = parts.iter().map(|part| part.len()).sum();
+        if HEADER + length + TAG > space.len() || self.counter == u64::MAX {
             return None;
         }
         let counter = self.counter;
@@ -147,12 +166,11 @@ impl Sealer {
         space[0] = VERSION;
         space[1..9].copy_from_slice(&self.session.to_be_bytes());
         space[9..HEADER].copy_from_slice(&counter.to_be_bytes());
-        space[17] = frame.format.codec.payload_type();
-        space[18] = frame.kind.flags() | frame.format.flags();
-        space[19..21].copy_from_slice(&frame.sequence.to_be_bytes());
-        space[21..25].copy_from_slice(&frame.timestamp.to_be_bytes());
-        space[25..29].copy_from_slice(&frame.ssrc.to_be_bytes());
-        space[HEADER + FRAME_HEADER..end].copy_from_slice(payload);
+        let mut end = HEADER;
+        for part in parts {
+            space[end..end + part.len()].copy_from_slice(part);
+            end += part.len();
+        }
         let (head, sealed) = space[..end].split_at_mut(HEADER);
         let tag = self
             .key
@@ -170,11 +188,8 @@ impl Opener {
         }
     }
 
-    /// Decrypts a packet. `None` if it is forged, truncated or replayed.
-    pub(crate) fn open(&mut self, packet: &mut [u8]) -> Option<Frame> {
-        if packet.len() > LONGEST || packet.len() < HEADER + FRAME_HEADER + TAG {
-            return None;
-        }
+    /// Decrypts a packet in place, and returns its contents. `None` if it is forged, truncated or replayed.
+    pub(crate) fn decrypt<'a>(&mut self, packet: &'a mut [u8]) -> Option<&'a [u8]> {
         let counter = u64::from_be_bytes(*packet.get(9..)?.first_chunk()?);
         if !self.window.is_new(counter) {
             return None;
@@ -185,7 +200,15 @@ impl Opener {
             .open_in_place(nonce(counter), Aad::from(&*head), sealed)
             .ok()?;
         self.window.mark(counter);
-        let (fields, payload) = opened.split_first_chunk::<FRAME_HEADER>()?;
+        Some(opened)
+    }
+
+    /// Decrypts the audio of a call. `None` if the packet is forged, truncated or replayed.
+    pub(crate) fn open(&mut self, packet: &mut [u8]) -> Option<Frame> {
+        if packet.len() > LONGEST {
+            return None;
+        }
+        let (fields, payload) = self.decrypt(packet)?.split_first_chunk::<FRAME_HEADER>()?;
         let [codec, flags, s0, s1, t0, t1, t2, t3, c0, c1, c2, c3] = *fields;
         let mut codecs = Codec::ALL.into_iter();
         let codec = codecs.find(|one| one.payload_type() == codec)?;

@@ -685,6 +685,252 @@ pub mod calls_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// From the room's node to the client's node.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerCommand {
+    #[prost(
+        oneof = "peer_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14"
+    )]
+    pub command: ::core::option::Option<peer_command::Command>,
+}
+/// Nested message and enum types in `PeerCommand`.
+pub mod peer_command {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Open {
+        /// The name of the cluster.
+        #[prost(string, tag = "1")]
+        pub cluster: ::prost::alloc::string::String,
+        /// The client's IP address.
+        #[prost(string, tag = "2")]
+        pub client: ::prost::alloc::string::String,
+        /// Whether the server sends the offers.
+        #[prost(bool, tag = "3")]
+        pub is_offering: bool,
+        /// The relay session of the tracks, with the UDP address of the room's node and keys of 16 octets.
+        #[prost(fixed64, tag = "4")]
+        pub session: u64,
+        #[prost(string, tag = "5")]
+        pub relay_address: ::prost::alloc::string::String,
+        #[prost(bytes = "bytes", tag = "6")]
+        pub key_up: ::prost::bytes::Bytes,
+        #[prost(bytes = "bytes", tag = "7")]
+        pub key_down: ::prost::bytes::Bytes,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Track {
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+        /// The sid of the participant.
+        #[prost(string, tag = "2")]
+        pub publisher: ::prost::alloc::string::String,
+        #[prost(bool, tag = "3")]
+        pub is_video: bool,
+        /// The id in the offers of the publisher. Only in `publish`.
+        #[prost(string, tag = "4")]
+        pub client_id: ::prost::alloc::string::String,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct TrackFlag {
+        #[prost(string, tag = "1")]
+        pub track: ::prost::alloc::string::String,
+        #[prost(bool, tag = "2")]
+        pub is_set: bool,
+    }
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct BitrateLimit {
+        #[prost(string, tag = "1")]
+        pub track: ::prost::alloc::string::String,
+        /// In bit/s. Absent to lift the limit.
+        #[prost(uint32, optional, tag = "2")]
+        pub bitrate: ::core::option::Option<u32>,
+    }
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        /// The first message of a stream.
+        #[prost(message, tag = "1")]
+        Open(Open),
+        #[prost(message, tag = "2")]
+        Offer(super::PeerDescription),
+        #[prost(message, tag = "3")]
+        Answer(super::PeerDescription),
+        #[prost(bool, tag = "4")]
+        RestartIce(bool),
+        #[prost(message, tag = "5")]
+        Publish(Track),
+        /// The id of a track, as in the other strings.
+        #[prost(string, tag = "6")]
+        Unpublish(::prost::alloc::string::String),
+        #[prost(message, tag = "7")]
+        SetMuted(TrackFlag),
+        #[prost(string, tag = "8")]
+        RequestPicture(::prost::alloc::string::String),
+        #[prost(message, tag = "9")]
+        LimitBitrate(BitrateLimit),
+        #[prost(message, tag = "10")]
+        Subscribe(Track),
+        #[prost(string, tag = "11")]
+        Unsubscribe(::prost::alloc::string::String),
+        #[prost(message, tag = "12")]
+        SetPaused(TrackFlag),
+        #[prost(message, tag = "13")]
+        Send(super::PeerData),
+        #[prost(bool, tag = "14")]
+        SlowDown(bool),
+    }
+}
+/// From the client's node to the room's node.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerEvent {
+    #[prost(oneof = "peer_event::Event", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12")]
+    pub event: ::core::option::Option<peer_event::Event>,
+}
+/// Nested message and enum types in `PeerEvent`.
+pub mod peer_event {
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Sections {
+        #[prost(uint32, tag = "1")]
+        pub audio: u32,
+        #[prost(uint32, tag = "2")]
+        pub video: u32,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Speaker {
+        #[prost(string, tag = "1")]
+        pub participant: ::prost::alloc::string::String,
+        /// 0 to 1, linear.
+        #[prost(float, tag = "2")]
+        pub level: f32,
+        #[prost(bool, tag = "3")]
+        pub is_active: bool,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Speakers {
+        #[prost(message, repeated, tag = "1")]
+        pub speakers: ::prost::alloc::vec::Vec<Speaker>,
+    }
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Qualities {
+        #[prost(btree_map = "string, enumeration(Quality)", tag = "1")]
+        pub by_participant: ::prost::alloc::collections::BTreeMap<
+            ::prost::alloc::string::String,
+            i32,
+        >,
+    }
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct VideoBitrate {
+        /// In bit/s. Absent if no limit is known.
+        #[prost(uint32, optional, tag = "1")]
+        pub bitrate: ::core::option::Option<u32>,
+    }
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Quality {
+        Excellent = 0,
+        Good = 1,
+        Poor = 2,
+    }
+    impl Quality {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Excellent => "EXCELLENT",
+                Self::Good => "GOOD",
+                Self::Poor => "POOR",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "EXCELLENT" => Some(Self::Excellent),
+                "GOOD" => Some(Self::Good),
+                "POOR" => Some(Self::Poor),
+                _ => None,
+            }
+        }
+    }
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Event {
+        #[prost(message, tag = "1")]
+        Answered(super::PeerDescription),
+        #[prost(message, tag = "2")]
+        Offered(super::PeerDescription),
+        /// The reason.
+        #[prost(string, tag = "3")]
+        Rejected(::prost::alloc::string::String),
+        #[prost(message, tag = "4")]
+        SectionsNeeded(Sections),
+        #[prost(bool, tag = "5")]
+        Connected(bool),
+        #[prost(bool, tag = "6")]
+        Failed(bool),
+        #[prost(message, tag = "7")]
+        Data(super::PeerData),
+        #[prost(message, tag = "8")]
+        Speakers(Speakers),
+        #[prost(message, tag = "9")]
+        Quality(Qualities),
+        /// The id of a track.
+        #[prost(string, tag = "10")]
+        PictureLost(::prost::alloc::string::String),
+        #[prost(message, tag = "11")]
+        VideoBitrate(VideoBitrate),
+        /// A PeerData.from.
+        #[prost(uint64, tag = "12")]
+        Congested(u64),
+    }
+}
+/// An offer or an answer.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PeerDescription {
+    #[prost(uint32, tag = "1")]
+    pub id: u32,
+    #[prost(string, tag = "2")]
+    pub sdp: ::prost::alloc::string::String,
+    /// In descriptions of the server: the media sections in which the client receives tracks.
+    #[prost(btree_map = "string, string", tag = "3")]
+    pub track_by_mid: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// In answers of the server: the tracks that the client sends.
+    #[prost(message, repeated, tag = "4")]
+    pub published: ::prost::alloc::vec::Vec<peer_description::OfferedTrack>,
+}
+/// Nested message and enum types in `PeerDescription`.
+pub mod peer_description {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct OfferedTrack {
+        #[prost(string, tag = "1")]
+        pub client_id: ::prost::alloc::string::String,
+        #[prost(bool, tag = "2")]
+        pub is_video: bool,
+    }
+}
+/// A message on a data channel.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PeerData {
+    #[prost(bool, tag = "1")]
+    pub is_reliable: bool,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub octets: ::prost::bytes::Bytes,
+    /// In commands: the connection of the sender, as the room's node numbers it.
+    #[prost(uint64, optional, tag = "3")]
+    pub from: ::core::option::Option<u64>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SignalFrame {
     #[prost(oneof = "signal_frame::Frame", tags = "1, 2, 3")]
@@ -736,6 +982,20 @@ pub struct SignalJoin {
     /// Whether the client publishes on one connection, and receives on another.
     #[prost(bool, tag = "5")]
     pub has_two_connections: bool,
+    /// The forwarding node, if it offers to carry the client's media. Otherwise that goes directly to the room's node.
+    #[prost(message, optional, tag = "6")]
+    pub media_node: ::core::option::Option<MediaNode>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MediaNode {
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// The UDP address of its relay port.
+    #[prost(string, tag = "2")]
+    pub relay_address: ::prost::alloc::string::String,
+    /// A livekit.ICEServer for the client; empty without a TURN server.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub ice_server: ::prost::bytes::Bytes,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallBatch {
@@ -988,8 +1248,8 @@ pub mod forward_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Calls"));
             self.inner.streaming(req, path, codec).await
         }
-        /// Connects a WebRTC client to its room on this node. The client's media comes here directly. A refusal is a status:
-        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE. Also connects an agent worker to the jobs of this node.
+        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
+        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
         pub async fn signal(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::SignalFrame>,
@@ -1012,6 +1272,32 @@ pub mod forward_client {
             let mut req = request.into_streaming_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Signal"));
+            self.inner.streaming(req, path, codec).await
+        }
+        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
+        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
+        pub async fn peer(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::PeerCommand>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::PeerEvent>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Peer",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Peer"));
             self.inner.streaming(req, path, codec).await
         }
     }
@@ -1051,12 +1337,24 @@ pub mod forward_server {
             >
             + std::marker::Send
             + 'static;
-        /// Connects a WebRTC client to its room on this node. The client's media comes here directly. A refusal is a status:
-        /// UNAUTHENTICATED, INVALID_ARGUMENT or UNAVAILABLE. Also connects an agent worker to the jobs of this node.
+        /// Connects a WebRTC client to its room on this node. A refusal is a status: UNAUTHENTICATED, INVALID_ARGUMENT or
+        /// UNAVAILABLE. Also connects an agent worker to the jobs of this node.
         async fn signal(
             &self,
             request: tonic::Request<tonic::Streaming<super::SignalFrame>>,
         ) -> std::result::Result<tonic::Response<Self::SignalStream>, tonic::Status>;
+        /// Server streaming response type for the Peer method.
+        type PeerStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::PeerEvent, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Opens a WebRTC connection on this node, which has offered that in SignalJoin.media_node. The room's node calls.
+        /// The connection lasts as long as the stream, also if the client's signalling resumes at another node.
+        async fn peer(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
+        ) -> std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>;
     }
     #[derive(Debug)]
     pub struct ForwardServer<T> {
@@ -1250,6 +1548,50 @@ pub mod forward_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SignalSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/Peer" => {
+                    #[allow(non_camel_case_types)]
+                    struct PeerSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::StreamingService<super::PeerCommand>
+                    for PeerSvc<T> {
+                        type Response = super::PeerEvent;
+                        type ResponseStream = T::PeerStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::peer(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PeerSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

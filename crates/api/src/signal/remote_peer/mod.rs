@@ -1,0 +1,186 @@
+//! WebRTC connections that are on the client's node, while its room and its session are on another.
+//!
+//! The room's node opens one stream for each connection. It carries commands and events; media takes the relay port.
+
+mod from_wire;
+mod outbox;
+mod to_wire;
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+use futures::stream::BoxStream;
+use futures::{Stream, StreamExt as _};
+use prost::Message as _;
+use tandem_rooms::{
+    NoSession, Offerer, PeerEvent, PeerEvents, PeerId, Relay, RelayKeys, RelaySession,
+    RelayedEvent, Rtc,
+};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::forward_client::ForwardClient;
+use tandem_wire::livekit_rtc::IceServer;
+use tonic::transport::Channel;
+use tonic::{Status, Streaming};
+
+use super::Signal;
+use outbox::outbox;
+
+/// The events of a connection, on their way to the room's node.
+pub(crate) type EventStream = BoxStream<'static, Result<wire::PeerEvent, Status>>;
+
+/// The node that carries the media of a client, as the room's node sees it.
+pub(super) struct MediaNode {
+    channel: Channel,
+    /// The relay port of this node, and the address of that node's.
+    relay: Relay,
+    relay_address: SocketAddr,
+    pub(super) ice_server: Option<IceServer>,
+}
+
+/// Closes a connection when its task ends or is cancelled.
+struct OpenPeer(Rtc, PeerId);
+
+impl Drop for OpenPeer {
+    fn drop(&mut self) {
+        self.0.close(self.1);
+    }
+}
+
+impl Signal {
+    /// Offers this node for the media of a client; `None` if it has no WebRTC port, or is configured not to relay.
+    pub(super) fn offer_media(&self, client: IpAddr) -> Option<wire::MediaNode> {
+        let rtc = self.rtc.as_ref().filter(|_| self.relays_media)?;
+        // The participant has no sid yet. The name only counts its allocations.
+        let name = format!("{:x}", rand::random::<u64>());
+        let servers = self.ice_servers.as_ref();
+        let server = servers.map(|servers| servers.for_participant(&name, rtc.ip_for(client)));
+        Some(wire::MediaNode {
+            id: self.api.plane.node_id(),
+            relay_address: self.api.rooms.relay()?.address().to_string(),
+            ice_server: server
+                .map(|server| server.encode_to_vec())
+                .unwrap_or_default()
+                .into(),
+        })
+    }
+
+    /// Accepts the offer of a client's node; `None` if this node does not know it as a member yet.
+    pub(super) fn accept_media(&self, offer: wire::MediaNode) -> Option<MediaNode> {
+        let ice_server = IceServer::decode(offer.ice_server).ok();
+        Some(MediaNode {
+            channel: self.api.plane.channel_to(offer.id)?,
+            relay: self.api.rooms.relay()?.clone(),
+            relay_address: offer.relay_address.parse().ok()?,
+            ice_server: ice_server.filter(|server| !server.urls.is_empty()),
+        })
+    }
+
+    /// On the room's node: opens a connection on the client's node. `events` gets `Failed` if that node is lost.
+    ///
+    /// # Errors
+    /// [`NoSession`].
+    pub(super) fn open_remote(
+        &self,
+        rtc: &Rtc,
+        node: &MediaNode,
+        client: IpAddr,
+        offerer: Offerer,
+        events: Arc<dyn PeerEvents>,
+    ) -> Result<PeerId, NoSession> {
+        let session = RelaySession {
+            id: rand::random(),
+            keys: RelayKeys::random(),
+            peer: node.relay_address,
+        };
+        let (outbox, commands) = outbox();
+        let peer = rtc.open_remote(
+            (&node.relay, &session),
+            Box::new(outbox),
+            Arc::clone(&events),
+        )?;
+        let open = to_wire::open(
+            self.cluster_name(),
+            client,
+            offerer,
+            &session,
+            node.relay.address(),
+        );
+        let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
+        let (rtc, channel) = (rtc.clone(), node.channel.clone());
+        // A connection whose task does not start gets no datagrams, and fails by that.
+        self.try_spawn(async move {
+            if let Err(status) = pass_events(&rtc, peer, channel, commands, &*events).await {
+                tracing::info!(
+                    reason = status.message(),
+                    "the node of a client's connection is lost"
+                );
+            }
+            events.peer_event(PeerEvent::Failed);
+            None
+        });
+        Ok(peer)
+    }
+
+    /// On the client's node: serves a connection for the room's node, until that ends the stream.
+    ///
+    /// # Errors
+    /// The first command is not a valid `open` of this cluster, or this node cannot open the connection.
+    pub(crate) async fn serve_peer(
+        &self,
+        mut commands: Streaming<wire::PeerCommand>,
+    ) -> Result<EventStream, Status> {
+        let open = commands.message().await?.and_then(from_wire::open);
+        let open = open
+            .ok_or_else(|| Status::invalid_argument("the first command must be a valid `open`"))?;
+        self.check_cluster(&open.cluster)?;
+        let ports = self.rtc.clone().zip(self.api.rooms.relay());
+        let (rtc, relay) =
+            ports.ok_or_else(|| Status::unavailable("this node has no WebRTC port"))?;
+        let (outbox, events) = outbox();
+        let peer = rtc.open_for_node(
+            (relay, &open.session),
+            open.client,
+            open.offerer,
+            Arc::new(outbox),
+        );
+        let peer = OpenPeer(
+            rtc,
+            peer.map_err(|error| Status::resource_exhausted(error.to_string()))?,
+        );
+        self.spawn(async move {
+            let OpenPeer(rtc, id) = &peer;
+            loop {
+                if let Some(command) = from_wire::command(commands.message().await.ok()??) {
+                    rtc.command(*id, command);
+                }
+            }
+        })
+        .await;
+        Ok(events.map(|event| Ok(to_wire::event(event))).boxed())
+    }
+}
+
+/// Sends the commands of a connection, and passes its events on until the other node closes it.
+async fn pass_events(
+    rtc: &Rtc,
+    peer: PeerId,
+    channel: Channel,
+    commands: impl Stream<Item = wire::PeerCommand> + Send + 'static,
+    session: &dyn PeerEvents,
+) -> Result<(), Status> {
+    let mut events = ForwardClient::new(channel)
+        .peer(commands)
+        .await?
+        .into_inner();
+    while let Some(event) = events.message().await? {
+        match from_wire::event(event) {
+            Some(RelayedEvent::Peer(event)) => session.peer_event(event),
+            Some(RelayedEvent::Report(report)) => rtc.report(peer, report),
+            None => {}
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,58 @@
+use bytes::Bytes;
+use tandem_model::{ParticipantSid, TrackId};
+
+use crate::{Channel, Description, MediaKind, PeerId};
+
+/// A request to one connection. It may travel to the node that has the connection.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum PeerCommand {
+    /// The client's offer. [`PeerEvent::Answered`](crate::PeerEvent::Answered) follows.
+    Offer {
+        id: u32,
+        sdp: Description,
+    },
+    /// The client's answer to [`PeerEvent::Offered`](crate::PeerEvent::Offered).
+    Answer {
+        id: u32,
+        sdp: Description,
+    },
+    /// Offers again, so that a client whose network has changed finds its node. Only where this side offers.
+    RestartIce,
+    /// Names a track that the client publishes.
+    Publish {
+        track: TrackHeader,
+        /// The id of the track in the client's offers.
+        client_id: String,
+    },
+    /// Ends a published track, also for its subscribers.
+    Unpublish(TrackId),
+    /// Stops or resumes a published track for all its subscribers.
+    SetMuted(TrackId, bool),
+    /// Asks the client for a keyframe of a published video.
+    RequestPicture(TrackId),
+    /// Limits the bit/s of a published video; `None` lifts the limit.
+    LimitBitrate(TrackId, Option<u32>),
+    /// [`PeerEvent::SectionsNeeded`](crate::PeerEvent::SectionsNeeded) follows if the client must offer first.
+    Subscribe(TrackHeader),
+    Unsubscribe(TrackId),
+    /// Stops or resumes the packets of a subscribed track, without another offer.
+    SetPaused(TrackId, bool),
+    /// Sends a message on a data channel. Messages are lost if 8 MiB wait, and so are lossy ones for a client that has not
+    /// opened the channel yet.
+    Send {
+        channel: Channel,
+        octets: Bytes,
+        /// The connection to slow down if this client is slow, as the node of the room knows it.
+        from: Option<PeerId>,
+    },
+    /// Reads the client's messages more slowly for a second.
+    SlowDown,
+}
+
+/// The constant properties of a track.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TrackHeader {
+    pub id: TrackId,
+    pub publisher: ParticipantSid,
+    pub kind: MediaKind,
+}

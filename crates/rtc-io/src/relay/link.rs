@@ -1,0 +1,99 @@
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use bytes::Bytes;
+use tandem_rtp_io::DatagramSession;
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
+
+use super::datagram::{Datagram, RelayedPacket};
+use super::repair::Repair;
+use super::{Outbox, RelayedEvent};
+use crate::{PeerCommand, PeerEvent, PeerEvents};
+
+/// Intervals of keep-alives without a datagram until a link has failed: 5.2 s. They are counted, not timed, so that a
+/// node that was paused does not blame the other.
+const MAX_SILENT_INTERVALS: u32 = 13;
+
+/// This node's end of the path between a client's connection and its room.
+pub(crate) struct Link {
+    pub(crate) end: End,
+    /// The client's last [`ReceiverReport::VideoBitrate`](super::ReceiverReport::VideoBitrate).
+    pub(crate) video_bitrate: Option<u32>,
+    session: DatagramSession,
+    repair: Repair,
+    silent_intervals: u32,
+}
+
+/// The part of a client that this node has.
+pub(crate) enum End {
+    Room {
+        commands: Box<dyn Outbox<PeerCommand>>,
+        events: Arc<dyn PeerEvents>,
+    },
+    Connection(Arc<dyn Outbox<RelayedEvent>>),
+}
+
+impl Link {
+    pub(crate) fn new(end: End, session: DatagramSession) -> Self {
+        Self {
+            end,
+            video_bitrate: None,
+            session,
+            repair: Repair::default(),
+            silent_intervals: 0,
+        }
+    }
+
+    /// Identifies the other node.
+    pub(super) fn node(&self) -> SocketAddr {
+        self.session.peer()
+    }
+
+    pub(super) fn send(&mut self, packet: RelayedPacket, now: Instant) {
+        self.repair
+            .send(packet, now, |datagram| self.session.send(datagram));
+    }
+
+    /// Returns the packet in a datagram of the other node, if it has a new one.
+    pub(crate) fn receive(&mut self, datagram: Bytes) -> Option<RelayedPacket> {
+        self.silent_intervals = 0;
+        self.repair
+            .receive(Datagram::decode(datagram)?, |datagram| {
+                self.session.send(datagram)
+            })
+    }
+
+    /// Sends a keep-alive, and reports once that the other node sends none. Called every 400 ms.
+    pub(crate) fn keep_alive(&mut self, now: Instant) {
+        self.session.send(&Datagram::KeepAlive.encode());
+        self.repair.expire(now);
+        self.silent_intervals = self.silent_intervals.saturating_add(1);
+        if self.silent_intervals == MAX_SILENT_INTERVALS {
+            tracing::warn!(
+                node = %self.node(),
+                "a client's media does not arrive from another node: check that UDP reaches cluster.listen"
+            );
+            webrtc_limited(WebrtcLimit::RelayTimeout);
+            self.end.events().peer_event(PeerEvent::Failed);
+        }
+    }
+}
+
+impl End {
+    /// The receiver of the client's events.
+    pub(crate) fn events(&self) -> Arc<dyn PeerEvents> {
+        match self {
+            Self::Room { events, .. } => Arc::clone(events),
+            Self::Connection(outbox) => Arc::new(ToRoom(Arc::clone(outbox))),
+        }
+    }
+}
+
+struct ToRoom(Arc<dyn Outbox<RelayedEvent>>);
+
+impl PeerEvents for ToRoom {
+    fn peer_event(&self, event: PeerEvent) {
+        self.0.post(RelayedEvent::Peer(event));
+    }
+}

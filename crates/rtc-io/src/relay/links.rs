@@ -1,0 +1,70 @@
+use std::collections::HashMap;
+use std::time::Instant;
+
+use ahash::RandomState;
+use tandem_model::TrackId;
+
+use super::{End, Link, Outbox, RelayedEvent, RelayedPacket};
+use crate::track::{MediaPacket, Track};
+use crate::{PeerCommand, PeerId};
+
+/// The links of all clients that have either their room or their connection on another node.
+#[derive(Default)]
+pub(crate) struct Links {
+    pub(crate) by_peer: HashMap<PeerId, Link, RandomState>,
+}
+
+impl Links {
+    /// The way to a client's connection; `None` if that is on this node.
+    pub(crate) fn to_connection(&self, peer: PeerId) -> Option<&dyn Outbox<PeerCommand>> {
+        match &self.by_peer.get(&peer)?.end {
+            End::Room { commands, .. } => Some(&**commands),
+            End::Connection(_) => None,
+        }
+    }
+
+    /// The way to a client's room; `None` if that is on this node.
+    pub(crate) fn to_room(&self, peer: PeerId) -> Option<&dyn Outbox<RelayedEvent>> {
+        match &self.by_peer.get(&peer)?.end {
+            End::Room { .. } => None,
+            End::Connection(events) => Some(&**events),
+        }
+    }
+
+    /// Sends a packet from the publisher's node to the room's node, or from there to the other nodes with subscribers.
+    ///
+    /// A node gets one copy, on the link of its oldest subscriber. The publisher's node gets none: it has served its own.
+    pub(crate) fn forward(
+        &mut self,
+        id: &TrackId,
+        track: &Track,
+        media: &MediaPacket,
+        is_muted: bool,
+        now: Instant,
+    ) {
+        if self.by_peer.is_empty() {
+            return;
+        }
+        let packet = || RelayedPacket {
+            track: id.clone(),
+            media: media.clone(),
+            is_muted,
+        };
+        let mut served = Vec::new();
+        if let Some(link) = track.peer.and_then(|peer| self.by_peer.get_mut(&peer)) {
+            match link.end {
+                End::Connection(_) => return link.send(packet(), now),
+                End::Room { .. } => served.push(link.node()),
+            }
+        }
+        for subscriber in &track.subscribers {
+            if let Some(link) = self.by_peer.get_mut(subscriber)
+                && matches!(link.end, End::Room { .. })
+                && !served.contains(&link.node())
+            {
+                served.push(link.node());
+                link.send(packet(), now);
+            }
+        }
+    }
+}
