@@ -1,4 +1,4 @@
-use crate::noise::rounded;
+use crate::resample::rounded;
 
 /// Spectral coefficients read from a packet; further ones are ignored. RFC 3389 §4 leaves their number to the sender.
 const MAX_COEFFICIENTS: usize = 12;

@@ -1,6 +1,7 @@
 use nnnoiseless::DenoiseState;
 
 use crate::ROOM_FRAME;
+use crate::resample::rounded;
 
 /// Removes background noise from one speaker's audio with RNNoise, a recurrent neural network. Adds a delay of 10 ms.
 pub struct NoiseSuppressor(Box<DenoiseState<'static>>);
@@ -32,14 +33,6 @@ impl NoiseSuppressor {
             }
         }
     }
-}
-
-#[expect(
-    clippy::cast_possible_truncation,
-    reason = "a conversion from floating point ends at the bounds"
-)]
-pub(crate) fn rounded(sample: f32) -> i16 {
-    sample.round() as i16
 }
 
 #[cfg(test)]

@@ -120,11 +120,12 @@ fn add_filtered(taps: &[f32], inputs: &[f32], outputs: &mut [f32]) {
 /// Rounds to the nearest sample with operations that vectorize on every CPU: a float near 1.5 * 2^23 has no fraction,
 /// and its lowest bits are the integer.
 #[expect(clippy::cast_possible_truncation, reason = "the low bits are meant")]
-fn rounded(sample: f32) -> i16 {
+pub(crate) fn rounded(sample: f32) -> i16 {
     const FRACTIONLESS: f32 = 12_582_912.0;
     let sample = sample.clamp(f32::from(i16::MIN), f32::from(i16::MAX));
     (sample + FRACTIONLESS).to_bits().cast_signed() as i16
 }
+
 #[cfg(test)]
 mod tests {
     use super::*;

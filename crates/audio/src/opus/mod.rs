@@ -11,6 +11,7 @@ use tandem_rtp_proto::{Codec, OpusFrames, Part, opus_ms};
 use self::builtin::FrameEncoder;
 #[cfg(feature = "libopus")]
 use self::libopus::FrameEncoder;
+use crate::resample::rounded;
 use crate::{ROOM_FRAME, ROOM_RATE};
 
 /// Samples in 10 ms at 48 kHz.
@@ -74,7 +75,7 @@ impl PacketDecoder {
             heard.fill(0.0);
         }
         for (sample, heard) in frame.iter_mut().zip(heard) {
-            *sample = rounded(heard);
+            *sample = to_pcm(heard);
         }
     }
 
@@ -88,7 +89,7 @@ impl PacketDecoder {
         }
         self.samples.clear();
         self.samples
-            .extend(heard.iter().map(|sample| rounded(*sample)));
+            .extend(heard.iter().map(|sample| to_pcm(*sample)));
     }
 }
 
@@ -189,12 +190,9 @@ fn copy(from: &[i16], to: &mut [i16]) {
     to[count..].fill(0);
 }
 
-#[expect(
-    clippy::cast_possible_truncation,
-    reason = "a conversion from floating point ends at the bounds"
-)]
-fn rounded(sample: f32) -> i16 {
-    (sample * 32_768.0).round() as i16
+/// Converts a decoded sample, whose full scale is 1.
+fn to_pcm(sample: f32) -> i16 {
+    rounded(sample * 32_768.0)
 }
 
 #[cfg(test)]
