@@ -1,4 +1,5 @@
 """A worker of the unmodified livekit-agents, whose agents return the voice of their caller. AGENT_NAME may be empty."""
+import asyncio
 import os
 
 from livekit import agents, rtc
@@ -15,9 +16,21 @@ async def echo(job: agents.JobContext):
     source = rtc.AudioSource(RATE, 1)
     await job.agent.publish_track(rtc.LocalAudioTrack.create_audio_track("echo", source))
     caller = await job.wait_for_participant()
-    voice = rtc.AudioStream.from_participant(participant=caller, track_source=rtc.TrackSource.SOURCE_MICROPHONE, sample_rate=RATE)
-    async for event in voice:
-        await source.capture_frame(event.frame)
+    # The caller gets a new track whenever either side has joined again.
+    tracks = asyncio.Queue()
+    job.room.on("track_subscribed", lambda track, _, publisher: publisher.identity == caller.identity and tracks.put_nowait(track))
+    for publication in caller.track_publications.values():
+        if publication.track:
+            tracks.put_nowait(publication.track)
+
+    async def repeat(track):
+        async for event in rtc.AudioStream(track, sample_rate=RATE):
+            await source.capture_frame(event.frame)
+
+    repeating = asyncio.create_task(repeat(await tracks.get()))
+    while track := await tracks.get():
+        repeating.cancel()
+        repeating = asyncio.create_task(repeat(track))
 
 
 if __name__ == "__main__":

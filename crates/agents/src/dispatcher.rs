@@ -82,7 +82,18 @@ impl Dispatcher {
     }
 
     /// Adds a worker. Its kind may need new jobs, so [`Self::update_room`] must follow for all rooms.
+    ///
+    /// A worker that returns with its id has only been cut off from this node. It has noticed nothing and claims nothing,
+    /// so its jobs are given back. If it got one again, the end of the old agent would count as that of the new one.
     pub fn add_worker(&mut self, id: WorkerId, worker: Worker, now: Instant) {
+        for job in self.jobs.values_mut() {
+            if job.lost_worker.take_if(|lost| *lost == id).is_some()
+                && (job.is_waiting() || job.state == JobState::Orphaned)
+            {
+                job.worker = Some(id.clone());
+                job.enter(JobState::Assigned, now);
+            }
+        }
         self.pool.workers.insert(id, worker);
         self.offer_pending(now);
     }
@@ -103,6 +114,7 @@ impl Dispatcher {
         self.pool.demoted_until.remove(id);
         for job in self.jobs.values_mut().filter(|job| job.is_at(id)) {
             if job.is_assigned() {
+                job.lost_worker = Some(id.clone());
                 job.enter(JobState::Orphaned, now);
             } else if job.state == JobState::Offered {
                 self.pool.offer(job, now);
@@ -140,6 +152,7 @@ impl Dispatcher {
                 self.pool.remove_agent(job);
                 job.identity = Some(identity);
                 job.worker = Some(worker.clone());
+                job.lost_worker = None;
                 job.assignments += 1;
                 job.enter(JobState::Assigned, now);
                 return Some(job);
@@ -210,6 +223,7 @@ impl Dispatcher {
                     updated_at: now,
                     assignments: 0,
                     asked: Vec::new(),
+                    lost_worker: None,
                 };
                 self.pool.offer(&mut job, now);
                 jobs.push(job);

@@ -41,6 +41,8 @@ pub struct Job {
     pub assignments: u32,
     /// The workers that have had their turn in this round.
     pub(crate) asked: Vec<WorkerId>,
+    /// The worker that was lost while it had the job, until another accepts it.
+    pub(crate) lost_worker: Option<WorkerId>,
 }
 
 /// The jobs that a worker takes from a dispatch: LiveKit's `JobType`.

@@ -257,6 +257,18 @@ fn returning_worker_keeps_its_agent() {
 }
 
 #[test]
+fn worker_keeps_its_job_after_a_gap_between_nodes() {
+    for (seconds, outputs) in [(0, &[][..]), (10, &["worker-lost"])] {
+        let mut bench = Bench::running(&["a"], 0);
+        bench.dispatcher.remove_worker(&id("a"), bench.now);
+        bench.wait(seconds);
+        bench.add_worker("a", "helper", JobKind::Room);
+        bench.wait(30);
+        bench.expect(outputs, JobState::Running);
+    }
+}
+
+#[test]
 fn restarts_are_limited() {
     for (restart_policy, assignments) in [(0, 5), (1, 1)] {
         let mut bench = Bench::running(&["a"], restart_policy);
