@@ -4,13 +4,30 @@ NODES has the URLs of the room's node and of two others. PROXY leads to the last
 be interrupted and lead to the second; after the line "resumed", the last node is to be killed. Reads LIVEKIT_API_KEY,
 LIVEKIT_API_SECRET and ROOM, too. Exits with 0 if all checks pass.
 """
+import contextlib
 import os
 
+import aiohttp
+from livekit import api
+from livekit.protocol import rtc as signal
 from livekit_client import Client, run, until, until_all_hear
 
 HOST, NEAR, FAR = os.environ["NODES"].split()
 # More than the flow control of SCTP allows at once.
 MESSAGES = [bytes([number]) * 12_000 for number in range(200)]
+
+
+async def flood():
+    """Sends requests at the second node until the room's node ends the connection."""
+    grants = api.VideoGrants(room_join=True, room=os.environ["ROOM"], hidden=True)
+    token = api.AccessToken().with_identity("mallory").with_grants(grants).to_jwt()
+    request = signal.SignalRequest(mute=signal.MuteTrackRequest(sid="TR_none")).SerializeToString()
+    async with aiohttp.ClientSession() as http, http.ws_connect(f"{NEAR}/rtc", params={"access_token": token}) as socket:
+        with contextlib.suppress(ConnectionError):
+            for _ in range(20_000):
+                await socket.send_bytes(request)
+        answers = [answer async for answer in socket]
+    assert len(answers) < 1_500, f"{len(answers)} answers: the connection has lasted until its timeout"
 
 
 async def main():
@@ -29,6 +46,8 @@ async def main():
         await ben.room.local_participant.publish_data(message, reliable=True)
     sent = [("ben", message) for message in MESSAGES]
     await until("data", lambda: all(one.data == sent for one in [cleo, dora, emil]))
+
+    await flood()
 
     # The second node has received all tracks on the link of its first client.
     await clients.pop(0).leave()

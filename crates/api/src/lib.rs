@@ -51,6 +51,6 @@ pub use error::{ApiError, Code};
 pub use forward::service::ForwardService;
 pub use objects::draft::check_objects;
 pub use serve::{ApiConfig, Options, Running, ServeError, serve, serve_with};
-pub use signal::IceServers;
+pub use signal::{IceServers, RelayedParticipants};
 pub use videosdk::VideoSdkKeys;
 pub use webhooks::LiveKitWebhooks;

@@ -42,7 +42,7 @@ use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
 use crate::methods::Services;
 use crate::request::RequestLimits;
-use crate::signal::{IceServers, Signal};
+use crate::signal::{IceServers, RelayedParticipants, Signal};
 use crate::tls::accept_all;
 use crate::videosdk::{SigningKeyGenerator, VideoSdk, VideoSdkKeys};
 use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
@@ -90,8 +90,8 @@ pub struct ApiConfig {
     pub livekit_webhooks: LiveKitWebhooks,
     /// The media of WebRTC clients; `None` if this node has no rooms.
     pub rtc: Option<Rtc>,
-    /// Whether `rtc` also carries the media of clients whose room is on another node.
-    pub relays_media: bool,
+    /// The participants that use `rtc` although their room is on another node.
+    pub relayed: RelayedParticipants,
     /// The TURN server of this node, if it has one.
     pub ice_servers: Option<IceServers>,
     /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.

@@ -61,6 +61,8 @@ pub enum Purpose {
     Heartbeat,
     /// Snapshots and the journal.
     Bulk,
+    /// The control of WebRTC connections on the other node. Its clients must join again if this connection breaks.
+    WebRtc,
 }
 
 /// Creates connections to the other members.

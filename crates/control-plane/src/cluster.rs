@@ -160,11 +160,21 @@ impl ControlPlane {
     }
 
     /// The connection to a member; `None` if the node is no member or has no valid address.
+    pub(crate) fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
+        self.member_channel(node, Purpose::Bulk)
+    }
+
+    /// A connection to a member that carries only the control of WebRTC connections, so that no other stream delays a
+    /// mute or a removal. `None` if the node is no member or has no valid address.
     #[must_use]
-    pub fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
+    pub fn webrtc_channel(&self, node: NodeId) -> Option<tonic::transport::Channel> {
+        self.member_channel(node, Purpose::WebRtc)
+    }
+
+    fn member_channel(&self, node: NodeId, purpose: Purpose) -> Option<tonic::transport::Channel> {
         let status = self.status();
         let address = &status.members.get(&node)?.member.address;
-        self.channel(address).ok()
+        self.cluster()?.channels.channel(address, purpose).ok()
     }
 
     /// Makes a request with the cluster's name and the trace of the current span in its metadata.

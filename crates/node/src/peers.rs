@@ -31,6 +31,9 @@ const NODE_NAME: &str = "tandem-node";
 /// clients and agent workers.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(8);
 
+/// The unread octets of all streams of a connection. A stream has 1 MiB, so a slow one does not stop the others.
+const CONNECTION_WINDOW: u32 = 16 << 20;
+
 /// How long a client may hold a connection without showing a certificate.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -171,6 +174,7 @@ impl PeerListener {
         let mut server = Server::builder()
             .http2_keepalive_interval(Some(KEEP_ALIVE_INTERVAL))
             .http2_keepalive_timeout(Some(KEEP_ALIVE_TIMEOUT))
+            .initial_connection_window_size(CONNECTION_WINDOW)
             .max_concurrent_streams(STREAM_BOUND);
         if let Some(tls) = &credentials.server {
             server = server.tls_config(tls.clone()).context("cluster.tls")?;

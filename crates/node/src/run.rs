@@ -469,7 +469,10 @@ fn api_config(
         webhooks: config.webhook_delivery().context("webhooks.ca")?,
         livekit_webhooks: config.livekit_webhooks(),
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
-        relays_media: config.webrtc.relay,
+        relayed: tandem_api::RelayedParticipants {
+            clients: config.webrtc.relay_clients,
+            agents: config.webrtc.relay_agents,
+        },
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
         test_phone: None,
         sounds: config.sounds.keys().cloned().collect(),

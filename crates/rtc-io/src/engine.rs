@@ -238,6 +238,18 @@ impl Engine {
 
     /// Acts on the report of a receiver. Only the room's node does, because it knows all senders and receivers.
     fn report(&mut self, id: PeerId, report: ReceiverReport, now: Instant) {
+        if let ReceiverReport::Congested(sender) = report {
+            // A report travels on the link of the receiver, and a command on that of the sender.
+            let carrier = if self.links.to_room(id).is_some() {
+                id
+            } else {
+                sender
+            };
+            let link = self.links.by_peer.get_mut(&carrier);
+            if link.is_some_and(|link| !link.must_slow_down(sender)) {
+                return;
+            }
+        }
         if let Some(room) = self.links.to_room(id) {
             return room.post(RelayedEvent::Report(report));
         }

@@ -1,3 +1,4 @@
+use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use axum::extract::ws::{Message as Frame, WebSocket};
@@ -10,7 +11,7 @@ use tandem_wire::internal::SignalFrame;
 use tandem_wire::internal::signal_frame::Frame as NodeFrame;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::mpsc;
-use tokio::time::timeout;
+use tokio::time::{timeout, timeout_at};
 use tonic::{Status, Streaming};
 
 use super::to_wire;
@@ -22,6 +23,8 @@ const OCTETS_PER_SECOND: u32 = 512 << 10;
 const BURST: Duration = Duration::from_secs(4);
 /// A shorter frame counts as this many octets.
 const LEAST_COST: usize = 256;
+/// The octets of requests that may wait while a client at another node is beyond its budget.
+const MAX_BACKLOG: usize = 4 << 20;
 
 /// Carries the signalling of a client.
 pub(crate) enum Transport {
@@ -110,6 +113,11 @@ impl Transport {
     }
 }
 
+/// The octets that a request counts as.
+fn cost(octets: &[u8]) -> usize {
+    octets.len().max(LEAST_COST)
+}
+
 /// Whether sending succeeds within [`SEND_TIMEOUT`].
 async fn in_time<E>(sending: impl Future<Output = Result<(), E>>) -> bool {
     matches!(timeout(SEND_TIMEOUT, sending).await, Ok(Ok(())))
@@ -146,6 +154,9 @@ pub(super) async fn copy(
 pub(super) struct Connection {
     transport: Option<Transport>,
     budget: Budget,
+    /// Requests from another node that wait for the budget, and the sum of their costs.
+    backlog: VecDeque<Bytes>,
+    backlog_octets: usize,
 }
 
 impl Connection {
@@ -153,6 +164,8 @@ impl Connection {
         Self {
             transport: Some(transport),
             budget: Budget::new(OCTETS_PER_SECOND, BURST, Instant::now()),
+            backlog: VecDeque::new(),
+            backlog_octets: 0,
         }
     }
 
@@ -177,17 +190,14 @@ impl Connection {
     /// The next request; `None` once when the connection ends.
     pub(super) async fn receive(&mut self) -> Option<wire::signal_request::Message> {
         loop {
-            let Some(transport) = &mut self.transport else {
-                return std::future::pending().await;
-            };
             if let Some(until) = self.budget.overdrawn_until(Instant::now()) {
-                tokio::time::sleep_until(until.into()).await;
+                // The wait ends early only with the transport.
+                if timeout_at(until.into(), self.fill_backlog()).await.is_ok() {
+                    return None;
+                }
             }
-            let Some(octets) = transport.receive().await else {
-                self.transport = None;
-                return None;
-            };
-            self.charge(octets.len().max(LEAST_COST));
+            let octets = self.next_frame().await?;
+            self.charge(cost(&octets));
             // Requests that are not known belong to features that are not offered.
             let request = wire::SignalRequest::decode(octets);
             if let Ok(Some(request)) = request.map(|request| request.message) {
@@ -195,6 +205,37 @@ impl Connection {
             }
             webrtc_limited(WebrtcLimit::Frame);
         }
+    }
+
+    /// Reads ahead from another node, because unread frames would stop the other streams of its HTTP/2 connection. Returns
+    /// when the transport ends, or is dropped for a full backlog. A WebSocket is not read: TCP slows its client down.
+    async fn fill_backlog(&mut self) {
+        let Some(node @ Transport::Node { .. }) = &mut self.transport else {
+            return std::future::pending().await;
+        };
+        while let Some(octets) = node.receive().await {
+            self.backlog_octets += cost(&octets);
+            if self.backlog_octets > MAX_BACKLOG {
+                (self.backlog, self.backlog_octets) = (VecDeque::new(), 0);
+                break;
+            }
+            // A copy, because a slice would keep the whole buffer of the stream.
+            self.backlog.push_back(Bytes::copy_from_slice(&octets));
+        }
+        self.transport = None;
+    }
+
+    async fn next_frame(&mut self) -> Option<Bytes> {
+        if let Some(octets) = self.backlog.pop_front() {
+            self.backlog_octets -= cost(&octets);
+            return Some(octets);
+        }
+        let Some(transport) = &mut self.transport else {
+            return std::future::pending().await;
+        };
+        let octets = transport.receive().await;
+        self.transport.take_if(|_| octets.is_none());
+        octets
     }
 
     /// Sends a message, at the latest with [`Self::flush`]. Without a connection it is lost: the client gets the whole

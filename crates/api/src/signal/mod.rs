@@ -26,6 +26,7 @@ pub(crate) use connection::Transport;
 pub use ice_servers::IceServers;
 pub(crate) use owner::Signal;
 pub(crate) use remote_peer::EventStream;
+pub use remote_peer::RelayedParticipants;
 pub(crate) use request::Parameters;
 pub(crate) use requests::now_ms;
 pub(crate) use route::{limited, routes};

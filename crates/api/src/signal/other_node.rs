@@ -49,7 +49,7 @@ impl OtherNode {
             has_two_connections: request.has_two_connections,
             client: client.to_string(),
             cluster: signal.cluster_name().to_owned(),
-            media_node: signal.offer_media(client),
+            media_node: signal.offer_media(client, joiner.kind),
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));

@@ -16,7 +16,6 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
-use super::IceServers;
 use super::connection::Transport;
 use super::events::{EVENT_BOUND, Event, EventSink};
 use super::ice_servers::TurnAccess;
@@ -28,6 +27,7 @@ use super::session::{Peers, Session, Shown};
 use super::to_wire;
 use super::token::TokenRenewal;
 use super::tracks::Tracks;
+use super::{IceServers, RelayedParticipants};
 use crate::serve::until;
 use crate::{Api, ApiConfig, Keys};
 
@@ -41,8 +41,7 @@ pub(crate) struct Signal {
     keys: Keys,
     /// The media of this node's rooms; `None` if it has no rooms.
     pub(super) rtc: Option<Rtc>,
-    /// Whether this node carries the media of clients whose room is on another.
-    pub(super) relays_media: bool,
+    pub(super) relayed: RelayedParticipants,
     pub(super) ice_servers: Option<IceServers>,
     started: mpsc::Sender<BoxFuture<'static, ()>>,
     stopped: watch::Receiver<bool>,
@@ -87,7 +86,7 @@ impl Signal {
             api: api.clone(),
             keys: config.keys.clone(),
             rtc: config.rtc.clone(),
-            relays_media: config.relays_media,
+            relayed: config.relayed,
             ice_servers: config.ice_servers.clone(),
             started,
             stopped: stopped.clone(),

@@ -140,7 +140,10 @@ impl Servers {
             http_tls: None,
             grpc_tls: None,
             test_phone: None,
-            relays_media: false,
+            relayed: tandem_api::RelayedParticipants {
+                clients: false,
+                agents: false,
+            },
             ice_servers: None,
         };
         let metrics = METRICS.clone();

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
@@ -51,17 +52,28 @@ impl Channels {
         let unusable = |error: tonic::transport::Error| {
             PeerError::Unreachable(format!("{address:?} cannot be called: {error}"))
         };
-        let channel = self.endpoint(address).map_err(unusable)?.connect_lazy();
+        let channel = self
+            .endpoint(address, purpose)
+            .map_err(unusable)?
+            .connect_lazy();
         channels.insert(key, channel.clone());
         Ok(channel)
     }
 
-    fn endpoint(&self, address: &str) -> Result<Endpoint, tonic::transport::Error> {
+    fn endpoint(
+        &self,
+        address: &str,
+        purpose: Purpose,
+    ) -> Result<Endpoint, tonic::transport::Error> {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
+        let timeout = match purpose == Purpose::WebRtc {
+            true => WEBRTC_TIMEOUT,
+            false => KEEP_ALIVE_TIMEOUT,
+        };
         let endpoint = Endpoint::from_shared(format!("{scheme}://{address}"))?
             .connect_timeout(CONNECT_TIMEOUT)
             .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
-            .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
+            .keep_alive_timeout(timeout)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(WINDOW_BYTES)
             .initial_connection_window_size(WINDOW_BYTES)
@@ -75,6 +87,8 @@ impl Channels {
 
 /// HTTP/2 flow-control window: holds a batch of entries on a connection with high latency.
 const WINDOW_BYTES: u32 = 4 << 20;
+/// How long a node may leave a ping unanswered before it loses the WebRTC clients that it serves for this one.
+const WEBRTC_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl Peers for Channels {
     fn peer(&self, hello: Hello, member: &Member, purpose: Purpose) -> Arc<dyn Peer> {

@@ -19,7 +19,9 @@ pub struct WebRtc {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertised_ip: Option<IpAddr>,
     /// Whether this node carries the media of its clients whose room is on another node. Otherwise they send it there.
-    pub relay: bool,
+    pub relay_clients: bool,
+    /// The same for agents. Off by default, so that agents keep talking while the node of their worker restarts.
+    pub relay_agents: bool,
     /// The TURN server; off unless it has an address.
     pub turn: Turn,
 }
@@ -44,7 +46,8 @@ impl Default for WebRtc {
             listen: (Ipv4Addr::LOCALHOST, DEFAULT_PORT).into(),
             tcp_port: 7881,
             advertised_ip: None,
-            relay: true,
+            relay_clients: true,
+            relay_agents: false,
             turn: Turn::default(),
         }
     }
@@ -59,7 +62,8 @@ pub(super) fn webrtc(mut section: Section<'_>) -> WebRtc {
         number(value, 0..=65_535)
     });
     section.set("advertised_ip", &mut webrtc.advertised_ip, advertised_ip);
-    section.set("relay", &mut webrtc.relay, boolean);
+    section.set("relay_clients", &mut webrtc.relay_clients, boolean);
+    section.set("relay_agents", &mut webrtc.relay_agents, boolean);
     webrtc.turn = turn(section.section("turn"));
     section.finish();
     webrtc

@@ -1,3 +1,4 @@
+use std::collections::HashSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
@@ -9,11 +10,11 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use super::datagram::{Datagram, RelayedPacket};
 use super::repair::Repair;
 use super::{Outbox, RelayedEvent};
-use crate::{PeerCommand, PeerEvent, PeerEvents};
+use crate::{PeerCommand, PeerEvent, PeerEvents, PeerId};
 
-/// Intervals of keep-alives without a datagram until a link has failed: 5.2 s. They are counted, not timed, so that a
+/// Intervals of keep-alives without a datagram until a link has failed: 8 s, as for its stream. They are counted, not timed, so that a
 /// node that was paused does not blame the other.
-const MAX_SILENT_INTERVALS: u32 = 13;
+const MAX_SILENT_INTERVALS: u32 = 20;
 
 /// This node's end of the path between a client's connection and its room.
 pub(crate) struct Link {
@@ -23,6 +24,8 @@ pub(crate) struct Link {
     session: DatagramSession,
     repair: Repair,
     silent_intervals: u32,
+    /// The senders whose messages have met congestion since the last keep-alive.
+    slowed: HashSet<PeerId>,
 }
 
 /// The part of a client that this node has.
@@ -42,6 +45,7 @@ impl Link {
             session,
             repair: Repair::default(),
             silent_intervals: 0,
+            slowed: HashSet::new(),
         }
     }
 
@@ -64,10 +68,16 @@ impl Link {
             })
     }
 
+    /// Whether the other node has to learn that `sender` is too fast. Once in 400 ms is enough, as it slows down for longer.
+    pub(crate) fn must_slow_down(&mut self, sender: PeerId) -> bool {
+        self.slowed.insert(sender)
+    }
+
     /// Sends a keep-alive, and reports once that the other node sends none. Called every 400 ms.
     pub(crate) fn keep_alive(&mut self, now: Instant) {
         self.session.send(&Datagram::KeepAlive.encode());
         self.repair.expire(now);
+        self.slowed.clear();
         self.silent_intervals = self.silent_intervals.saturating_add(1);
         if self.silent_intervals == MAX_SILENT_INTERVALS {
             tracing::warn!(

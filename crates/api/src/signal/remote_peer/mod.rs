@@ -13,8 +13,8 @@ use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _};
 use prost::Message as _;
 use tandem_rooms::{
-    NoSession, Offerer, PeerEvent, PeerEvents, PeerId, Relay, RelayKeys, RelaySession,
-    RelayedEvent, Rtc,
+    NoSession, Offerer, ParticipantKind, PeerEvent, PeerEvents, PeerId, Relay, RelayKeys,
+    RelaySession, RelayedEvent, Rtc,
 };
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
@@ -27,6 +27,23 @@ use outbox::outbox;
 
 /// The events of a connection, on their way to the room's node.
 pub(crate) type EventStream = BoxStream<'static, Result<wire::PeerEvent, Status>>;
+
+/// The participants whose media a node carries if their room is on another. The rest send it to that node directly.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RelayedParticipants {
+    /// All participants that are not agents.
+    pub clients: bool,
+    pub agents: bool,
+}
+
+impl RelayedParticipants {
+    fn includes(self, kind: ParticipantKind) -> bool {
+        match kind == ParticipantKind::Agent {
+            true => self.agents,
+            false => self.clients,
+        }
+    }
+}
 
 /// The node that carries the media of a client, as the room's node sees it.
 pub(super) struct MediaNode {
@@ -47,9 +64,13 @@ impl Drop for OpenPeer {
 }
 
 impl Signal {
-    /// Offers this node for the media of a client; `None` if it has no WebRTC port, or is configured not to relay.
-    pub(super) fn offer_media(&self, client: IpAddr) -> Option<wire::MediaNode> {
-        let rtc = self.rtc.as_ref().filter(|_| self.relays_media)?;
+    /// Offers this node for the media of a client; `None` if it has no WebRTC port, or does not relay for its kind.
+    pub(super) fn offer_media(
+        &self,
+        client: IpAddr,
+        kind: ParticipantKind,
+    ) -> Option<wire::MediaNode> {
+        let rtc = self.rtc.as_ref().filter(|_| self.relayed.includes(kind))?;
         // The participant has no sid yet. The name only counts its allocations.
         let name = format!("{:x}", rand::random::<u64>());
         let servers = self.ice_servers.as_ref();
@@ -68,7 +89,7 @@ impl Signal {
     pub(super) fn accept_media(&self, offer: wire::MediaNode) -> Option<MediaNode> {
         let ice_server = IceServer::decode(offer.ice_server).ok();
         Some(MediaNode {
-            channel: self.api.plane.channel_to(offer.id)?,
+            channel: self.api.plane.webrtc_channel(offer.id)?,
             relay: self.api.rooms.relay()?.clone(),
             relay_address: offer.relay_address.parse().ok()?,
             ice_server: ice_server.filter(|server| !server.urls.is_empty()),

@@ -68,7 +68,7 @@ fn relay_can_be_turned_off() {
             &mut cluster,
             node,
             "[webrtc]\n",
-            "[webrtc]\nrelay = false\n",
+            "[webrtc]\nrelay_clients = false\n",
         );
     }
     let [host, near, _] = nodes_of_room(&cluster).map(|node| cluster.http(node));
