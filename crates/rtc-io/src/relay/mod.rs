@@ -43,3 +43,6 @@ pub enum ReceiverReport {
     /// The client is too slow for the messages of this connection.
     Congested(PeerId),
 }
+
+#[cfg(test)]
+mod tests;
