@@ -31,7 +31,9 @@ const PROFILES: [(Profile, Suite); 3] = [
 ];
 
 static CERTIFICATE: LazyLock<Certificate> = LazyLock::new(|| {
-    Certificate::generate_self_signed(["tandem".to_owned()], PROVIDER.crypto())
+    // The default of `rcgen` is P-384 from 0.14.12 on, which the DTLS library refuses.
+    let algorithm = &rcgen::PKCS_ECDSA_P256_SHA256;
+    Certificate::generate_self_signed_with_alg(["tandem".to_owned()], algorithm, PROVIDER.crypto())
         .expect("ring supports P-256")
 });
 
