@@ -37,7 +37,7 @@ class Client:
         self.identity = identity
         self.options = rtc.RoomOptions(single_peer_connection=not is_older)
         self.audio, self.data, self.keys, self.left, self.tasks = {}, [], [], {}, []
-        self.events = []
+        self.events, self.listeners = [], {}
         self.room = rtc.Room()
         for event in ["reconnecting", "reconnected", "disconnected"]:
             self.room.on(event, lambda *_, event=event: self.events.append(event))
@@ -66,7 +66,10 @@ class Client:
                 await source.capture_frame(frame)
 
     def subscribed(self, track, _publication, participant):
-        self.tasks.append(asyncio.create_task(self.listen(track, participant.identity)))
+        # The stream of an ended track would go on with the next track in its media section.
+        if former := self.listeners.get(participant.identity):
+            former.cancel()
+        self.listeners[participant.identity] = asyncio.create_task(self.listen(track, participant.identity))
 
     async def listen(self, track, identity):
         async for event in rtc.AudioStream(track, sample_rate=RATE, num_channels=1):
@@ -91,7 +94,7 @@ class Client:
         return {one.address for one in candidates} == {urlsplit(url).hostname}
 
     async def leave(self):
-        for task in self.tasks:
+        for task in [*self.tasks, *self.listeners.values()]:
             task.cancel()
         await self.room.disconnect()
 
