@@ -83,8 +83,8 @@ impl Dispatcher {
 
     /// Adds a worker. Its kind may need new jobs, so [`Self::update_room`] must follow for all rooms.
     ///
-    /// A worker that returns with its id has only been cut off from this node. It has noticed nothing and claims nothing,
-    /// so its jobs are given back. If it got one again, the end of the old agent would count as that of the new one.
+    /// A worker that returns with the same id was only cut off from this node, and still runs its agents. It gets its jobs
+    /// back. After a second assignment, the end of the old agent would end the new one, because both have the job's id.
     pub fn add_worker(&mut self, id: WorkerId, worker: Worker, now: Instant) {
         for job in self.jobs.values_mut() {
             if job.lost_worker.take_if(|lost| *lost == id).is_some()

@@ -27,10 +27,10 @@ pub(crate) struct Negotiation {
     sections: Vec<Section>,
     /// A subscription has changed since the last offer, or since the client was asked for one.
     pub(crate) needs_offer: bool,
-    role: Role,
+    offer_state: OfferState,
 }
 
-enum Role {
+enum OfferState {
     /// With the sections that it has been asked for since its last offer.
     Client { audio: u32, video: u32 },
     /// The next offer follows when the client has answered the last.
@@ -39,15 +39,15 @@ enum Role {
 
 impl Negotiation {
     pub(crate) fn new(candidates: Candidates, is_offering: bool) -> Self {
-        let (role, sections) = match is_offering {
+        let (offer_state, sections) = match is_offering {
             true => (
-                Role::Node {
+                OfferState::Node {
                     last_id: 0,
                     is_pending: false,
                 },
                 vec![Section::for_data()],
             ),
-            false => (Role::Client { audio: 0, video: 0 }, Vec::new()),
+            false => (OfferState::Client { audio: 0, video: 0 }, Vec::new()),
         };
         Self {
             candidates,
@@ -55,12 +55,12 @@ impl Negotiation {
             version: 0,
             sections,
             needs_offer: is_offering,
-            role,
+            offer_state,
         }
     }
 
     pub(crate) fn is_offering(&self) -> bool {
-        matches!(self.role, Role::Node { .. })
+        matches!(self.offer_state, OfferState::Node { .. })
     }
 }
 
@@ -72,7 +72,7 @@ impl Peer {
         }
         self.rtp.set_sources(&offer.sections);
         self.negotiation.sections = offer.sections;
-        self.negotiation.role = Role::Client { audio: 0, video: 0 };
+        self.negotiation.offer_state = OfferState::Client { audio: 0, video: 0 };
         self.place_tracks();
         let setup = match self.transport.role() {
             DtlsRole::Client => "active",
@@ -96,10 +96,10 @@ impl Peer {
     /// Takes the answer to the last offer. Others are ignored.
     pub(crate) fn take_answer(&mut self, id: u32, answer: Description, now: Instant) {
         // Older clients do not number their answers.
-        if let Role::Node {
+        if let OfferState::Node {
             last_id,
             is_pending: is_pending @ true,
-        } = &mut self.negotiation.role
+        } = &mut self.negotiation.offer_state
             && (id == 0 || id == *last_id)
         {
             *is_pending = false;
@@ -109,7 +109,7 @@ impl Peer {
 
     /// Lets the client repeat its connectivity checks, after its network has changed.
     pub(crate) fn restart_ice(&mut self) {
-        if let Role::Node { is_pending, .. } = &mut self.negotiation.role {
+        if let OfferState::Node { is_pending, .. } = &mut self.negotiation.offer_state {
             // The client has never seen an offer that is still pending, or its answer is lost.
             *is_pending = false;
             self.negotiation.needs_offer = true;
@@ -123,12 +123,12 @@ impl Peer {
         if !self.negotiation.needs_offer || self.negotiation.sections.is_empty() {
             return None;
         }
-        match self.negotiation.role {
-            Role::Node {
+        match self.negotiation.offer_state {
+            OfferState::Node {
                 is_pending: true, ..
             } => None,
-            Role::Node { last_id, .. } => Some(PeerEvent::Offered(self.offer(last_id + 1))),
-            Role::Client { audio, video } => Some(self.request_sections(audio, video)),
+            OfferState::Node { last_id, .. } => Some(PeerEvent::Offered(self.offer(last_id + 1))),
+            OfferState::Client { audio, video } => Some(self.request_sections(audio, video)),
         }
     }
 
@@ -141,7 +141,7 @@ impl Peer {
             .missing(MediaKind::Video)
             .saturating_sub(requested_video);
         self.negotiation.needs_offer = false;
-        self.negotiation.role = Role::Client {
+        self.negotiation.offer_state = OfferState::Client {
             audio: requested_audio + audio,
             video: requested_video + video,
         };
@@ -159,7 +159,7 @@ impl Peer {
         self.place_tracks();
         // Otherwise the remaining tracks are beyond the most sections, and another offer would not help.
         self.negotiation.needs_offer &= frees_sections;
-        self.negotiation.role = Role::Node {
+        self.negotiation.offer_state = OfferState::Node {
             last_id: id,
             is_pending: true,
         };

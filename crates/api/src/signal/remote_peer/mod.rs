@@ -48,8 +48,9 @@ impl RelayedParticipants {
 /// The node that carries the media of a client, as the room's node sees it.
 pub(super) struct MediaNode {
     channel: Channel,
-    /// The relay port of this node, and the address of that node's.
+    /// The relay port of this node.
     relay: Relay,
+    /// The relay port of the client's node.
     relay_address: SocketAddr,
     pub(super) ice_server: Option<IceServer>,
 }
@@ -128,7 +129,7 @@ impl Signal {
         );
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
         let (rtc, channel) = (rtc.clone(), node.channel.clone());
-        // A connection whose task does not start gets no datagrams, and fails by that.
+        // If the task cannot start, the link gets no keep-alives and times out.
         self.try_spawn(async move {
             if let Err(status) = pass_events(&rtc, peer, channel, commands, &*events).await {
                 tracing::info!(
