@@ -104,6 +104,9 @@ impl Peer {
         {
             *is_pending = false;
             self.transport.set_remote(answer.peer, now);
+            for sent in self.subscriptions.iter_mut().flat_map(|one| &mut one.sent) {
+                sent.awaits_answer = false;
+            }
         }
     }
 
@@ -205,6 +208,7 @@ impl Peer {
                     mid: mid.clone(),
                     ssrc: rand::random(),
                     payload_type: media.payload_type,
+                    awaits_answer: self.negotiation.is_offering(),
                 });
                 self.rtp.add_sent(sent.ssrc, media);
                 used.insert(mid.clone());

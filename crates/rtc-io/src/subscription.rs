@@ -23,6 +23,9 @@ pub(crate) struct SentTrack {
     /// of an earlier track.
     pub(crate) ssrc: u32,
     pub(crate) payload_type: u8,
+    /// The client has not yet answered the offer of this section, so no packet is sent. libwebrtc would assign an unknown
+    /// SSRC to another section with the same payload type, and might keep it there.
+    pub(crate) awaits_answer: bool,
 }
 
 impl Subscription {
@@ -44,7 +47,7 @@ impl Subscription {
         packet: &MediaPacket,
         is_muted: bool,
     ) -> Option<rtc::rtp::Packet> {
-        let sent = self.sent.as_ref()?;
+        let sent = self.sent.as_ref().filter(|sent| !sent.awaits_answer)?;
         if is_muted || self.is_paused {
             self.skipped = self.skipped.wrapping_add(1);
             return None;

@@ -130,9 +130,19 @@ impl Pair {
 
     /// Lets the client answer the node's next offer, and returns that.
     pub(super) fn answer_offer(&mut self) -> Offer {
+        let offer = self.next_offer();
+        self.answer(&offer);
+        offer
+    }
+
+    pub(super) fn next_offer(&mut self) -> Offer {
         let Some(PeerEvent::Offered(offer)) = self.peer.poll_event(self.now) else {
             panic!("no offer");
         };
+        offer
+    }
+
+    pub(super) fn answer(&mut self, offer: &Offer) {
         let description = RTCSessionDescription::offer(offer.sdp.clone()).expect("valid");
         self.client
             .set_remote_description(self.now, description)
@@ -143,7 +153,6 @@ impl Pair {
             .set_local_description(self.now, answer)
             .expect("valid");
         self.peer.take_answer(offer.id, description, self.now);
-        offer
     }
 
     /// Subscribes the client to a new audio track.

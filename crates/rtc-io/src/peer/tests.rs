@@ -228,6 +228,25 @@ fn older_client_answers_in_either_role() {
 }
 
 #[test]
+fn offered_track_waits_for_the_answer() {
+    let mut pair = Pair::answering(RTCDtlsRole::Client);
+    let old = pair.subscribe();
+    pair.answer_offer();
+    pair.run(1);
+    let new = pair.subscribe();
+    let offer = pair.next_offer();
+    let is_sent = |pair: &mut Pair, track, sequence| {
+        pair.peer
+            .send_media(track, &packet(sequence), false, pair.now);
+        pair.peer.transport.poll_datagram().is_some()
+    };
+    assert!(is_sent(&mut pair, &old, 1));
+    assert!(!is_sent(&mut pair, &new, 1));
+    pair.answer(&offer);
+    assert!(is_sent(&mut pair, &new, 2));
+}
+
+#[test]
 fn handshakes_survive_the_loss_of_any_datagram() {
     for lost in 0..24 {
         let (mut pair, mut count) = (Pair::negotiated(), 0..);
