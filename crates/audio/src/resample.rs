@@ -7,8 +7,6 @@ const BLOCK: usize = 16;
 const LOW_FRAME: usize = 320;
 /// The most phases: 48 kHz over 8 kHz.
 const MAX_PHASES: usize = 6;
-/// Samples of all phases in 20 ms, each with its history.
-const PHASED: usize = ROOM_FRAME + MAX_PHASES * MAX_TAPS;
 
 /// Converts a stream from 8 or 16 kHz to 48 kHz. The response is flat to 3.4 or 7 kHz; images are 60 dB below.
 ///
@@ -80,11 +78,11 @@ impl Downsampler {
         let factor = self.filter.factor();
         let (kept, count) = (self.filter.taps() - 1, ROOM_FRAME / factor);
         let mut sums = [0.0; LOW_FRAME];
-        let mut windows = [0.0; PHASED];
+        let mut window = [0.0; LOW_FRAME + MAX_TAPS];
         // The newest input belongs to the first tap of the impulse response, which is in the first phase.
         let phases = self.filter.phases().iter().zip(&mut self.history);
         for (phase, (taps, history)) in phases.enumerate() {
-            let window = &mut windows[..kept + count];
+            let window = &mut window[..kept + count];
             window[..kept].copy_from_slice(&history[..kept]);
             let inputs = room[factor - 1 - phase..].iter().step_by(factor);
             for (slot, sample) in window[kept..].iter_mut().zip(inputs) {

@@ -16,11 +16,13 @@ impl FrameEncoder {
             fec_loss_percent,
         } = settings;
         let mut encoder = Encoder::new(sample_rate, Channels::Mono, Application::Voip).ok()?;
-        encoder.set_bitrate(Bitrate::Bits(bits_per_second)).ok()?;
-        encoder.set_complexity(complexity).ok()?;
+        encoder
+            .set_bitrate(Bitrate::Bits(bits_per_second.into()))
+            .ok()?;
+        encoder.set_complexity(complexity.into()).ok()?;
         encoder.set_inband_fec(fec_loss_percent.is_some()).ok()?;
         encoder
-            .set_packet_loss_perc(fec_loss_percent.unwrap_or(0))
+            .set_packet_loss_perc(fec_loss_percent.unwrap_or(0).into())
             .ok()?;
         Some(Self(encoder))
     }

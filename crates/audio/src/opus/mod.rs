@@ -21,20 +21,21 @@ const MAX_PACKET: usize = 12 * PART;
 /// Samples in a millisecond.
 const SAMPLES_PER_MS: usize = PART / 10;
 /// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `docs/performance.md`).
-const COMPLEXITY: i32 = 4;
+const COMPLEXITY: u8 = 4;
 /// The same at 8 kHz.
-const NARROWBAND_COMPLEXITY: i32 = 0;
+const NARROWBAND_COMPLEXITY: u8 = 0;
 /// Packet loss in percent that the encoder prepares for, if the peer requests forward error correction.
-const EXPECTED_LOSS: i32 = 10;
+const EXPECTED_LOSS: u8 = 10;
 /// The lowest bitrate of Opus in bit/s (RFC 7587 §6.1).
-const MIN_BITRATE: i32 = 6_000;
+const MIN_BITRATE: u16 = 6_000;
 
 /// An Opus decoder for one channel at 48 kHz.
 pub(crate) struct PacketDecoder {
     decoder: OpusDecoder,
     /// The packet that `samples` were decoded from, as [`Part::at`]. `None` after [`decode`](Self::decode).
     packet: Option<i64>,
-    samples: Vec<i16>,
+    /// Full scale is 1.
+    samples: Vec<f32>,
 }
 
 impl PacketDecoder {
@@ -74,22 +75,18 @@ impl PacketDecoder {
         if result.is_err() {
             heard.fill(0.0);
         }
-        for (sample, heard) in frame.iter_mut().zip(heard) {
-            *sample = to_pcm(heard);
-        }
+        copy(&heard, frame);
     }
 
     fn decode_to_buffer(&mut self, packet: &[u8]) {
         let count = SAMPLES_PER_MS * usize::from(opus_ms(packet).unwrap_or(20));
-        let mut heard = [0.0; MAX_PACKET];
-        let heard = &mut heard[..count.min(MAX_PACKET)];
+        let heard = &mut self.samples;
+        heard.clear();
+        heard.resize(count.min(MAX_PACKET), 0.0);
         // A broken packet becomes silence of the same length.
         if self.decoder.decode(packet, heard.len(), heard).is_err() {
             heard.fill(0.0);
         }
-        self.samples.clear();
-        self.samples
-            .extend(heard.iter().map(|sample| to_pcm(*sample)));
     }
 }
 
@@ -151,10 +148,10 @@ impl PacketEncoder {
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct EncoderSettings {
     sample_rate: u32,
-    bits_per_second: i32,
-    complexity: i32,
+    bits_per_second: u16,
+    complexity: u8,
     /// The packet loss that in-band FEC prepares for. `None` turns FEC off.
-    fec_loss_percent: Option<i32>,
+    fec_loss_percent: Option<u8>,
 }
 
 impl EncoderSettings {
@@ -163,14 +160,14 @@ impl EncoderSettings {
         // At the lower bitrates, encoders omit the requested FEC or narrow the audio bandwidth for it.
         let usual = match (sample_rate, preferences.has_inband_fec) {
             (8_000, false) => 16_000,
-            (8_000, true) => 20_000,
+            (8_000, true) => 26_000,
             (16_000, false) => 24_000,
             (16_000, true) => 28_000,
             _ => 32_000,
         };
         let most = preferences
             .max_average_bitrate_100
-            .map_or(usual, |hundreds| 100 * i32::from(hundreds));
+            .map_or(usual, |hundreds| hundreds.saturating_mul(100));
         Self {
             sample_rate,
             complexity: match sample_rate {
@@ -183,16 +180,13 @@ impl EncoderSettings {
     }
 }
 
-/// Copies as much as fits and fills the rest with silence.
-fn copy(from: &[i16], to: &mut [i16]) {
-    let count = from.len().min(to.len());
-    to[..count].copy_from_slice(&from[..count]);
-    to[count..].fill(0);
-}
-
-/// Converts a decoded sample, whose full scale is 1.
-fn to_pcm(sample: f32) -> i16 {
-    rounded(sample * 32_768.0)
+/// Converts as many decoded samples as fit, and fills the rest with silence.
+fn copy(from: &[f32], to: &mut [i16]) {
+    let (heard, rest) = to.split_at_mut(from.len().min(to.len()));
+    for (to, from) in heard.iter_mut().zip(from) {
+        *to = rounded(from * 32_768.0);
+    }
+    rest.fill(0);
 }
 
 #[cfg(test)]
@@ -262,6 +256,24 @@ mod tests {
             }
         }
         assert!(recovered < 0.5 * made_up, "{recovered} {made_up}");
+    }
+
+    #[test]
+    fn bitrate_follows_the_peers_limit() {
+        let frames = spoken();
+        for kilobits in [16, 24, 32] {
+            let preferences = OpusPreferences {
+                max_average_bitrate_100: Some(10 * kilobits),
+                ..OpusPreferences::default()
+            };
+            let octets: usize = packets(preferences, &frames).iter().map(Vec::len).sum();
+            let bits_per_second = octets * 8 * 50 / frames.len();
+            // The bitrate is variable, and a prompt has few pauses.
+            assert!(
+                bits_per_second <= 1_150 * usize::from(kilobits),
+                "{bits_per_second} bit/s for {kilobits} kbit/s"
+            );
+        }
     }
 
     #[test]
