@@ -198,7 +198,7 @@ fn call_in(arguments: &Arguments) -> anyhow::Result<()> {
         calls: arguments.calls,
         rate: arguments.pace(),
         max_concurrent: arguments.max_concurrent(),
-        to: "+1900{call:07}".to_owned(),
+        to: "+1212{call:07}".to_owned(),
         from: "+1555{call:07}".to_owned(),
         per_room: 1,
         codec: Codec::Pcmu,
@@ -229,7 +229,7 @@ fn call_out(
 ) -> anyhow::Result<()> {
     let address = callee.address().to_string();
     let body = move |call: usize| {
-        json!({"trunk": {"hostname": address}, "sip_number": "+15550100", "sip_call_to": format!("+1900{call:07}"),
+        json!({"trunk": {"hostname": address}, "sip_number": "+15550100", "sip_call_to": format!("+1212{call:07}"),
             "room_name": format!("out-{round}-{call}"), "participant_identity": "callee"})
     };
     let path = "/twirp/livekit.SIP/CreateSIPParticipant";
