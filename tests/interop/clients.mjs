@@ -62,6 +62,15 @@ export function samplesOf(page, identity) {
   }, [identity, RATE, WINDOW]);
 }
 
+/** Runs in a page, and delays each description of the node, so that the first packets of a track overtake it. */
+export function delayDescriptions() {
+  const {setRemoteDescription} = RTCPeerConnection.prototype;
+  RTCPeerConnection.prototype.setRemoteDescription = async function (description) {
+    await new Promise((resolve) => window.setTimeout(resolve, 300));
+    return setRemoteDescription.call(this, description);
+  };
+}
+
 /** Joins with a page. `prepare` runs in it before, with `argument`. */
 export async function browserClient(browser, identity, hertz, prepare = () => {}, argument = null) {
   const page = await browser.newPage({permissions: ["microphone"]});
@@ -84,10 +93,11 @@ export async function browserClient(browser, identity, hertz, prepare = () => {}
 
 /** Joins with @livekit/rtc-node. */
 export async function nodeClient(identity, hertz) {
-  const {AudioFrame, AudioSource, AudioStream, LocalAudioTrack, Room, TrackPublishOptions, TrackSource} = load("@livekit/rtc-node");
+  const {AudioFrame, AudioSource, AudioStream, LocalAudioTrack, Room, TrackKind, TrackPublishOptions, TrackSource} = load("@livekit/rtc-node");
   const [room, audio, events] = [new Room(), {}, []];
   for (const event of ["reconnecting", "disconnected", "moved"]) room.on(event, () => events.push(event));
   room.on("trackSubscribed", async (track, _, {identity}) => {
+    if (track.kind !== TrackKind.KIND_AUDIO) return;
     for await (const {data} of new AudioStream(track, {sampleRate: RATE, numChannels: 1, frameSizeMs: 100})) {
       audio[identity] = {at: Date.now(), samples: Float32Array.from(data, (sample) => sample / 32768)};
     }

@@ -1,9 +1,9 @@
 // Tests that a browser talks with callers at other nodes, who send 440 Hz and 2,100 Hz, and press 7 and 8 after the line
 // "heard". Then it sends them 5, and ends when they have left.
-import {browserClient, launchBrowser, until} from "./clients.mjs";
+import {browserClient, delayDescriptions, launchBrowser, until} from "./clients.mjs";
 
 const browser = await launchBrowser();
-const {page, hears} = await browserClient(browser, "ben", 700);
+const {page, hears} = await browserClient(browser, "ben", 700, delayDescriptions);
 await page.evaluate(() => void room.on("sipDTMFReceived", ({digit}, {identity}) => events.push(`${identity} ${digit}`)));
 await until("heard", async () => await hears("sip_anna", 440) && await hears("sip_bert", 2100));
 console.log("heard");

@@ -55,12 +55,17 @@ impl Description {
         let lines: Vec<&str> = sdp.lines().map(str::trim_ascii_end).collect();
         let mut parts = lines.chunk_by(|_, next| !next.starts_with("m=")).map(Lines);
         let session = parts.next().unwrap_or(Lines(&[]));
+        // Firefox sends paused layers too, and may then omit the largest.
+        let ignores_pauses = session.values("o=mozilla").next().is_some();
         let (mut sections, mut bundle) = (Vec::<Section>::new(), None);
         for lines in parts {
             if sections.len() == MAX_SECTIONS {
                 return Err(DescriptionError::TooManySections);
             }
-            let section = Section::parse(lines)?;
+            let mut section = Section::parse(lines)?;
+            if ignores_pauses && let Content::Media(media) = &mut section.content {
+                media.keep_largest_layer();
+            }
             if !section.mid.is_empty() && sections.iter().any(|other| other.mid == section.mid) {
                 return Err(DescriptionError::RepeatedMid);
             }

@@ -136,7 +136,7 @@ impl Media {
         })
     }
 
-    /// The media of our own offers. They need no header extensions, because forwarded packets have none.
+    /// The media of our own offers. They need no header extensions, because no packet is sent before the answer.
     pub(crate) fn offered(kind: MediaKind) -> Self {
         let feedback = kind.codec().feedback.iter().copied();
         Self {
@@ -163,6 +163,11 @@ impl Media {
         let mut known = LAYERS.into_iter();
         let largest = known.find(|known| self.layers.iter().any(|layer| layer == known));
         largest.or(self.layers.first().map(String::as_str))
+    }
+
+    /// Declines all layers but the largest (RFC 8853 §5.3.2).
+    pub(crate) fn keep_largest_layer(&mut self) {
+        self.layers = Vec::from_iter(self.largest_layer().map(str::to_owned));
     }
 
     /// The number of a header extension.

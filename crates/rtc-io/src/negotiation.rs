@@ -204,13 +204,9 @@ impl Peer {
             if let Some((mid, media)) =
                 free.find_map(|one| Some((&one.mid, one.slot(waiting.kind)?)))
             {
-                let sent = waiting.sent.insert(SentTrack {
-                    mid: mid.clone(),
-                    ssrc: rand::random(),
-                    payload_type: media.payload_type,
-                    awaits_answer: self.negotiation.is_offering(),
-                });
+                let sent = SentTrack::new(mid, media, self.negotiation.is_offering());
                 self.rtp.add_sent(sent.ssrc, media);
+                waiting.sent = Some(sent);
                 used.insert(mid.clone());
             }
         }

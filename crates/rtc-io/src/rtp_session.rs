@@ -238,11 +238,10 @@ impl Source {
                 .and_then(|number| header.get_extension(number));
             found.is_some_and(|found| found == value.as_bytes())
         };
-        has(SDES_MID_URI, &self.mid)
-            && self
-                .media
-                .largest_layer()
-                .is_none_or(|layer| has(SDES_RTP_STREAM_ID_URI, layer))
+        // A single layer may come without its id.
+        let has_layers = self.media.layers.len() > 1;
+        let layer = self.media.largest_layer().filter(|_| has_layers);
+        has(SDES_MID_URI, &self.mid) && layer.is_none_or(|layer| has(SDES_RTP_STREAM_ID_URI, layer))
     }
 }
 

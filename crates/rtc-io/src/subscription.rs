@@ -1,6 +1,8 @@
+use bytes::Bytes;
+use rtc::sdp::extmap::SDES_MID_URI;
 use tandem_model::{ParticipantSid, TrackId};
 
-use crate::media::MediaKind;
+use crate::media::{Media, MediaKind};
 use crate::track::MediaPacket;
 
 /// A track that the client receives, or will receive.
@@ -26,6 +28,24 @@ pub(crate) struct SentTrack {
     /// The client has not yet answered the offer of this section, so no packet is sent. libwebrtc would assign an unknown
     /// SSRC to another section with the same payload type, and might keep it there.
     pub(crate) awaits_answer: bool,
+    /// The number and value of the header extension that names the section (RFC 9143 §15). Without it, Firefox assigns a
+    /// packet that overtakes our answer to another section, and never plays the track.
+    mid_extension: Option<(u8, Bytes)>,
+}
+
+impl SentTrack {
+    pub(crate) fn new(mid: &str, media: &Media, awaits_answer: bool) -> Self {
+        // The limits of the one-byte header (RFC 8285 §4.2), which every client reads.
+        let fits = |number: &u8| (1..=14).contains(number) && (1..=16).contains(&mid.len());
+        let number = media.extension(SDES_MID_URI).filter(fits);
+        Self {
+            mid: mid.to_owned(),
+            ssrc: rand::random(),
+            payload_type: media.payload_type,
+            awaits_answer,
+            mid_extension: number.map(|number| (number, mid.to_owned().into())),
+        }
+    }
 }
 
 impl Subscription {
@@ -52,7 +72,7 @@ impl Subscription {
             self.skipped = self.skipped.wrapping_add(1);
             return None;
         }
-        let header = rtc::rtp::Header {
+        let mut header = rtc::rtp::Header {
             version: 2,
             marker: packet.is_marked,
             payload_type: sent.payload_type,
@@ -61,6 +81,9 @@ impl Subscription {
             ssrc: sent.ssrc,
             ..Default::default()
         };
+        if let Some((number, mid)) = &sent.mid_extension {
+            header.set_extension(*number, mid.clone()).ok()?;
+        }
         let payload = packet.payload.clone();
         Some(rtc::rtp::Packet { header, payload })
     }

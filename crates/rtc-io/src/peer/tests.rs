@@ -5,6 +5,7 @@ use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 use rtc::peer_connection::transport::RTCDtlsRole;
 use rtc::sansio::Protocol as _;
+use rtc::sdp::extmap::SDES_MID_URI;
 use tandem_rtp_proto::sdp::Fingerprint;
 
 use super::pair::{IP, NODE, Pair, damaged, packet};
@@ -244,6 +245,45 @@ fn offered_track_waits_for_the_answer() {
     assert!(!is_sent(&mut pair, &new, 1));
     pair.answer(&offer);
     assert!(is_sent(&mut pair, &new, 2));
+}
+
+#[test]
+fn packets_name_their_section_if_the_extension_fits() {
+    for (number, mid, is_named) in [
+        (3, "a", true),
+        (15, "a", false),
+        (3, &"a".repeat(17), false),
+    ] {
+        let offer = with_sections(&format!(
+            "m=audio 9 UDP/TLS/RTP/SAVPF 111\na=mid:{mid}\na=recvonly\na=rtpmap:111 opus/48000/2\n\
+             a=extmap:{number} {SDES_MID_URI}\n"
+        ));
+        let mut pair = Pair::new();
+        pair.subscribe();
+        let offer = Description::parse(&offer).expect("valid");
+        pair.peer.answer(1, offer, pair.now);
+        let sent = pair.peer.subscriptions[0].rewrite(&packet(1), false);
+        let named = sent.expect("a packet").header.get_extension(number);
+        assert_eq!(named.as_deref(), is_named.then_some(mid.as_bytes()));
+    }
+}
+
+#[test]
+fn smaller_layers_of_firefox_are_declined() {
+    let offer = with_sections(
+        "m=video 9 UDP/TLS/RTP/SAVPF 120\na=mid:a\na=rtpmap:120 VP8/90000\na=sendonly\na=simulcast:send q;h;f\n",
+    );
+    let offer = offer.replacen(
+        '\n',
+        "\no=mozilla...THIS_IS_SDPARTA-99.0 1 0 IN IP4 0.0.0.0\n",
+        1,
+    );
+    let (offer, now) = (Description::parse(&offer).expect("valid"), Instant::now());
+    let answer = Peer::new(NODE, false, now).answer(1, offer, now).sdp;
+    let is_about_layers =
+        |line: &&str| line.starts_with("a=rid") || line.starts_with("a=simulcast");
+    let layers: Vec<_> = answer.lines().filter(is_about_layers).collect();
+    assert_eq!(layers, ["a=rid:f recv", "a=simulcast:recv f"]);
 }
 
 #[test]
