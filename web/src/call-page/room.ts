@@ -1,6 +1,6 @@
 // The room of the call page. Tokens are signed here, because the key of `tandem dev` is not a secret.
 import {signal} from "@preact/signals";
-import type {Participant, Room} from "livekit-client";
+import type {ConnectionError, Participant, Room} from "livekit-client";
 import {signToken, type Claims} from "../shared/token";
 import {twirp} from "../shared/twirp";
 
@@ -10,7 +10,7 @@ declare global {
   var room: Room;
 }
 
-const {ParticipantKind, RoomEvent, Track} = LivekitClient;
+const {ConnectionErrorReason, ParticipantKind, RoomEvent, Track} = LivekitClient;
 /** The keys in the order of their event codes (RFC 4733 §3.2). */
 const KEY_CODES = "0123456789*#";
 const MAX_LOG_LINES = 200;
@@ -70,6 +70,16 @@ function followRoom() {
   room.on(RoomEvent.Disconnected, () => log("You left the room."));
 }
 
+/** Firefox reaches the node's HTTP port on the loopback, but not its WebRTC port. */
+function addRemedy(error: ConnectionError): never {
+  const isMediaError = error.reason === ConnectionErrorReason.InternalError;
+  if (!isMediaError || !navigator.userAgent.includes("Firefox/")) throw error;
+  throw new Error(
+    `${error.message}. Firefox sends no audio to the loopback: ` +
+      "start tandem dev with --webrtc-ip and this machine's network address, or use Chrome.",
+  );
+}
+
 export async function join(name: string, identity: string) {
   if (!isSecureContext) {
     throw new Error("Browsers allow calls only over HTTPS or on localhost: open this page on the machine of the node.");
@@ -77,7 +87,7 @@ export async function join(name: string, identity: string) {
   globalThis.room = new LivekitClient.Room();
   followRoom();
   const video = {roomJoin: true, room: name, canUpdateOwnMetadata: true};
-  await room.connect(location.origin.replace("http", "ws"), token(identity, {video}));
+  await room.connect(location.origin.replace("http", "ws"), token(identity, {video})).catch(addRemedy);
   log(`You joined the room ${name}.`);
   await room.localParticipant.setMicrophoneEnabled(true);
 }

@@ -62,6 +62,9 @@ pub struct DevArgs {
     /// Signalling threads, 1 to 8.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     pub sip_threads: u8,
+    /// Address for WebRTC media, if not the first of --bind; Firefox sends none to the loopback
+    #[arg(long, value_name = "IP")]
+    pub webrtc_ip: Option<IpAddr>,
     /// UDP port for WebRTC; 0 picks a free one
     #[arg(long, value_name = "PORT", default_value_t = 7885)]
     pub webrtc_port: u16,

@@ -97,7 +97,7 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     let first = first.unwrap_or_else(|| config.http.listen.ip());
     config.http.listen = SocketAddr::new(first, args.http_port);
     config.grpc.listen = SocketAddr::new(first, args.grpc_port);
-    config.webrtc.listen = SocketAddr::new(first, args.webrtc_port);
+    config.webrtc.listen = SocketAddr::new(args.webrtc_ip.unwrap_or(first), args.webrtc_port);
     // Another UDP port suggests a second node on this machine.
     if args.webrtc_port != DEFAULT_PORT {
         config.webrtc.tcp_port = 0;

@@ -454,6 +454,13 @@ fn dev_ipv6_wildcard_accepts_ipv4() {
 }
 
 #[test]
+fn dev_webrtc_ip_moves_only_the_media() {
+    let config = dev(&dev_args(&["--webrtc-ip", "192.0.2.1"])).expect("no mistakes");
+    assert_eq!(config.webrtc.listen.to_string(), "192.0.2.1:7885");
+    assert!(config.http.listen.ip().is_loopback());
+}
+
+#[test]
 fn dev_options() {
     let config = dev(&dev_args(&[
         "--data-dir",
