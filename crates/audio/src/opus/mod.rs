@@ -24,6 +24,10 @@ const SAMPLES_PER_MS: usize = PART / 10;
 const COMPLEXITY: u8 = 4;
 /// The same at 8 kHz.
 const NARROWBAND_COMPLEXITY: u8 = 0;
+/// The lowest bit/s at which the encoder has in-band FEC at [`NARROWBAND_COMPLEXITY`].
+const NARROWBAND_FEC_BITRATE: u16 = 26_000;
+/// The complexity at 8 kHz for peers that want FEC at a lower bitrate. It has FEC down to 20 kbit/s.
+const LOW_BITRATE_FEC_COMPLEXITY: u8 = 2;
 /// Packet loss in percent that the encoder prepares for, if the peer requests forward error correction.
 const EXPECTED_LOSS: u8 = 10;
 /// The lowest bitrate of Opus in bit/s (RFC 7587 §6.1).
@@ -160,7 +164,7 @@ impl EncoderSettings {
         // At the lower bitrates, encoders omit the requested FEC or narrow the audio bandwidth for it.
         let usual = match (sample_rate, preferences.has_inband_fec) {
             (8_000, false) => 16_000,
-            (8_000, true) => 26_000,
+            (8_000, true) => NARROWBAND_FEC_BITRATE,
             (16_000, false) => 24_000,
             (16_000, true) => 28_000,
             _ => 32_000,
@@ -171,6 +175,7 @@ impl EncoderSettings {
         Self {
             sample_rate,
             complexity: match sample_rate {
+                8_000 if preferences.has_inband_fec && most < usual => LOW_BITRATE_FEC_COMPLEXITY,
                 8_000 => NARROWBAND_COMPLEXITY,
                 _ => COMPLEXITY,
             },
@@ -193,7 +198,7 @@ fn copy(from: &[f32], to: &mut [i16]) {
 mod tests {
     use super::*;
     use crate::tone::{Sine, power};
-    use crate::{Decoder, EDGE_FRAME, Encoder, Prompt, Upsampler};
+    use crate::{Decoder, Downsampler, EDGE_FRAME, Encoder, Prompt, Upsampler};
 
     type Packet = Vec<u8>;
 
@@ -256,6 +261,28 @@ mod tests {
             }
         }
         assert!(recovered < 0.5 * made_up, "{recovered} {made_up}");
+    }
+
+    #[test]
+    fn narrowband_has_fec_from_20_kbits() {
+        for kilobits in [20, 24, 26] {
+            let mut encoder = Encoder::opus(OpusPreferences {
+                max_playback_rate: 8_000,
+                max_average_bitrate_100: Some(10 * kilobits),
+                has_inband_fec: true,
+                ..OpusPreferences::default()
+            });
+            let mut down = Downsampler::new(8_000);
+            let has_fec = |frame: &&[i16; ROOM_FRAME]| {
+                let mut packet = [0; Codec::FRAME_OCTETS];
+                encoder.encode(down.process(frame, &mut [0; EDGE_FRAME]), &mut packet);
+                // The LBRR flag is the second bit of a SILK frame (RFC 6716 §4.2.3).
+                packet[1] & 0x40 != 0
+            };
+            let frames = spoken();
+            let protected = frames.iter().filter(has_fec).count();
+            assert!(protected > frames.len() / 2, "{kilobits}: {protected}");
+        }
     }
 
     #[test]
