@@ -21,7 +21,7 @@ async function check(text, condition) {
   console.log(`ok: ${text}`);
 }
 
-/** Starts a node with these options, joins on its page, and runs `test` with that. */
+/** Starts a node with these options, joins a room on its page, and passes the page to `test`. */
 async function withPage(options, test) {
   const folder = mkdtempSync(`${tmpdir()}/firefox-`);
   const node = spawn(process.env.TANDEM, ["dev", "--data-dir", folder, ...options], {stdio: "ignore"});
@@ -42,17 +42,26 @@ async function withPage(options, test) {
 
 const shows = (page, text) => page.evaluate((text) => document.body.innerText.includes(text), text);
 
-/** By the statistics, because Firefox runs no AudioContext on a machine without a sound card. */
+/** Reads the statistics, because Firefox runs no AudioContext on a machine without a sound card. */
 const hears = (page, identity) => page.evaluate(async (identity) => {
   const [publication] = room.remoteParticipants.get(identity)?.audioTrackPublications.values() ?? [];
   const stats = await publication?.track?.receiver.getStats();
   return [...stats?.values() ?? []].some((one) => one.type === "inbound-rtp" && one.audioLevel > 0.02);
 }, identity);
 
-const sees = (page, identity) => page.evaluate((identity) => {
-  window.video ??= room.remoteParticipants.get(identity).getTrackPublication("camera")?.track?.attach();
-  return window.video?.videoWidth >= 320;
-}, identity);
+/** Waits until a page has decoded 20 new frames of a camera, at more than its smallest size. */
+async function checkVideo(page, identity) {
+  const read = () => page.evaluate(async (identity) => {
+    const track = room.remoteParticipants.get(identity).getTrackPublication("camera")?.track;
+    const stats = await track?.receiver.getStats();
+    return [...stats?.values() ?? []].find((one) => one.type === "inbound-rtp") ?? {};
+  }, identity);
+  const before = (await read()).framesDecoded ?? 0;
+  await check(`video from ${identity}`, async () => {
+    const {framesDecoded, frameWidth} = await read();
+    return framesDecoded > before + 20 && frameWidth > 320;
+  });
+}
 
 await withPage([], (page) => check("the page names the remedy for the loopback", () => shows(page, "--webrtc-ip")));
 
@@ -72,18 +81,24 @@ await withPage(["--webrtc-ip", "198.18.0.1"], async (page) => {
   // The section of a track that has ended is used again.
   await programs[0].room.disconnect();
   await check("max has left", () => shows(page, "max left."));
-  await nodeClient("meg", 1000);
+  programs[0] = await nodeClient("meg", 1000);
   await check("audio from meg", () => hears(page, "meg"));
 
+  // Each program would decode both videos, which overloads two cores.
+  for (const program of programs) await program.room.disconnect();
   const chromium = await launchBrowser();
   const {page: ben} = await browserClient(chromium, "ben", 1300, delayDescriptions);
   for (const [identity, sender, receiver] of [["ben", ben, page], ["fox", page, ben]]) {
     await receiver.evaluate(() => void room.on("dataReceived", () => window.hasData = true));
     await sender.evaluate(async () => void await room.localParticipant.setCameraEnabled(true));
-    await check(`video from ${identity}`, () => sees(receiver, identity));
+    await checkVideo(receiver, identity);
     await sender.evaluate(() => room.localParticipant.publishData(Uint8Array.of(1), {reliable: true}));
     await check(`data from ${identity}`, () => receiver.evaluate(() => window.hasData));
   }
+  // The camera must survive the next offer.
+  await nodeClient("mo", 1000);
+  await check("audio from mo", () => hears(page, "mo"));
+  await checkVideo(ben, "fox");
   await chromium.close();
 });
 await firefox.close();
