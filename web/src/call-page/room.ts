@@ -75,8 +75,8 @@ function addRemedy(error: ConnectionError): never {
   const isMediaError = error.reason === ConnectionErrorReason.InternalError;
   if (!isMediaError || !navigator.userAgent.includes("Firefox/")) throw error;
   throw new Error(
-    `${error.message}. Firefox sends no audio to the loopback: ` +
-      "start tandem dev with --webrtc-ip and this machine's network address, or use Chrome.",
+    `${error.message}. Firefox sends no media to the loopback. If the node's WebRTC port is there, ` +
+      "start tandem dev with --webrtc-ip and this machine's network address.",
   );
 }
 

@@ -62,7 +62,7 @@ pub struct DevArgs {
     /// Signalling threads, 1 to 8.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     pub sip_threads: u8,
-    /// Address for WebRTC media, if not the first of --bind; Firefox sends none to the loopback
+    /// Address for WebRTC media; the first of --bind by default. Firefox cannot use the loopback
     #[arg(long, value_name = "IP")]
     pub webrtc_ip: Option<IpAddr>,
     /// UDP port for WebRTC; 0 picks a free one
