@@ -70,7 +70,7 @@ await withPage(["--webrtc-ip", "198.18.0.1"], async (page) => {
   await page.locator("::-p-text(Make a test call)").click();
   await check("the test phone is heard", () => hears(page, "phone-test"));
 
-  // More than the three audio sections of the first offer.
+  // With the test phone, these need more than the three audio sections of Firefox's first offer.
   const programs = [];
   for (const identity of ["max", "mia", "moe"]) {
     const program = await nodeClient(identity, 1000);

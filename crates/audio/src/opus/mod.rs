@@ -24,7 +24,7 @@ const SAMPLES_PER_MS: usize = PART / 10;
 const COMPLEXITY: u8 = 4;
 /// The same at 8 kHz.
 const NARROWBAND_COMPLEXITY: u8 = 0;
-/// The lowest bit/s at which the encoder has in-band FEC at [`NARROWBAND_COMPLEXITY`].
+/// The bit/s at 8 kHz with in-band FEC. At [`NARROWBAND_COMPLEXITY`], the encoder omits FEC below 25,000.
 const NARROWBAND_FEC_BITRATE: u16 = 26_000;
 /// The complexity at 8 kHz for peers that want FEC at a lower bitrate. It has FEC down to 20 kbit/s.
 const LOW_BITRATE_FEC_COMPLEXITY: u8 = 2;
@@ -55,7 +55,7 @@ impl PacketDecoder {
     pub(crate) fn decode(&mut self, packet: &[u8], frame: &mut [i16]) {
         self.packet = None;
         self.decode_to_buffer(packet);
-        copy(&self.samples, frame);
+        convert(&self.samples, frame);
     }
 
     /// Fills a frame from two parts of 10 ms. A packet is decoded once, with the first of its parts.
@@ -65,7 +65,7 @@ impl PacketDecoder {
                 self.decode_to_buffer(&part.octets);
                 self.packet = Some(part.at);
             }
-            copy(self.samples.get(PART * part.index..).unwrap_or(&[]), frame);
+            convert(self.samples.get(PART * part.index..).unwrap_or(&[]), frame);
         }
     }
 
@@ -79,7 +79,7 @@ impl PacketDecoder {
         if result.is_err() {
             heard.fill(0.0);
         }
-        copy(&heard, frame);
+        convert(&heard, frame);
     }
 
     fn decode_to_buffer(&mut self, packet: &[u8]) {
@@ -186,7 +186,7 @@ impl EncoderSettings {
 }
 
 /// Converts as many decoded samples as fit, and fills the rest with silence.
-fn copy(from: &[f32], to: &mut [i16]) {
+fn convert(from: &[f32], to: &mut [i16]) {
     let (heard, rest) = to.split_at_mut(from.len().min(to.len()));
     for (to, from) in heard.iter_mut().zip(from) {
         *to = rounded(from * 32_768.0);
