@@ -15,6 +15,7 @@ use tandem_rtp_proto::sdp::{DtlsParameters, DtlsRole, Fingerprint};
 use tandem_rtp_proto::srtp::{MasterKey, Mki, SrtpKeys, Suite};
 
 use super::PROVIDER;
+use super::crypto::HandshakeCrypto;
 
 /// The library finds an association by its address, which ICE may change. So it only sees this one.
 const PEER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 9);
@@ -65,7 +66,7 @@ impl Dtls {
             matches.then_some(()).ok_or(Error::ErrInvalidCertificate)
         });
         let config = ConfigBuilder::default()
-            .with_crypto_provider(Arc::clone(&PROVIDER))
+            .with_crypto_provider(Arc::new(HandshakeCrypto::default()))
             .with_certificates(vec![CERTIFICATE.clone()])
             .with_srtp_protection_profiles(PROFILES.map(|(profile, _)| profile).to_vec())
             .with_extended_master_secret(ExtendedMasterSecretType::Require)

@@ -2,6 +2,7 @@
 //! the session description. `tandem-rtc-io` uses the same [`IceCheck`] and [`Dtls`] for its clients.
 
 mod check;
+mod crypto;
 mod dtls;
 mod ice;
 #[cfg(test)]
