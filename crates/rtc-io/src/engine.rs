@@ -12,7 +12,7 @@ use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
 use crate::peers::Peers;
-use crate::port::Port;
+use crate::port::{Port, Readable};
 use crate::relay::{End, Link, Links};
 use crate::rtc_handle::Command;
 use crate::track::{MediaPacket, Track};
@@ -83,8 +83,8 @@ impl Engine {
         }
     }
 
-    /// Returns once there is work, and whether each of the port's descriptors may have some.
-    fn wait(&self) -> [bool; 2] {
+    /// Returns once there is work.
+    fn wait(&self) -> Readable {
         let due = self
             .peers
             .next_timeout()
@@ -94,10 +94,10 @@ impl Engine {
         if !self.links.by_peer.is_empty() {
             timeout = timeout.min(LINK_WAIT);
         }
-        self.commands.wait(self.port.descriptors(), Some(timeout))
+        self.port.wait(&self.commands, timeout)
     }
 
-    fn tick(&mut self, readable: [bool; 2], now: Instant) {
+    fn tick(&mut self, readable: Readable, now: Instant) {
         self.port.read(readable, now, |datagram, route| {
             self.peers.receive(datagram, route, now)
         });

@@ -1,10 +1,12 @@
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
-use std::os::fd::{AsFd as _, BorrowedFd};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::socket::{setsockopt, sockopt};
+use tandem_rtp_io::queue::Receiver;
 
+use crate::rtc_handle::Command;
 use crate::tcp::TcpPort;
 
 /// Datagrams read in one tick at most, so that timers and commands are never delayed for long.
@@ -13,6 +15,10 @@ const MAX_DATAGRAMS: usize = 4096;
 pub(crate) const LONGEST_DATAGRAM: usize = 2048;
 /// Octets of each buffer of the UDP socket, if the system allows them. Its default holds one tick of 1,000 clients.
 const SOCKET_BUFFER: usize = 4 << 20;
+/// The epoll tokens.
+const UDP: u64 = 0;
+const TCP: u64 = 1;
+const COMMANDS: u64 = 2;
 
 /// A transport address of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -33,25 +39,53 @@ impl Route {
 pub(crate) struct Port {
     udp: UdpSocket,
     pub(crate) tcp: TcpPort,
+    epoll: Epoll,
+}
+
+/// The sockets that may have input.
+#[derive(Clone, Copy)]
+pub(crate) struct Readable {
+    udp: bool,
+    tcp: bool,
 }
 
 impl Port {
-    pub(crate) fn new(udp: UdpSocket, tcp: TcpPort) -> io::Result<Self> {
+    pub(crate) fn new(
+        udp: UdpSocket,
+        tcp: TcpPort,
+        commands: &Receiver<Command>,
+    ) -> io::Result<Self> {
         udp.set_nonblocking(true)?;
         setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
         setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
-        Ok(Self { udp, tcp })
+        let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
+        epoll.add(&udp, EpollEvent::new(EpollFlags::EPOLLIN, UDP))?;
+        epoll.add(tcp.descriptor(), EpollEvent::new(EpollFlags::EPOLLIN, TCP))?;
+        commands.register(&epoll, COMMANDS)?;
+        Ok(Self { udp, tcp, epoll })
     }
 
-    pub(crate) fn descriptors(&self) -> [BorrowedFd<'_>; 2] {
-        [self.udp.as_fd(), self.tcp.descriptor()]
+    /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
+    pub(crate) fn wait(&self, commands: &Receiver<Command>, timeout: Duration) -> Readable {
+        // Rounded up, so that the timer is due afterwards.
+        let timeout = EpollTimeout::try_from(timeout.as_micros().div_ceil(1000));
+        let timeout = timeout.unwrap_or(EpollTimeout::MAX);
+        let mut events = [EpollEvent::empty(); 3];
+        let waited = commands.wait_with(|| self.epoll.wait(&mut events, timeout));
+        let may_read = |token| match waited {
+            Some(Ok(count)) => events[..count].iter().any(|event| event.data() == token),
+            Some(Err(_)) | None => true,
+        };
+        Readable {
+            udp: may_read(UDP),
+            tcp: may_read(TCP),
+        }
     }
 
-    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection. The flags say which of
-    /// the [descriptors](Self::descriptors) to read.
+    /// Gives waiting datagrams to `receive`, which returns whether one belongs to a connection.
     pub(crate) fn read(
         &mut self,
-        [udp, tcp]: [bool; 2],
+        Readable { udp, tcp }: Readable,
         now: Instant,
         mut receive: impl FnMut(&[u8], Route) -> bool,
     ) {

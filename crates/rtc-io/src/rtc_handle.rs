@@ -175,8 +175,8 @@ pub struct RtcOwner {
 pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let address = config.udp.local_addr()?;
     let tcp_port = config.tcp.local_addr()?.port();
-    let port = Port::new(config.udp, TcpPort::new(config.tcp)?)?;
     let (commands, inbox) = bounded(COMMAND_BOUND)?;
+    let port = Port::new(config.udp, TcpPort::new(config.tcp)?, &inbox)?;
     let engine = Engine::new(port, inbox);
     let thread = std::thread::Builder::new().name("rtc".to_owned());
     let thread = thread.spawn(|| engine.run())?;

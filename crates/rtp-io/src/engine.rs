@@ -17,6 +17,7 @@ use std::time::{Duration, Instant, SystemTime};
 use ahash::RandomState;
 use nix::sys::epoll::EpollEvent;
 
+use crate::activity::Activity;
 use crate::audience::MIN_PHONES;
 use crate::batch::{ReceiveBatch, SendBatch};
 use crate::command::Command;
@@ -73,8 +74,7 @@ pub(crate) struct Engine {
     slots: [Slot; SLOTS],
     mixer: Mixer,
     handover: Handover,
-    /// Empty slots are not skipped before this time.
-    active_until: Instant,
+    activity: Activity,
     sweep_at: Instant,
     /// Set after a pause: received audio is dropped until then.
     backlog_until: Option<Instant>,
@@ -116,7 +116,7 @@ impl Engine {
             counters,
             ports,
             table: PortTable::new(shard)?,
-            active_until: Instant::now(),
+            activity: Activity::new(Instant::now()),
             sweep_at: Instant::now(),
             backlog_until: None,
             shared_ports: Vec::new(),
@@ -210,11 +210,11 @@ impl Engine {
 
     fn take_commands(&mut self, now: Instant) {
         self.handover.flush();
-        for count in 0..COMMAND_BUDGET {
+        for _ in 0..COMMAND_BUDGET {
             let Some(command) = self.commands.try_recv() else {
                 return;
             };
-            self.note_command(&command, count, now);
+            self.activity.note_command(self.index_by_leg.len(), now);
             self.handle(command, now);
         }
     }

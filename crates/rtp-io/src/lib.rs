@@ -4,6 +4,7 @@
 //! packets and processes 20 ms of a quarter of the mixes. `tandem-rooms` decides which call is in which room;
 //! `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`] first.
 
+mod activity;
 mod audience;
 mod batch;
 mod command;

@@ -8,9 +8,10 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use nix::poll::{PollFd, PollFlags, ppoll};
+use nix::sys::epoll::{Epoll, EpollEvent, EpollFlags};
 use nix::sys::eventfd::{EfdFlags, EventFd};
 
-/// The sending end. Sending takes a system call only if the receiver is in [`Receiver::wait`].
+/// The sending end. Sending takes a system call only if the receiver waits.
 pub struct Sender<T>(Arc<Queue<T>>);
 
 /// The receiving end. After it is dropped, commands are discarded.
@@ -122,29 +123,42 @@ impl<T> Receiver<T> {
         self.taken.pop_front()
     }
 
-    /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
+    /// Waits until there is a command, the socket is readable or the timeout has passed. May return earlier.
     ///
-    /// Returns `false` for each socket that was found empty.
-    pub fn wait<const N: usize>(
-        &self,
-        sockets: [BorrowedFd<'_>; N],
-        timeout: Option<Duration>,
-    ) -> [bool; N] {
-        let mut state = self.queue.locked();
-        if !state.commands.is_empty() || !self.taken.is_empty() {
-            return [true; N];
-        }
-        state.needs_waking = true;
-        drop(state);
+    /// Returns `false` if the socket was found empty.
+    pub fn wait(&self, socket: BorrowedFd<'_>, timeout: Option<Duration>) -> bool {
         let waker = &self.queue.waker;
-        let all = sockets.into_iter().chain([waker.as_fd()]);
-        let mut all: Vec<_> = all.map(|fd| PollFd::new(fd, PollFlags::POLLIN)).collect();
-        if ppoll(&mut all, timeout.map(Into::into), None).is_ok() && all[N].any() == Some(true) {
+        let mut both = [socket, waker.as_fd()].map(|fd| PollFd::new(fd, PollFlags::POLLIN));
+        let polled = self.wait_with(|| ppoll(&mut both, timeout.map(Into::into), None));
+        if both[1].any() == Some(true) {
             // Resets the counter, whose value means nothing.
             let _ = waker.read();
         }
+        polled.is_none() || both[0].any() != Some(false)
+    }
+
+    /// Makes `epoll` report `token` when a command arrives during [`Self::wait_with`]. That costs less than
+    /// [`Self::wait`], but has a timeout in whole milliseconds.
+    ///
+    /// # Errors
+    /// The system's limit of watched descriptors is reached.
+    pub fn register(&self, epoll: &Epoll, token: u64) -> io::Result<()> {
+        // Each write is an edge, so the counter need not be reset.
+        let flags = EpollFlags::EPOLLIN | EpollFlags::EPOLLET;
+        Ok(epoll.add(&self.queue.waker, EpollEvent::new(flags, token))?)
+    }
+
+    /// Calls `wait`, unless there is a command. It must return when the [registered](Self::register) token is ready.
+    pub fn wait_with<R>(&self, wait: impl FnOnce() -> R) -> Option<R> {
+        let mut state = self.queue.locked();
+        if !state.commands.is_empty() || !self.taken.is_empty() {
+            return None;
+        }
+        state.needs_waking = true;
+        drop(state);
+        let result = wait();
         self.queue.locked().needs_waking = false;
-        std::array::from_fn(|index| all[index].any() != Some(false))
+        Some(result)
     }
 }
 
@@ -165,6 +179,8 @@ impl<T> Queue<T> {
 
 #[cfg(test)]
 mod tests {
+    use nix::sys::epoll::{EpollCreateFlags, EpollTimeout};
+
     use super::*;
 
     #[test]
@@ -186,6 +202,29 @@ mod tests {
     }
 
     #[test]
+    fn each_command_wakes_an_epoll_once() {
+        let (sender, mut receiver) = bounded(4).expect("a queue");
+        let epoll = Epoll::new(EpollCreateFlags::empty()).expect("a descriptor");
+        receiver.register(&epoll, 7).expect("registered");
+        let poll = || epoll.wait(&mut [EpollEvent::empty()], EpollTimeout::ZERO);
+        for command in 0..3 {
+            let ready = receiver.wait_with(|| {
+                [
+                    poll(),
+                    {
+                        sender.send(command);
+                        poll()
+                    },
+                    poll(),
+                ]
+            });
+            assert_eq!(ready, Some([Ok(0), Ok(1), Ok(0)]));
+            assert_eq!(receiver.wait_with(poll), None);
+            assert_eq!(receiver.try_recv(), Some(command));
+        }
+    }
+
+    #[test]
     fn full_queue_and_waiting_receiver_lose_nothing() {
         let (sender, mut receiver) = bounded(2).expect("a queue");
         let numbers = || 0..200;
@@ -193,7 +232,7 @@ mod tests {
         let never = EventFd::new().expect("a descriptor");
         let mut received = Vec::new();
         while received.len() < numbers().count() {
-            receiver.wait([never.as_fd()], None);
+            receiver.wait(never.as_fd(), None);
             received.extend(receiver.try_recv());
         }
         assert!(numbers().eq(received));

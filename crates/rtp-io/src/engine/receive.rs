@@ -18,15 +18,15 @@ const MAX_DISCARDED: usize = 512;
 
 /// Reading sockets.
 impl Engine {
-    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times. Returns whether any was ready.
-    pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) -> bool {
+    /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
+    pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
         let mut buffer = [0; LONGEST_PACKET];
         let now = Instant::now();
-        for polls in 0..MAX_POLLS {
+        for _ in 0..MAX_POLLS {
             let Ok(count @ 1..) = self.table.epoll.wait(ready, EpollTimeout::ZERO) else {
-                return polls > 0;
+                return;
             };
-            self.note_packet(now);
+            self.activity.note_packets(self.index_by_leg.len(), now);
             // A packet must not overtake the command that opens its leg.
             self.take_commands(now);
             let legs = ready[..count]
@@ -63,7 +63,6 @@ impl Engine {
                 break;
             }
         }
-        true
     }
 
     /// Empties the socket of an ended call, so that the next call finds nothing in it.
