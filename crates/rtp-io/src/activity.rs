@@ -27,14 +27,14 @@ impl Activity {
         now < self.busy_until
     }
 
-    /// Notes packets for a thread with this number of legs.
+    /// Called once for all packets that are read together. `legs` counts the legs of the thread.
     pub(crate) fn note_packets(&mut self, legs: usize, now: Instant) {
         if legs > FEW_LEGS {
             self.busy_until = now + BUSY_TIME;
         }
     }
 
-    /// Notes a command for a thread with this number of legs.
+    /// Called for each command, including relayed audio.
     pub(crate) fn note_command(&mut self, legs: usize, now: Instant) {
         if now >= self.counted_since + BUSY_TIME {
             (self.counted_since, self.commands) = (now, 0);

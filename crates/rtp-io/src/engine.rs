@@ -267,6 +267,8 @@ impl Engine {
                     self.table.remove(sockets);
                 }
                 self.handover.hand_over(id, leg, to);
+                // Without its last leg, the thread runs no slot to add these counts.
+                self.counters.add(std::mem::take(&mut self.unreported));
             }
             Command::Adopt(id, leg) => {
                 if let Some(leg) = leg {

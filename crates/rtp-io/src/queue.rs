@@ -137,8 +137,8 @@ impl<T> Receiver<T> {
         polled.is_none() || both[0].any() != Some(false)
     }
 
-    /// Makes `epoll` report `token` when a command arrives during [`Self::wait_with`]. That costs less than
-    /// [`Self::wait`], but has a timeout in whole milliseconds.
+    /// Makes `epoll` report `token` when a command arrives during [`Self::wait_with`]. `epoll_wait` costs less than
+    /// [`Self::wait`], but its timeout is in whole milliseconds.
     ///
     /// # Errors
     /// The system's limit of watched descriptors is reached.
@@ -148,7 +148,7 @@ impl<T> Receiver<T> {
         Ok(epoll.add(&self.queue.waker, EpollEvent::new(flags, token))?)
     }
 
-    /// Calls `wait`, unless there is a command. It must return when the [registered](Self::register) token is ready.
+    /// Calls `wait`, unless there is a command. `wait` must return when the [registered](Self::register) token is ready.
     pub fn wait_with<R>(&self, wait: impl FnOnce() -> R) -> Option<R> {
         let mut state = self.queue.locked();
         if !state.commands.is_empty() || !self.taken.is_empty() {

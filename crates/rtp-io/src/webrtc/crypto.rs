@@ -15,7 +15,7 @@ use super::PROVIDER;
 /// keys, are unsupported.
 #[derive(Default)]
 pub(super) struct HandshakeCrypto {
-    /// Freed by the repetition.
+    /// The last valid signature. Its second verification frees it.
     verified: Mutex<Option<Signed>>,
 }
 
