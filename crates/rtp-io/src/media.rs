@@ -362,7 +362,7 @@ impl Media {
 
     /// Starts audio and timeouts when the call is answered.
     pub fn start(&self, leg: LegId) {
-        self.send(leg, Command::Start(leg));
+        self.send_lazily(leg, Command::Start(leg));
     }
 
     /// Applies a newly negotiated session, such as hold, resume, or a new address, codec or key.
@@ -407,7 +407,7 @@ impl Media {
 
     /// Removes a leg from its mix.
     pub fn leave(&self, leg: LegId) {
-        self.send(leg, Command::Leave(leg));
+        self.send_lazily(leg, Command::Leave(leg));
     }
 
     /// Returns a leg's own audio to it.
@@ -459,7 +459,7 @@ impl Media {
 
     /// Also sends the peer's audio to `sink`, while the leg is in a mix. `None` stops that.
     pub fn set_track(&self, leg: LegId, sink: Option<Arc<dyn TrackSink>>) {
-        self.send(leg, Command::SetTrack(leg, sink));
+        self.send_lazily(leg, Command::SetTrack(leg, sink));
     }
 
     /// Also sends the peer's decoded audio to `sink` until that is dropped or replaced, while the leg is in a mix or hears
@@ -509,6 +509,10 @@ impl Media {
 
     fn send(&self, leg: LegId, command: Command) {
         self.shared.router.send_to_leg(leg, command);
+    }
+
+    fn send_lazily(&self, leg: LegId, command: Command) {
+        self.shared.router.send_lazily(leg, command);
     }
 }
 

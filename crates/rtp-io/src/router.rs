@@ -59,6 +59,14 @@ impl Router {
         }
     }
 
+    /// Like [`Self::send_to_leg`], for a command that only affects the leg's next packet or frame. The thread takes its
+    /// commands before either, so it need not wake earlier.
+    pub(crate) fn send_lazily(&self, leg: LegId, command: Command) {
+        if let Some(shard) = self.locked().shard_by_leg.get(&leg) {
+            self.shards[*shard].send_lazily(command);
+        }
+    }
+
     /// Sends a command that may be lost. Returns `false` if the queue is full.
     pub(crate) fn deliver(&self, leg: LegId, command: Command) -> bool {
         let legs = self.locked();
