@@ -209,14 +209,9 @@ mod tests {
         let poll = || epoll.wait(&mut [EpollEvent::empty()], EpollTimeout::ZERO);
         for command in 0..3 {
             let ready = receiver.wait_with(|| {
-                [
-                    poll(),
-                    {
-                        sender.send(command);
-                        poll()
-                    },
-                    poll(),
-                ]
+                let before = poll();
+                sender.send(command);
+                [before, poll(), poll()]
             });
             assert_eq!(ready, Some([Ok(0), Ok(1), Ok(0)]));
             assert_eq!(receiver.wait_with(poll), None);

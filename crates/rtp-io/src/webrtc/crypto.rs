@@ -58,22 +58,22 @@ impl RTCCrypto for HandshakeCrypto {
         };
         let mut verified = self.verified.lock().unwrap_or_else(PoisonError::into_inner);
         if verified.take_if(|earlier| *earlier == signed).is_none() {
-            default().verify_signature(scheme, key, message, signature)?;
+            default_crypto().verify_signature(scheme, key, message, signature)?;
             *verified = Some(signed);
         }
         Ok(())
     }
 
     fn supports(&self, algorithm: CryptoAlgorithm) -> bool {
-        default().supports(algorithm)
+        default_crypto().supports(algorithm)
     }
 
     fn hash(&self, algorithm: HashAlgorithm, data: &[u8]) -> Result<Vec<u8>, CryptoError> {
-        default().hash(algorithm, data)
+        default_crypto().hash(algorithm, data)
     }
 
     fn new_hmac(&self, algorithm: HmacAlgorithm, key: &[u8]) -> Result<Box<dyn Mac>, CryptoError> {
-        default().new_hmac(algorithm, key)
+        default_crypto().new_hmac(algorithm, key)
     }
 
     fn new_aead(
@@ -81,7 +81,7 @@ impl RTCCrypto for HandshakeCrypto {
         algorithm: AeadAlgorithm,
         key: &[u8],
     ) -> Result<Box<dyn AeadCipher>, CryptoError> {
-        default().new_aead(algorithm, key)
+        default_crypto().new_aead(algorithm, key)
     }
 
     fn new_cbc(
@@ -89,18 +89,18 @@ impl RTCCrypto for HandshakeCrypto {
         algorithm: CbcAlgorithm,
         key: &[u8],
     ) -> Result<Box<dyn CbcCipher>, CryptoError> {
-        default().new_cbc(algorithm, key)
+        default_crypto().new_cbc(algorithm, key)
     }
 
     fn start_key_exchange(
         &self,
         algorithm: KeyExchangeAlgorithm,
     ) -> Result<Box<dyn ActiveKeyExchange>, CryptoError> {
-        default().start_key_exchange(algorithm)
+        default_crypto().start_key_exchange(algorithm)
     }
 }
 
-fn default() -> &'static dyn RTCCrypto {
+fn default_crypto() -> &'static dyn RTCCrypto {
     PROVIDER.crypto()
 }
 
@@ -113,7 +113,11 @@ mod tests {
     #[test]
     fn valid_signature_vouches_for_no_other_input() {
         let scheme = SignatureScheme::EcdsaP256Sha256;
-        let [key, other] = [(); 2].map(|()| default().generate_signing_key(scheme).expect("a key"));
+        let [key, other] = [(); 2].map(|()| {
+            default_crypto()
+                .generate_signing_key(scheme)
+                .expect("a key")
+        });
         let signature = key.sign(scheme, b"flight").expect("a signature");
         let foreign = other.sign(scheme, b"flight").expect("a signature");
         let crypto = HandshakeCrypto::default();
