@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
@@ -17,6 +18,7 @@ use tandem_webhooks::Webhooks;
 use crate::accounts::servers::SipServers;
 use crate::agents::Agents;
 use crate::auth::Grant;
+use crate::call::Reply;
 use crate::context::Context;
 use crate::egress::Recordings;
 use crate::forward::forwarder::Forwarder;
@@ -114,7 +116,39 @@ impl Api {
             Err(ExecuteError::Unknown(_)) => "unknown",
         };
         instruments::command_answered(outcome, begun.elapsed());
+        if !matches!(
+            receipt,
+            Err(ExecuteError::NotApplied(_) | ExecuteError::Unknown(_))
+        ) {
+            context.is_decided.store(true, Ordering::Relaxed);
+        }
         Ok(receipt?)
+    }
+
+    /// Serves a write on this node, if it can decide it.
+    ///
+    /// Methods also answer from this node's catalog without a command, for example that an object does not exist. Such an
+    /// answer is only given when a majority has confirmed that the catalog is the cluster's.
+    ///
+    /// # Errors
+    /// Those of `write` and of [`Self::check_can_decide`]; an undecided one if the answer cannot be confirmed.
+    pub(crate) async fn decide_here(
+        &self,
+        context: &Context,
+        write: impl Future<Output = Result<Reply, ApiError>>,
+    ) -> Result<Reply, ApiError> {
+        self.check_can_decide(context).await?;
+        let lead = self.plane.lead().await;
+        let served = write.await;
+        let is_from_catalog = match &served {
+            Ok(reply) => reply.revision.is_some(),
+            Err(error) => error.may_depend_on_catalog(),
+        };
+        if is_from_catalog && !context.is_trial && !context.is_decided.load(Ordering::Relaxed) {
+            let confirmed = async { lead?.confirm().await };
+            confirmed.await.map_err(ExecuteError::NotApplied)?;
+        }
+        served
     }
 
     /// Checks before the body of a write is parsed that another node need not decide it. Then only the leader parses it.
@@ -122,7 +156,7 @@ impl Api {
     /// # Errors
     /// `unauthenticated` without the grant that all writes need, so that such requests do not reach the leader. Otherwise
     /// an undecided error, with which the caller forwards the request.
-    pub(crate) async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
+    async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
         let event_id = context.event_id.as_ref();
         let is_repeat = event_id.is_some_and(|id| self.plane.has_recorded(id));
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {

@@ -354,19 +354,6 @@ impl Caller {
         caller
     }
 
-    /// The node itself, as the caller when it asks another node for its status.
-    pub(crate) fn of_the_node() -> Self {
-        Self {
-            sip: SipGrant {
-                admin: true,
-                call: false,
-                read: true,
-                ..SipGrant::default()
-            },
-            ..Self::default()
-        }
-    }
-
     /// Whether the request had a token.
     pub(crate) fn is_known(&self) -> bool {
         self.key.is_some()

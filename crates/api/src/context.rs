@@ -1,6 +1,8 @@
 //! Request metadata, the same over HTTP and gRPC.
 
 use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use percent_encoding::percent_decode_str;
@@ -50,17 +52,11 @@ pub(crate) struct Context {
     pub(crate) is_forwarded: bool,
     /// Whether a follower serves the write, only to learn whether its leader could read it.
     pub(crate) is_trial: bool,
+    /// Whether the log has recorded or refused a command of this request. Clones share it.
+    pub(crate) is_decided: Arc<AtomicBool>,
 }
 
 impl Context {
-    /// A request of this node itself.
-    pub(crate) fn of_the_node() -> Self {
-        Self {
-            caller: Caller::of_the_node(),
-            ..Self::default()
-        }
-    }
-
     /// Sets the time at which the client stops waiting, from now.
     pub(crate) fn with_timeout(self, timeout: Duration) -> Self {
         Self {
@@ -132,6 +128,7 @@ impl Context {
             deadline: None,
             is_forwarded: false,
             is_trial: false,
+            is_decided: Arc::default(),
         })
     }
 }

@@ -137,6 +137,19 @@ impl ApiError {
         Self::new(Code::DeadlineExceeded, message).with("applied", "unknown")
     }
 
+    /// Whether another catalog might have led to another answer.
+    pub(crate) fn may_depend_on_catalog(&self) -> bool {
+        const CODES: [Code; 5] = [
+            Code::NotFound,
+            Code::AlreadyExists,
+            Code::InvalidArgument,
+            Code::FailedPrecondition,
+            Code::Aborted,
+        ];
+        // These errors come from the log itself, and name the member that stands in the way.
+        CODES.contains(&self.code) && !self.meta.contains_key("node_id")
+    }
+
     /// Whether an undecided write may have been applied; `None` if it was decided. A retry needs the same event ID.
     pub(crate) fn undecided(&self) -> Option<Applied> {
         let applied = self.meta.get("applied").map(String::as_str);
@@ -189,6 +202,11 @@ impl From<ExecuteError> for ApiError {
                     .with("node_id", node.to_string())
                     .with("applied", "no")
             }
+            ExecuteError::NotApplied(NotApplied::JournalsDiffer { node }) => {
+                Self::new(Code::FailedPrecondition, error.to_string())
+                    .with("reason", "journals-differ")
+                    .with("node_id", node.to_string())
+            }
             ExecuteError::NotApplied(
                 NotApplied::NotLeader { .. }
                 | NotApplied::NoQuorum
@@ -222,11 +240,16 @@ impl From<MembershipError> for ApiError {
             MembershipError::NotLeader { .. }
             | MembershipError::InProgress
             | MembershipError::Behind { .. }
+            | MembershipError::NoQuorum
             | MembershipError::Stopped => Self::not_applied(text),
             MembershipError::Unknown => Self::unknown(text),
             MembershipError::NoMember(_) => Self::new(Code::NotFound, text),
             MembershipError::LastVoter(_)
             | MembershipError::NoVoter(_)
+            | MembershipError::NotAdmitted { .. }
+            | MembershipError::UpgradeNeeded(_)
+            | MembershipError::NothingToRepair
+            | MembershipError::CannotKeep { .. }
             | MembershipError::Initialized
             | MembershipError::NotNamed => Self::new(Code::FailedPrecondition, text),
         }

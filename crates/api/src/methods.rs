@@ -214,6 +214,7 @@ methods! {
         Leader "ClusterDemote" => cluster_demote,
         Leader "ClusterRemove" => cluster_remove,
         Leader "ClusterTransferLeader" => cluster_transfer_leader,
+        AnyNode "ClusterRepair" => cluster_repair,
         AnyNode "Drain" => drain,
         AnyNode "Undrain" => undrain,
     }
@@ -286,36 +287,12 @@ impl Api {
         Some(self.forwarder.serve(method, call, here).await)
     }
 
-    /// Names the request in its span, and checks that this node need not leave it to the leader.
-    ///
-    /// # Errors
-    /// As [`Api::check_can_decide`] and [`Api::check_own_rooms`].
-    async fn check_served_here(
-        &self,
-        method: MethodName<'_>,
-        context: &Context,
-    ) -> Result<(), ApiError> {
-        let served_by = served_by(method);
-        if served_by.is_some() {
-            spans::method(method.0, method.1);
-        }
-        // Anonymous requests are refused later, and do not learn the URL.
-        if needs_own_rooms(method) && context.caller.is_known() {
-            self.check_own_rooms()?;
-        }
-        match served_by {
-            Some(ServedBy::Leader) => self.check_can_decide(context).await,
-            Some(ServedBy::AnyNode) | None => Ok(()),
-        }
-    }
-
     /// Serves one method on this node, for the forwarder.
     pub(crate) fn serve_here<'a>(
         &'a self,
         method: MethodName<'a>,
         call: Call,
     ) -> BoxFuture<'a, Result<Reply, ApiError>> {
-        let no_method = || Err(ApiError::new(Code::BadRoute, "no such method"));
         // Boxed, because the compiler limits the depth of nested futures.
         self.call_locally(method, call)
             .map(move |served| served.unwrap_or_else(no_method))
@@ -328,13 +305,32 @@ impl Api {
         method: MethodName<'_>,
         call: Call,
     ) -> Option<Result<Reply, ApiError>> {
-        if let Err(error) = self.check_served_here(method, &call.context).await {
+        let served_by = served_by(method)?;
+        spans::method(method.0, method.1);
+        // Anonymous requests are refused later, and do not learn the URL.
+        if needs_own_rooms(method)
+            && call.context.caller.is_known()
+            && let Err(error) = self.check_own_rooms()
+        {
             return Some(Err(error));
         }
         let amend = match method.1 {
             "CreateSIPInboundTrunk" | "CreateSIPOutboundTrunk" => json::wrap_trunk,
             _ => |value| value,
         };
-        self.serve_method(method, call, amend).await
+        let write = (served_by == ServedBy::Leader).then(|| call.context.clone());
+        // Boxed, so that the future of all methods is not part of both branches below.
+        let served = self.serve_method(method, call, amend);
+        let served = served
+            .map(|served| served.unwrap_or_else(no_method))
+            .boxed();
+        Some(match write {
+            Some(context) => self.decide_here(&context, served).await,
+            None => served.await,
+        })
     }
+}
+
+fn no_method() -> Result<Reply, ApiError> {
+    Err(ApiError::new(Code::BadRoute, "no such method"))
 }

@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt;
 use tandem_consensus::{
-    Consensus, ConsensusConfig, ConsensusOwner, NoPeers, Observer, Retention, Start, Timing,
+    Consensus, ConsensusConfig, ConsensusOwner, NoPeers, Observer, Profile, Retention, Start,
+    Timing,
 };
 use tandem_model::{
     DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId, InboundTrunk, InboundTrunkSpec,
@@ -143,6 +144,7 @@ async fn open(dir: &Path) -> (Consensus, ConsensusOwner) {
         start: Start::Alone,
         timing: Timing::default(),
         retention: Retention::default(),
+        profile: Profile::default(),
     };
     Consensus::open(config, Arc::new(NullObserver), Arc::new(NoPeers))
         .await

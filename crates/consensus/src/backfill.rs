@@ -5,33 +5,30 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::StreamExt;
-use openraft::async_runtime::watch::WatchReceiver;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
-use crate::network::Network;
-use crate::peers::{Peer, PeerError, Purpose, wire};
-use crate::service::{NodeContext, checksum};
-use crate::state_machine::blocking;
+use crate::context::NodeContext;
+use crate::decider::MAX_ENVELOPE_BYTES;
+use crate::network::{OPEN_TIMEOUT, transfer_time, within};
+use crate::peers::{Peer, PeerError, Purpose, Replies, wire};
+use crate::service::checksum;
 use crate::store::Gap;
-use crate::types::NodeId;
+use crate::store::blocking;
 
 /// Pause before the next try when no member had the missing revisions.
 const PAUSE: Duration = Duration::from_secs(1);
-
-/// Timeout for one chunk from a member.
-const CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Bytes of envelopes in each written file.
 const FILE_BYTES: usize = 8 << 20;
 
 /// Fetches gaps as they appear, until the node stops.
-pub(crate) async fn run(context: Arc<NodeContext>, network: Network) {
+pub(crate) async fn run(context: Arc<NodeContext>) {
     let mut gaps = context.journal.gaps();
     loop {
         let first = gaps.borrow_and_update().first();
         match first {
             Some(gap) => {
-                if !fill_from_any(&context, &network, gap).await {
+                if !fill_from_any(&context, gap).await {
                     sleep(PAUSE).await;
                 }
             }
@@ -44,34 +41,36 @@ pub(crate) async fn run(context: Arc<NodeContext>, network: Network) {
     }
 }
 
-/// Asks the leader first, then the other members. Returns whether any revision was filled.
-async fn fill_from_any(context: &NodeContext, network: &Network, gap: Gap) -> bool {
-    for peer in peers(context, network) {
+/// Asks one member after the other. Returns whether any revision was filled.
+async fn fill_from_any(context: &NodeContext, gap: Gap) -> bool {
+    for peer in peers(context) {
         match fill(context, &*peer, gap).await {
             Ok(true) => return true,
             Ok(false) => {}
             Err(error) => {
-                tracing::warn!(%error, "the missing part of the journal could not be fetched from a node")
+                tracing::debug!(%error, "the missing part of the journal could not be fetched from a node")
             }
         }
     }
     false
 }
 
-fn peers(context: &NodeContext, network: &Network) -> Vec<Arc<dyn Peer>> {
-    let metrics = context.raft.metrics();
-    let metrics = metrics.borrow_watched();
-    let leader = metrics.current_leader;
-    let members = metrics.membership_config.membership();
-    let mut members: Vec<(NodeId, _)> = members
+/// The members of this node's region come first, because the history may be large. Then comes the leader.
+fn peers(context: &NodeContext) -> Vec<Arc<dyn Peer>> {
+    let leader = context.leader();
+    let membership = context.membership();
+    let own = membership.membership().get_node(&context.id);
+    let mut members: Vec<_> = membership
         .nodes()
-        .filter(|(id, _)| **id != context.node)
-        .map(|(id, member)| (*id, member))
+        .filter(|(id, _)| id.node != context.id.node && !context.findings.journal_differs(id.node))
         .collect();
-    members.sort_by_key(|(id, _)| Some(*id) != leader);
-    let members = members.into_iter();
+    members.sort_by_key(|(id, member)| {
+        let is_far = own.is_none_or(|own| own.region != member.region);
+        (is_far, Some(**id) != leader)
+    });
     members
-        .map(|(id, member)| network.peer(id, member, Purpose::Bulk))
+        .into_iter()
+        .map(|(id, member)| context.network.peer(*id, member, Purpose::Transfer))
         .collect()
 }
 
@@ -81,27 +80,45 @@ async fn fill(context: &NodeContext, peer: &dyn Peer, gap: Gap) -> Result<bool, 
         first: gap.first,
         last: gap.last,
     };
-    let mut chunks = within(peer.fetch_journal(request)).await??;
+    let mut chunks = within(OPEN_TIMEOUT, peer.fetch_journal(request)).await?;
     let mut next = gap.first;
     let mut waiting: Vec<Bytes> = Vec::new();
     let mut bytes = 0;
-    while let Some(chunk) = within(chunks.next()).await? {
-        let chunk = chunk?;
+    let ended = loop {
         let expected = next + waiting.len() as u64;
-        if chunk.first != expected || checksum(&chunk.envelopes) != chunk.checksum {
-            return Err(PeerError::Failed(
-                "a chunk of the journal has a wrong checksum or revision".to_owned(),
-            ));
-        }
-        bytes += chunk.envelopes.iter().map(Bytes::len).sum::<usize>();
-        waiting.extend(chunk.envelopes);
+        let envelopes = match next_chunk(&mut chunks, expected).await {
+            Ok(Some(envelopes)) => envelopes,
+            ended => break ended,
+        };
+        bytes += envelopes.iter().map(Bytes::len).sum::<usize>();
+        waiting.extend(envelopes);
         if bytes >= FILE_BYTES {
             next += write(context, next, std::mem::take(&mut waiting)).await?;
             bytes = 0;
         }
-    }
+    };
+    // The envelopes before an error are kept, so that the next try continues after them.
     next += write(context, next, waiting).await?;
-    Ok(next > gap.first)
+    if next > gap.first {
+        return Ok(true);
+    }
+    ended.map(|_| false)
+}
+
+/// The envelopes from the revision `first` on; `None` at the end of the stream.
+async fn next_chunk(
+    chunks: &mut Replies<wire::JournalChunk>,
+    first: u64,
+) -> Result<Option<Vec<Bytes>>, PeerError> {
+    let time_limit = transfer_time(MAX_ENVELOPE_BYTES as u64);
+    let Some(chunk) = within(time_limit, async { chunks.next().await.transpose() }).await? else {
+        return Ok(None);
+    };
+    if chunk.first != first || checksum(&chunk.envelopes) != chunk.checksum {
+        let text = "a chunk of the journal has a wrong checksum or revision";
+        return Err(PeerError::Failed(text.to_owned()));
+    }
+    Ok(Some(chunk.envelopes))
 }
 
 async fn write(context: &NodeContext, first: u64, envelopes: Vec<Bytes>) -> Result<u64, PeerError> {
@@ -113,9 +130,4 @@ async fn write(context: &NodeContext, first: u64, envelopes: Vec<Bytes>) -> Resu
     let written = blocking(move || journal.fill(first, &envelopes)).await;
     written.map_err(|error| PeerError::Failed(error.to_string()))?;
     Ok(count)
-}
-
-async fn within<T>(reply: impl Future<Output = T>) -> Result<T, PeerError> {
-    let late = |_| PeerError::Unreachable(format!("no chunk within {CHUNK_TIMEOUT:?}"));
-    timeout(CHUNK_TIMEOUT, reply).await.map_err(late)
 }

@@ -10,7 +10,8 @@ use tandem_provisioning::Envelope;
 use tokio::sync::watch;
 
 use crate::consensus::{JournalError, decode};
-use crate::state_machine::{Published, blocking};
+use crate::state_machine::Published;
+use crate::store::blocking;
 use crate::store::{Cursor, Gaps, Journal};
 
 /// Envelopes that are read ahead of the consumer.

@@ -4,6 +4,8 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use tandem_model::Revision;
+
 use crate::types::NodeId;
 
 /// Configuration of a node's log.
@@ -21,6 +23,20 @@ pub struct ConsensusConfig {
     pub timing: Timing,
     /// When snapshots are written, and how much of the log is kept after one.
     pub retention: Retention,
+    /// The properties of this node that the log depends on.
+    pub profile: Profile,
+}
+
+/// The properties of a node that its log depends on.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Profile {
+    /// A number that is equal on nodes with the same vault key. A leader admits no node with another one.
+    pub key_check: u64,
+    /// Whether the node routes calls. It then applies a change only after it has synced that the change is committed,
+    /// so that a restart without a leader never brings back an older catalog.
+    pub routes_calls: bool,
+    /// Whether the node is in the region that should lead. A leader elsewhere hands over to such a voter.
+    pub prefers_lead: bool,
 }
 
 /// How a node joins a cluster.
@@ -37,23 +53,38 @@ pub enum Start {
 /// Heartbeat and election timeouts: how soon a lost leader is replaced.
 ///
 /// A follower requests votes when it has received no heartbeat for `election_max` plus a random time between
-/// `election_min` and `election_max`.
+/// `election_min` and `election_max`. Between regions, all three are five times as long.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timing {
-    /// Interval between a leader's heartbeats. Default 50 ms.
+    /// Interval between a leader's heartbeats, and the time in which each must be answered. Default 75 ms.
     pub heartbeat: Duration,
     /// Default 150 ms. Must be longer than `heartbeat`, and longer than a vote takes to be synced to disk.
     pub election_min: Duration,
     /// Default 300 ms.
     pub election_max: Duration,
+    /// When the slower timeouts apply.
+    pub distance: Distance,
+}
+
+/// How far the voters are apart. Followers adopt the choice of their leader.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Distance {
+    /// Far if the voters have different regions, unless they all answer within 25 ms.
+    #[default]
+    Auto,
+    /// In one data centre, up to 60 ms.
+    Local,
+    /// In several regions, up to 300 ms.
+    Regions,
 }
 
 impl Default for Timing {
     fn default() -> Self {
         Self {
-            heartbeat: Duration::from_millis(50),
+            heartbeat: Duration::from_millis(75),
             election_min: Duration::from_millis(150),
             election_max: Duration::from_millis(300),
+            distance: Distance::Auto,
         }
     }
 }
@@ -64,6 +95,7 @@ impl Timing {
         heartbeat: Duration::from_millis(500),
         election_min: Duration::from_millis(1_500),
         election_max: Duration::from_millis(3_000),
+        distance: Distance::Local,
     };
 }
 
@@ -77,9 +109,6 @@ pub struct Retention {
     pub snapshot_after: u64,
     /// Entries that are kept after a snapshot, for peers that are slightly behind; at least 1. Default 1,000.
     pub kept: u64,
-    /// Entries that a peer may lack before it receives a snapshot, even if the log still has these entries. Default
-    /// 20,000.
-    pub lag: u64,
 }
 
 impl Default for Retention {
@@ -88,7 +117,6 @@ impl Default for Retention {
             check_interval: 100,
             snapshot_after: 10_000,
             kept: 1_000,
-            lag: 20_000,
         }
     }
 }
@@ -96,8 +124,7 @@ impl Default for Retention {
 /// Why the log cannot be opened. The node must not start.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// The disk failed, or its content is corrupt or was written by another release. A corrupt snapshot or log cannot
-    /// be repaired on this node: restore a backup, or join the cluster as a new node.
+    /// The disk failed or is full, or its content was written by a later release.
     #[error("{part} cannot be opened: {source}")]
     Disk {
         /// The part of the storage.
@@ -105,14 +132,18 @@ pub enum OpenError {
         /// The error of the operating system or the decoder.
         source: io::Error,
     },
-    /// The node was part of a cluster, and its log is missing. The lost log may have contained votes and acknowledged
-    /// entries: restore the directory, or join as a new node with another id.
+    /// Data is lost or corrupt, and no other node has it. A member of a cluster starts with an empty log instead.
     #[error(
-        "node {node} was part of a cluster, but its log is missing: restore its data directory, or join as a new node"
+        "{part} is damaged ({cause}): set another storage.dir, keep the vault key, and run `tandem restore` with {}",
+        restorable(.saved)
     )]
-    LostLog {
-        /// The id of the node.
-        node: NodeId,
+    Damaged {
+        /// The part of the storage.
+        part: &'static str,
+        /// The damage that was found.
+        cause: io::Error,
+        /// A backup that was made from the journal, as far as that can be read.
+        saved: Option<SavedJournal>,
     },
     /// The directory belongs to another node.
     #[error("storage.dir belongs to node {found}, but node.id is {expected}: change one of them")]
@@ -135,4 +166,25 @@ pub enum OpenError {
     /// Raft could not start.
     #[error("raft cannot start: {0}")]
     Raft(String),
+}
+
+/// A backup of a journal.
+#[derive(Debug)]
+pub struct SavedJournal {
+    /// The backup file.
+    pub file: PathBuf,
+    /// Its last revision.
+    pub revision: Revision,
+}
+
+fn restorable(saved: &Option<SavedJournal>) -> String {
+    match saved {
+        Some(SavedJournal { file, revision }) => {
+            format!(
+                "a backup; {} has the changes up to revision {revision}",
+                file.display()
+            )
+        }
+        None => "a backup".to_owned(),
+    }
 }

@@ -20,34 +20,30 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use crate::backfill;
 use crate::backup::Backup;
 use crate::changes::{ChangeReader, Changes};
-use crate::codec;
 use crate::config::{ConsensusConfig, OpenError, Start};
+use crate::context::NodeContext;
 use crate::decider::{Decider, Raft, SUBMISSION_QUEUE, recorded};
+use crate::forward::{Forwarding, Leader};
 use crate::history::{History, Index};
-use crate::member::Member;
-use crate::network::Network;
-use crate::open::{
-    abstain_while_full, check_journal, disk, lead, open_log, raft_config, raft_error,
-};
+use crate::lead::Lead;
+use crate::membership::MembershipError;
+use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
 use crate::peers::Peers;
-use crate::schema::{MemberLevels, SchemaLevel};
-use crate::service::{NodeContext, Service};
-use crate::snapshot::SnapshotDir;
-use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
-use crate::status::{self, Role, Status};
-use crate::store::{DiskSpace, Gap, Identity, Journal, OpenGuard, SimulatedDisk, WriterHandle};
+use crate::repair_plan::{self, RepairOrdered};
+use crate::schema::SchemaLevel;
+use crate::service::Service;
+use crate::state_machine::{Observer, Published};
+use crate::status::{self, Status};
+use crate::store::{DiskSpace, Gap, SimulatedDisk, WriterHandle, run_blocking_inline};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
+use crate::supervisor::Supervisor;
 use crate::types::NodeId;
+use crate::{backfill, codec};
 
 /// How long a shutdown waits until the last handle is dropped.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// A leader without contact to a majority refuses writes after this many times `election_max`, as another leader may
-/// have been elected by then.
-const QUORUM_TIMEOUT_ELECTIONS: u32 = 3;
 
 /// Why the journal could not be read.
 #[derive(Debug, thiserror::Error)]
@@ -94,8 +90,7 @@ pub struct Consensus {
 pub struct ConsensusOwner {
     raft: Raft,
     published: Arc<Published>,
-    /// The decider, and the tasks that fetch missing revisions, index the journal, store schema levels and watch the disk.
-    tasks: [JoinHandle<()>; 5],
+    tasks: Vec<JoinHandle<()>>,
     space: Arc<DiskSpace>,
     writer: WriterHandle,
     /// Closes when Raft has stopped.
@@ -132,10 +127,24 @@ impl Consensus {
         peers: Arc<dyn Peers>,
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> Result<(Self, ConsensusOwner), OpenError> {
+        if simulated_disk.is_some() {
+            run_blocking_inline();
+        }
+        let start = config.start;
         let (open, mut closed) = mpsc::channel(1);
-        let network = Network::new(peers, &config.cluster, config.node_id);
-        let started = Self::start(&config, observer, network.clone(), open, simulated_disk).await;
-        let started = match started {
+        let opening = Opening {
+            config,
+            observer,
+            peers,
+            simulated_disk,
+            open,
+        };
+        let Started {
+            context,
+            watermark,
+            writer,
+            raft_stopped,
+        } = match opening.start().await {
             Ok(started) => started,
             Err(error) => {
                 // Releases the files, so that the caller can try again.
@@ -143,112 +152,48 @@ impl Consensus {
                 return Err(error);
             }
         };
-        let Started {
-            context,
-            published,
-            writer,
-            raft_stopped,
-        } = started;
-        let (submissions, receiver) = mpsc::channel(SUBMISSION_QUEUE);
-        let decider = Decider::new(
-            receiver,
-            &context,
-            Arc::clone(&published),
-            QUORUM_TIMEOUT_ELECTIONS * config.timing.election_max,
-        );
         context.space.allow_waiting(true);
-        let index = Arc::new(Index::default());
+        let (submissions, receiver) = mpsc::channel(SUBMISSION_QUEUE);
+        let consensus = Self {
+            submissions,
+            published: Arc::clone(&context.published),
+            context: Arc::clone(&context),
+            index: Arc::default(),
+        };
+        let journal = || Arc::clone(&context.journal);
+        let mut tasks = vec![
+            tokio::spawn(Decider::new(receiver, Arc::clone(&context)).run()),
+            tokio::spawn(backfill::run(Arc::clone(&context))),
+            tokio::spawn(Arc::clone(&consensus.index).maintain(journal())),
+            tokio::spawn(Arc::clone(&context.levels).store_changes()),
+            tokio::spawn(abstain_while_full(Arc::clone(&context))),
+            tokio::spawn(watermark.keep_synced()),
+        ];
+        if start == Start::Member {
+            tasks.extend([
+                tokio::spawn(bridge_speed_up(Arc::clone(&context))),
+                tokio::spawn(follow_regions(Arc::clone(&context))),
+                tokio::spawn(Arc::clone(&context.hashes).follow(journal())),
+                tokio::spawn(Supervisor::new(consensus.clone()).run()),
+            ]);
+        }
         let owner = ConsensusOwner {
             raft: context.raft.clone(),
-            published: Arc::clone(&published),
-            tasks: [
-                tokio::spawn(decider.run()),
-                tokio::spawn(backfill::run(Arc::clone(&context), network)),
-                tokio::spawn(Arc::clone(&index).maintain(Arc::clone(&context.journal))),
-                tokio::spawn(Arc::clone(&context.levels).store_changes()),
-                tokio::spawn(abstain_while_full(Arc::clone(&context))),
-            ],
+            published: Arc::clone(&context.published),
+            tasks,
             space: Arc::clone(&context.space),
             writer,
             raft_stopped,
             closed,
         };
-        let consensus = Self {
-            submissions,
-            published,
-            context,
-            index,
-        };
         Ok((consensus, owner))
-    }
-
-    async fn start(
-        config: &ConsensusConfig,
-        observer: Arc<dyn Observer>,
-        network: Network,
-        open: OpenGuard,
-        simulated_disk: Option<Arc<dyn SimulatedDisk>>,
-    ) -> Result<Started, OpenError> {
-        let identity = Identity::new(&config.dir, config.node_id, &config.cluster);
-        let (log, writer) = open_log(config, identity, open.clone(), simulated_disk.clone())?;
-        let journal = Journal::open(&config.dir.join("journal"), open);
-        let journal = Arc::new(journal.map_err(disk("the journal"))?);
-        let log = log.with_journal(&journal);
-        let space = log.space();
-        let snapshots = SnapshotDir::open(config.dir.join("snapshot"));
-        let snapshots = snapshots.map_err(disk("the snapshot"))?;
-        let published = Arc::new(Published::new());
-        let state_machine = StateMachine::new(
-            Arc::clone(&journal),
-            Arc::clone(&published),
-            Arc::clone(&observer),
-            Snapshots {
-                dir: snapshots.clone(),
-                space: Arc::clone(&space),
-                after: config.retention.snapshot_after,
-                node: config.node_id,
-                simulated_disk,
-            },
-        );
-        let (cluster, metrics) = (Arc::clone(&network.cluster), Arc::clone(&network.metrics));
-        let raft = raft_config(&config.timing, &config.retention)?;
-        let raft_stopped = log.dropped();
-        let raft = Raft::build(config.node_id, raft, network, log, state_machine).await;
-        let raft = raft.map_err(raft_error)?;
-        check_journal(&journal, published.catalog.load().revision())?;
-        observer.installed(&published.catalog.load());
-        published.live.store(true, Ordering::Release);
-        metrics.get_or_init(|| raft.server_metrics());
-        raft.run();
-        if config.start == Start::Alone
-            && let Err(error) = lead(&raft, config.node_id).await
-        {
-            // The node has already failed; an error of the shutdown adds nothing.
-            let _ = raft.shutdown().await;
-            return Err(error);
-        }
-        let context = NodeContext {
-            raft,
-            journal,
-            snapshots,
-            space,
-            levels: Arc::new(MemberLevels::open(&config.dir, config.node_id)),
-            cluster,
-            node: config.node_id,
-            leader_contact: Arc::default(),
-        };
-        Ok(Started {
-            context: Arc::new(context),
-            published,
-            writer,
-            raft_stopped,
-        })
     }
 
     /// Turns a change into an envelope of events, commits the envelope to the log and applies it.
     ///
     /// `decide` receives the catalog as it will be when all earlier submissions are applied. The closure runs on the
-    /// decider's task. An envelope without events is not recorded.
+    /// decider's task. An envelope without events is not recorded. Like a refusal, it is returned only when a majority
+    /// has confirmed the catalog on which it was decided.
     ///
     /// # Errors
     /// [`SubmitError`] distinguishes a refusal, a change that was not applied, and one that may have been.
@@ -284,11 +229,11 @@ impl Consensus {
         self.propose(Some(event_id), decide).await
     }
 
-    /// Whether this node can answer a repeat of [`Self::submit_once`] by itself: it has applied the event, which is one
-    /// of the newest.
+    /// The revision of an event, if this node has applied it and it is one of the newest. The node can then answer a
+    /// repeat of [`Self::submit_once`] by itself.
     #[must_use]
-    pub fn has_recorded(&self, event_id: &EventId) -> bool {
-        self.published.recorded(event_id).is_some()
+    pub fn recorded_at(&self, event_id: &EventId) -> Option<Revision> {
+        self.published.recorded(event_id)
     }
 
     async fn propose<F, R>(
@@ -302,7 +247,8 @@ impl Consensus {
     {
         let leader = self.context.raft.server_metrics();
         let leader = leader.borrow_watched().current_leader;
-        if leader.is_some_and(|leader| leader != self.context.node) {
+        if leader.is_some_and(|leader| leader != self.context.id) {
+            let leader = leader.map(|leader| leader.node);
             // The submission would only be refused after waiting in the queue.
             return Err(SubmitError::NotApplied(NotApplied::NotLeader { leader }));
         }
@@ -317,9 +263,9 @@ impl Consensus {
             // Raft reports its failure before it closes its queue. A write in between would have an unknown outcome.
             return Err(SubmitError::NotApplied(NotApplied::Stopped));
         }
-        if self.context.space.is_full() {
-            return Err(SubmitError::NotApplied(NotApplied::DiskFull));
-        }
+        self.context
+            .check_writable()
+            .map_err(SubmitError::NotApplied)?;
         let span = spans::command();
         let (proposal, answer) = proposal(event_id, span.clone(), decide);
         let sent = self.submissions.send(proposal).await;
@@ -335,33 +281,19 @@ impl Consensus {
     /// The cluster as this node sees it.
     #[must_use]
     pub fn status(&self) -> Status {
-        let metrics = self.context.raft.metrics();
-        let revision = self.published.catalog.load().revision();
-        let mut status = Status::new(&metrics.borrow_watched(), revision);
-        status.heard_leader = match status.state {
-            Role::Leader => status.heard_quorum,
-            Role::Follower | Role::Learner | Role::Candidate | Role::Stopped => {
-                self.context.leader_contact.elapsed()
-            }
-        };
-        if self.context.space.is_full() {
-            status
-                .stopped
-                .get_or_insert_with(|| NotApplied::DiskFull.to_string());
-        }
-        let missing = self.context.journal.gaps().borrow().first();
-        status.journal_missing = missing.map(|gap| (Revision(gap.first), Revision(gap.last)));
-        status
+        Status::of(&self.context)
     }
 
     /// Waits until `wanted` accepts the status; `None` when the log stops before.
     pub async fn status_when(&self, mut wanted: impl FnMut(&Status) -> bool) -> Option<Status> {
         let mut metrics = self.context.raft.metrics();
         let mut gaps = self.context.journal.gaps();
+        let mut findings = self.context.findings.watch();
         loop {
             // Marks the values as seen first, so that later changes wake the loop.
             metrics.borrow_and_update();
             gaps.borrow_and_update();
+            findings.borrow_and_update();
             let status = self.status();
             if wanted(&status) {
                 return Some(status);
@@ -369,18 +301,68 @@ impl Consensus {
             tokio::select! {
                 changed = metrics.changed() => changed.ok()?,
                 changed = gaps.changed() => changed.ok()?,
+                changed = findings.changed() => changed.ok()?,
             }
         }
     }
 
-    /// The leader and its member data, as far as this node knows.
+    /// The leader, as far as this node knows.
     #[must_use]
-    pub fn leader(&self) -> Option<(NodeId, Member)> {
+    pub fn leader(&self) -> Leader {
         let metrics = self.context.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let leader = status::leader(&metrics)?;
-        let member = metrics.membership_config.membership().get_node(&leader)?;
-        Some((leader, member.clone()))
+        let Some(leader) = status::leader(&metrics) else {
+            return Leader::Nobody;
+        };
+        match metrics.membership_config.membership().get_node(&leader) {
+            None => Leader::Nobody,
+            Some(_) if leader == self.context.id => Leader::Here,
+            Some(member) => Leader::At {
+                node: leader.node,
+                address: member.address.clone(),
+            },
+        }
+    }
+
+    /// Waits until this node, as leader, has the catalog of its own term. An answer that the caller takes from
+    /// [`Self::catalog`] afterwards holds once [`Lead::confirm`] has succeeded.
+    ///
+    /// # Errors
+    /// [`NotApplied`] if another node leads, or this one has no majority.
+    pub async fn lead(&self) -> Result<Lead, NotApplied> {
+        self.context.lead().await
+    }
+
+    /// Takes writes to the leader.
+    #[must_use]
+    pub fn forwarding(&self) -> Forwarding<'_> {
+        Forwarding(self)
+    }
+
+    /// Whether this node is a member with its present disk, and has every change from before it became one.
+    #[must_use]
+    pub fn has_log(&self) -> bool {
+        self.published.is_member()
+    }
+
+    /// Whether the slower timeouts for voters in several regions apply.
+    #[must_use]
+    pub fn is_slow(&self) -> bool {
+        self.context.pace.is_slow()
+    }
+
+    /// Keeps the lead from coming to this node for its region while it is drained.
+    pub fn decline_lead(&self, is_drained: bool) {
+        self.context.own.set_drained(is_drained);
+    }
+
+    /// Orders the repair of journals that differ, so that the one of `keep` remains. Each node makes its part at its
+    /// next start, and saves its former journal.
+    ///
+    /// # Errors
+    /// [`MembershipError::NoMember`], [`MembershipError::NothingToRepair`], [`MembershipError::CannotKeep`].
+    pub async fn repair(&self, keep: NodeId) -> Result<RepairOrdered, MembershipError> {
+        repair_plan::order(&self.context, keep).await
     }
 
     /// Notes the level that another member reports. As leader, this node records no change that a member cannot read;
@@ -418,6 +400,10 @@ impl Consensus {
     #[must_use]
     pub fn service(&self) -> Service {
         Service::new(&self.context)
+    }
+
+    pub(crate) fn context(&self) -> &NodeContext {
+        &self.context
     }
 
     pub(crate) fn raft(&self) -> &Raft {
@@ -531,13 +517,6 @@ impl ConsensusOwner {
         }
         wait_closed(&mut closed).await;
     }
-}
-
-struct Started {
-    context: Arc<NodeContext>,
-    published: Arc<Published>,
-    writer: WriterHandle,
-    raft_stopped: watch::Receiver<()>,
 }
 
 pub(crate) fn missing(gap: Gap) -> JournalError {

@@ -6,37 +6,60 @@
 
 mod backfill;
 mod backup;
+mod batch;
 mod changes;
 mod codec;
 mod config;
 mod consensus;
+mod context;
 mod decider;
+mod describe;
+mod findings;
+mod forward;
+mod freshness;
 mod generated;
+mod hashes;
+mod heartbeat;
 pub mod history;
+mod lead;
 mod member;
 mod membership;
 mod network;
 mod open;
+mod pace;
 pub mod peers;
 mod recent;
+mod repair;
+mod repair_plan;
 pub mod rpc;
+mod runtime;
 mod schema;
 mod service;
 mod snapshot;
 mod state_machine;
 mod status;
+mod storage;
 mod store;
 mod submit;
+mod supervisor;
+mod tie_break;
 mod transfer;
 mod types;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
 pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk};
-pub use config::{ConsensusConfig, OpenError, Retention, Start, Timing};
+pub use config::{
+    ConsensusConfig, Distance, OpenError, Profile, Retention, SavedJournal, Start, Timing,
+};
 pub use consensus::{Consensus, ConsensusOwner, JournalError};
+pub use describe::NotAdmitted;
+pub use forward::{Decided, ForwardError, Forwarding, Leader, Undecided};
+pub use freshness::CONTACT_TIMEOUT;
+pub use lead::Lead;
 pub use member::{Member, Roles};
 pub use membership::MembershipError;
 pub use peers::NoPeers;
+pub use repair_plan::RepairOrdered;
 pub use schema::SchemaLevel;
 pub use service::Service;
 pub use state_machine::Observer;
@@ -44,4 +67,4 @@ pub use status::{MemberStatus, Role, Status};
 #[doc(hidden)]
 pub use store::SimulatedDisk;
 pub use submit::{NotApplied, Recorded, SubmitError, Unknown};
-pub use types::NodeId;
+pub use types::{DiskId, NodeId};

@@ -12,8 +12,10 @@ use openraft::{ChangeMembers, EntryPayload};
 use tokio::time::timeout;
 
 use crate::consensus::Consensus;
+use crate::describe::{NotAdmitted, check_admissible, describe};
 use crate::member::Member;
-use crate::types::{Membership, NodeId, StoredMembership, TypeConfig};
+use crate::peers::PeerError;
+use crate::types::{DiskId, Membership, NodeId, RaftId, TypeConfig, find_member};
 
 /// Timeout for committing a change.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -44,6 +46,33 @@ pub enum MembershipError {
     /// The node is not a member.
     #[error("node {0} is not a member; add it first")]
     NoMember(NodeId),
+    /// The node cannot become a member.
+    #[error("node {node} cannot join, because {cause}")]
+    NotAdmitted {
+        /// The node.
+        node: NodeId,
+        /// The reason, with its remedy.
+        cause: NotAdmitted,
+    },
+    /// A member can only be replaced while a majority answers without it.
+    #[error("a majority of the voters cannot be reached")]
+    NoQuorum,
+    /// A member cannot take part in a repair.
+    #[error(
+        "node {0} runs an earlier release: upgrade it first, or remove it with `tandem cluster remove {0}`"
+    )]
+    UpgradeNeeded(NodeId),
+    /// No journal is known to differ.
+    #[error("no journal differs from the leader's, so there is nothing to repair")]
+    NothingToRepair,
+    /// The node whose journal should be kept is away, or lacks a part of it.
+    #[error("the journal of node {node} cannot be kept: {cause}")]
+    CannotKeep {
+        /// The node.
+        node: NodeId,
+        /// Its answer.
+        cause: PeerError,
+    },
     /// The change would leave no voter.
     #[error("node {0} is the last voter")]
     LastVoter(NodeId),
@@ -87,7 +116,12 @@ impl Consensus {
         &self,
         members: BTreeMap<NodeId, Member>,
     ) -> Result<(), MembershipError> {
-        let made = self.raft().initialize(members).await;
+        let mut voters = BTreeMap::new();
+        for (node, member) in members {
+            let id = self.identify(node, &member).await?;
+            voters.insert(id, member);
+        }
+        let made = self.raft().initialize(voters).await;
         made.map_err(|error| match error {
             RaftError::APIError(InitializeError::NotAllowed(_)) => MembershipError::Initialized,
             RaftError::APIError(InitializeError::NotInMembers(_)) => MembershipError::NotNamed,
@@ -101,24 +135,78 @@ impl Consensus {
         }
     }
 
-    /// Adds a node that follows the log without a vote. For an existing member, updates its data, such as its address.
+    /// Adds a node that follows the log without a vote. For an existing member, updates its data, such as its address. A
+    /// member with a new disk loses its vote.
+    ///
+    /// A node that cannot be reached is added too. The leader admits its disk when it answers.
     ///
     /// # Errors
     /// [`MembershipError`]. Only the leader accepts this call.
     pub async fn add_learner(&self, node: NodeId, member: Member) -> Result<(), MembershipError> {
-        let known = self.membership();
-        let known = known.membership().get_node(&node);
-        if known.is_some_and(|known| *known != member) {
-            let set = ChangeMembers::SetNodes(BTreeMap::from([(node, member)]));
-            return self
-                .wait_committed(self.raft().change_membership(set, true))
-                .await;
+        self.check_is_leader()?;
+        let id = self.identify(node, &member).await?;
+        let membership = self.context().membership();
+        match find_member(membership.membership(), node) {
+            Some((former, _)) if former != id => self.replace_member(former, id, member).await,
+            Some((_, known)) if *known == member => Ok(()),
+            Some(_) => {
+                let set = ChangeMembers::SetNodes(BTreeMap::from([(id, member)]));
+                self.wait_committed(self.raft().change_membership(set, true))
+                    .await
+            }
+            None => self.change(|members| members.add(id, member)).await,
         }
-        self.change(|_, members| {
-            members.insert(node, member);
-            Ok(())
+    }
+
+    /// Removes a member, and adds the same node with another disk as a learner.
+    pub(crate) async fn replace_member(
+        &self,
+        former: RaftId,
+        id: RaftId,
+        member: Member,
+    ) -> Result<(), MembershipError> {
+        // A membership applies before it is committed. Without a majority, the change would only keep the former disk
+        // from helping if it came back.
+        let lead = self
+            .context()
+            .lead()
+            .await
+            .map_err(|_| MembershipError::NoQuorum)?;
+        lead.confirm()
+            .await
+            .map_err(|_| MembershipError::NoQuorum)?;
+        self.change(|members| {
+            if members.id(id.node)? != former {
+                return Err(MembershipError::InProgress);
+            }
+            members.remove(id.node)?;
+            members.add(id, member)
         })
         .await
+    }
+
+    /// Asks a node for its disk, and checks that it may be a member with it.
+    async fn identify(&self, node: NodeId, member: &Member) -> Result<RaftId, MembershipError> {
+        let context = self.context();
+        if node == context.id.node {
+            return Ok(context.id);
+        }
+        let described = describe(context, node, member, None).await;
+        let known = find_member(context.membership().membership(), node).map(|(id, _)| id);
+        let not_admitted = |cause| MembershipError::NotAdmitted { node, cause };
+        match (described, known) {
+            (Ok(description), _) => {
+                let disk = DiskId(description.disk);
+                let id = RaftId { node, disk };
+                if known != Some(id) {
+                    check_admissible(context, node, &description).map_err(not_admitted)?;
+                }
+                Ok(id)
+            }
+            (Err(_), Some(known)) => Ok(known),
+            (Err(PeerError::Refused(text)), None) => Err(not_admitted(NotAdmitted::Refuses(text))),
+            (Err(_), None) => Ok(context.scope.run(async { RaftId::placeholder(node) }).await),
+        }
     }
 
     /// Gives a learner a vote.
@@ -127,18 +215,19 @@ impl Consensus {
     /// [`MembershipError`]. Only the leader accepts this call. [`MembershipError::Behind`] until the node has nearly
     /// all entries.
     pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
-        let behind = self.behind(node)?;
-        if behind > MAX_PROMOTION_LAG {
+        self.check_is_leader()?;
+        let membership = self.context().membership();
+        let (_, member) =
+            find_member(membership.membership(), node).ok_or(MembershipError::NoMember(node))?;
+        // A voter that has just lost its disk still has its vote in the membership.
+        self.add_learner(node, member.clone()).await?;
+        let status = self.status();
+        let behind = status.lag_of(node).ok_or(MembershipError::NoMember(node))?;
+        // A node that has confirmed nothing may be away, or may have another disk than the membership says.
+        if behind > MAX_PROMOTION_LAG || status.members[&node].matched_index.is_none() {
             return Err(MembershipError::Behind { node, behind });
         }
-        self.change(|voters, members| {
-            if !members.contains_key(&node) {
-                return Err(MembershipError::NoMember(node));
-            }
-            voters.insert(node);
-            Ok(())
-        })
-        .await
+        self.change(|members| members.promote(node)).await
     }
 
     /// Removes a node's vote; the node continues to follow the log. A leader that demotes itself hands over its
@@ -147,28 +236,16 @@ impl Consensus {
     /// # Errors
     /// [`MembershipError`]. Only the leader accepts this call.
     pub async fn demote(&self, node: NodeId) -> Result<(), MembershipError> {
-        self.change(|voters, members| {
-            if !members.contains_key(&node) {
-                return Err(MembershipError::NoMember(node));
-            }
-            remove_voter(voters, node)
-        })
-        .await
+        self.change(|members| members.demote(node)).await
     }
 
-    /// Removes a node from the cluster. Its id must never be used again. A leader that removes itself hands over its
+    /// Removes a node from the cluster. A leader that removes itself hands over its
     /// leadership.
     ///
     /// # Errors
     /// [`MembershipError`]. Only the leader accepts this call.
     pub async fn remove(&self, node: NodeId) -> Result<(), MembershipError> {
-        self.change(|voters, members| {
-            if members.remove(&node).is_none() {
-                return Err(MembershipError::NoMember(node));
-            }
-            remove_voter(voters, node)
-        })
-        .await
+        self.change(|members| members.remove(node)).await
     }
 
     /// Transfers the leadership to another voter, and returns when that node leads.
@@ -178,14 +255,20 @@ impl Consensus {
     /// take over in time; this node may then continue to lead.
     pub async fn transfer_leader(&self, node: NodeId) -> Result<(), MembershipError> {
         self.check_is_leader()?;
-        let membership = self.membership();
-        if !membership.voter_ids().any(|voter| voter == node) {
-            return Err(MembershipError::NoVoter(node));
+        let voter = self
+            .context()
+            .membership()
+            .voter_ids()
+            .find(|voter| voter.node == node);
+        let voter = voter.ok_or(MembershipError::NoVoter(node))?;
+        if voter == self.context().id {
+            // openraft would stop the heartbeats, and wait for a transfer that never happens.
+            return Ok(());
         }
-        let begun = self.raft().trigger().transfer_leader(node).await;
+        let begun = self.raft().trigger().transfer_leader(voter).await;
         begun.map_err(|_| MembershipError::Stopped)?;
         let led = self.status_when(|status| status.leader == Some(node));
-        match timeout(TRANSFER_TIMEOUT, led).await {
+        match timeout(self.context().pace.stretch(TRANSFER_TIMEOUT), led).await {
             Ok(Some(_)) => Ok(()),
             Ok(None) => Err(MembershipError::Stopped),
             Err(_) => Err(MembershipError::Unknown),
@@ -195,22 +278,17 @@ impl Consensus {
     /// Writes a new membership, which may differ from the present one by a single vote.
     async fn change(
         &self,
-        change: impl FnOnce(
-            &mut BTreeSet<NodeId>,
-            &mut BTreeMap<NodeId, Member>,
-        ) -> Result<(), MembershipError>,
+        change: impl FnOnce(&mut Members) -> Result<(), MembershipError>,
     ) -> Result<(), MembershipError> {
         self.check_is_leader()?;
-        let present = self.membership();
-        let before: BTreeSet<NodeId> = present.voter_ids().collect();
-        let mut voters = before.clone();
-        let nodes = present.nodes();
-        let mut members: BTreeMap<_, _> = nodes.map(|(id, node)| (*id, node.clone())).collect();
-        change(&mut voters, &mut members)?;
-        if voters == before && members.len() == present.nodes().count() {
+        let present = self.context().membership();
+        let before = Members::of(present.membership());
+        let mut members = before.clone();
+        change(&mut members)?;
+        if members == before {
             return Ok(());
         }
-        let wanted = Membership::new(vec![voters], members);
+        let wanted = Membership::new(vec![members.voters], members.all);
         let wanted = wanted.map_err(|_| MembershipError::InProgress)?;
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: *present.log_id(),
@@ -239,40 +317,69 @@ impl Consensus {
         changed.unwrap_or(Err(MembershipError::Unknown))
     }
 
-    fn membership(&self) -> std::sync::Arc<StoredMembership> {
-        let metrics = self.raft().metrics();
-        std::sync::Arc::clone(&metrics.borrow_watched().membership_config)
-    }
-
     fn check_is_leader(&self) -> Result<(), MembershipError> {
         self.raft()
             .as_leader()
             .map(|_| ())
             .map_err(|forward| not_leader(&forward))
     }
-
-    /// Number of entries that a member lacks.
-    fn behind(&self, node: NodeId) -> Result<u64, MembershipError> {
-        self.check_is_leader()?;
-        let status = self.status();
-        let member = status.members.get(&node);
-        let member = member.ok_or(MembershipError::NoMember(node))?;
-        let entries = |last: Option<u64>| last.map_or(0, |last| last + 1);
-        Ok(entries(status.last_log_index).saturating_sub(entries(member.matched_index)))
-    }
 }
 
-fn remove_voter(voters: &mut BTreeSet<NodeId>, node: NodeId) -> Result<(), MembershipError> {
-    voters.remove(&node);
-    match voters.is_empty() {
-        true => Err(MembershipError::LastVoter(node)),
-        false => Ok(()),
+/// A membership that is being changed.
+#[derive(Clone, PartialEq, Eq)]
+struct Members {
+    voters: BTreeSet<RaftId>,
+    all: BTreeMap<RaftId, Member>,
+}
+
+impl Members {
+    fn of(membership: &Membership) -> Self {
+        Self {
+            voters: membership.voter_ids().collect(),
+            all: membership
+                .nodes()
+                .map(|(id, member)| (*id, member.clone()))
+                .collect(),
+        }
+    }
+
+    fn id(&self, node: NodeId) -> Result<RaftId, MembershipError> {
+        let id = self.all.keys().find(|id| id.node == node);
+        id.copied().ok_or(MembershipError::NoMember(node))
+    }
+
+    fn add(&mut self, id: RaftId, member: Member) -> Result<(), MembershipError> {
+        if self.id(id.node).is_ok() {
+            // Another request has added the node meanwhile.
+            return Err(MembershipError::InProgress);
+        }
+        self.all.insert(id, member);
+        Ok(())
+    }
+
+    fn promote(&mut self, node: NodeId) -> Result<(), MembershipError> {
+        self.voters.insert(self.id(node)?);
+        Ok(())
+    }
+
+    fn demote(&mut self, node: NodeId) -> Result<(), MembershipError> {
+        self.voters.remove(&self.id(node)?);
+        if self.voters.is_empty() {
+            return Err(MembershipError::LastVoter(node));
+        }
+        Ok(())
+    }
+
+    fn remove(&mut self, node: NodeId) -> Result<(), MembershipError> {
+        self.demote(node)?;
+        self.all.remove(&self.id(node)?);
+        Ok(())
     }
 }
 
 fn not_leader(forward: &ForwardToLeader<TypeConfig>) -> MembershipError {
     MembershipError::NotLeader {
-        leader: forward.leader_id,
+        leader: forward.leader_id.map(|leader| leader.node),
     }
 }
 
@@ -287,7 +394,7 @@ fn change_error(error: RaftError<TypeConfig, ClientWriteError<TypeConfig>>) -> M
         ClientWriteError::PreconditionFailed(_) => MembershipError::InProgress,
         ClientWriteError::ChangeMembershipError(error) => match error {
             ChangeMembershipError::LearnerNotFound(missing) => {
-                MembershipError::NoMember(missing.node_id)
+                MembershipError::NoMember(missing.node_id.node)
             }
             // Changes are written with the complete membership and a precondition. The remaining errors therefore mean
             // that another change is in progress.

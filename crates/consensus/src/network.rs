@@ -17,24 +17,32 @@ use openraft::raft::{
     StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
+use prost::Message as _;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::codec::raft;
+use crate::heartbeat::LearnerHeartbeats;
 use crate::member::Member;
+use crate::pace::Pace;
 use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, SCHEMA, wire};
 use crate::snapshot::SnapshotFile;
-use crate::transfer;
-use crate::types::{NodeId, TypeConfig, Vote};
+use crate::tie_break::TieBreak;
+use crate::transfer::Outgoing;
+use crate::types::{NodeId, RaftId, TypeConfig, Vote};
 
-/// Timeout until a peer accepts a stream of entries.
-const OPEN_TIMEOUT: Duration = Duration::from_secs(2);
+/// Timeout until a peer accepts a stream of entries, or answers a small request: TCP, TLS and the request itself take a
+/// round trip each.
+pub(crate) const OPEN_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Timeout until a peer has stored entries. Longer than a slow disk takes, because after a timeout the entries are sent
-/// again.
+/// Timeout until a peer has stored entries that it has received. Longer than a slow disk takes, because after a timeout
+/// the entries are sent again.
 const APPEND_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Timeout for sending and installing a snapshot.
-const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(600);
+/// Timeout until a peer has installed a snapshot that it has received.
+const INSTALL_TIMEOUT: Duration = Duration::from_secs(600);
+
+/// The slowest link that is waited for, in bytes a second. A dead link is noticed much sooner, by its pings.
+const MIN_BYTES_A_SECOND: u64 = 4 << 10;
 
 /// Pauses before an unreachable peer is tried again; the last one repeats. Short, so that a returning follower catches
 /// up soon; each try costs only a connection attempt.
@@ -47,43 +55,57 @@ const RETRIES: [Duration; 3] = [
 /// Creates connections to the members.
 #[derive(Clone)]
 pub(crate) struct Network {
-    pub(crate) peers: Arc<dyn Peers>,
-    pub(crate) cluster: Arc<str>,
-    pub(crate) node: NodeId,
+    peers: Arc<dyn Peers>,
+    cluster: Arc<str>,
+    node: NodeId,
+    pace: Arc<Pace>,
+    tie_break: Arc<TieBreak>,
     /// Contains the members' current addresses, as openraft's tasks only know the address from their start. Set once
     /// Raft exists.
-    pub(crate) metrics: Arc<OnceLock<Metrics>>,
+    metrics: Arc<OnceLock<Metrics>>,
 }
 
 /// Raft's metrics.
-pub(crate) type Metrics = WatchReceiverOf<TypeConfig, RaftServerMetrics<TypeConfig>>;
+type Metrics = WatchReceiverOf<TypeConfig, RaftServerMetrics<TypeConfig>>;
 
 impl Network {
-    pub(crate) fn new(peers: Arc<dyn Peers>, cluster: &str, node: NodeId) -> Self {
+    pub(crate) fn new(peers: Arc<dyn Peers>, cluster: &str, node: NodeId, pace: Arc<Pace>) -> Self {
         Self {
             peers,
             cluster: cluster.into(),
             node,
+            pace,
+            tie_break: Arc::default(),
             metrics: Arc::default(),
         }
     }
 
-    pub(crate) fn peer(&self, to: NodeId, member: &Member, purpose: Purpose) -> Arc<dyn Peer> {
+    pub(crate) fn tie_break(&self) -> &TieBreak {
+        &self.tie_break
+    }
+
+    pub(crate) fn follow_members(&self, metrics: Metrics) {
+        self.metrics.get_or_init(|| metrics);
+    }
+
+    pub(crate) fn peer(&self, to: RaftId, member: &Member, purpose: Purpose) -> Arc<dyn Peer> {
         let hello = Hello {
             cluster: Arc::clone(&self.cluster),
             from: self.node,
-            to,
+            to: to.node,
+            disk: to.disk,
             schema: SCHEMA,
         };
         self.peers.peer(hello, member, purpose)
     }
 
-    fn connection(&self, to: NodeId, member: &Member, purpose: Purpose) -> Connection {
+    fn connection(&self, to: RaftId, member: &Member, purpose: Purpose) -> Connection {
         Connection {
             network: self.clone(),
             target: to,
             member: member.clone(),
             purpose,
+            learner_heartbeats: LearnerHeartbeats::default(),
         }
     }
 }
@@ -91,30 +113,32 @@ impl Network {
 impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = Connection;
 
-    async fn new_client(&mut self, target: NodeId, node: &Member) -> Connection {
+    async fn new_client(&mut self, target: RaftId, node: &Member) -> Connection {
         self.connection(target, node, Purpose::Log)
     }
 
-    async fn new_heartbeat_client(&mut self, target: NodeId, node: &Member) -> Connection {
+    async fn new_heartbeat_client(&mut self, target: RaftId, node: &Member) -> Connection {
         self.connection(target, node, Purpose::Heartbeat)
     }
 
-    async fn new_snapshot_client(&mut self, target: NodeId, node: &Member) -> Connection {
-        self.connection(target, node, Purpose::Bulk)
+    async fn new_snapshot_client(&mut self, target: RaftId, node: &Member) -> Connection {
+        self.connection(target, node, Purpose::Transfer)
     }
 }
 
 /// The connection of one openraft task to one member.
 pub(crate) struct Connection {
     network: Network,
-    target: NodeId,
+    target: RaftId,
     /// The member's data when the task started.
     member: Member,
     purpose: Purpose,
+    learner_heartbeats: LearnerHeartbeats,
 }
 
-type AppendAnswers<'s> =
-    BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>;
+pub(crate) type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+
+type AppendAnswers<'s> = BoxStream<'s, AppendAnswer>;
 
 impl RaftNetworkV2<TypeConfig> for Connection {
     type SnapshotData = SnapshotFile;
@@ -133,30 +157,31 @@ impl RaftNetworkV2<TypeConfig> for Connection {
 
     fn stream_append<'s, S>(
         &'s mut self,
-        input: S,
+        mut input: S,
         _option: RPCOption,
     ) -> BoxFuture<'s, Result<AppendAnswers<'s>, RPCError<TypeConfig>>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
         Box::pin(async move {
-            let pending = PendingRequests::default();
-            let sent = pending.clone();
-            let requests = input.map(move |request| {
-                sent.lock().push_back(Instant::now());
-                raft::append_to_wire(&request)
-            });
-            let replies = within(
-                OPEN_TIMEOUT,
-                self.peer(self.purpose).append(requests.boxed()),
+            if self.purpose == Purpose::Heartbeat {
+                let Some(request) = input.next().await else {
+                    return Ok(stream::empty().boxed());
+                };
+                let answer = self.heartbeat(request).await;
+                return Ok(stream::iter([answer]).boxed());
+            }
+            let opened = append(
+                self.peer(self.purpose),
+                Arc::clone(&self.network.pace),
+                input,
             )
             .await;
-            if replies.is_err() {
+            if opened.is_err() {
                 // openraft applies its backoff only while `input` is read, and would try again at once.
                 sleep(RETRIES[RETRIES.len() - 1]).await;
             }
-            let replies = replies.map_err(|error| rpc_error(&error))?;
-            Ok(answers(replies, pending))
+            opened
         })
     }
 
@@ -174,8 +199,9 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        self.ask_vote(raft::vote_request_to_wire(&rpc, true), &option)
-            .await
+        let request = raft::vote_request_to_wire(&rpc, true);
+        self.network.tie_break.support(&request);
+        self.ask_vote(request, &option).await
     }
 
     async fn full_snapshot(
@@ -185,12 +211,8 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let chunks = transfer::send(&snapshot.snapshot, vote);
-        let chunks = chunks.map_err(|error| NetworkError::new(&error))?;
-        let sent = within(
-            SNAPSHOT_TIMEOUT,
-            self.peer(self.purpose).install_snapshot(chunks),
-        );
+        let outgoing = Outgoing::open(&snapshot.snapshot);
+        let sent = self.send_snapshot(outgoing.map_err(|error| NetworkError::new(&error))?, vote);
         let reply = tokio::select! {
             reply = sent => reply.map_err(|error| rpc_error(&error))?,
             closed = cancel => return Err(StreamingError::Closed(closed)),
@@ -206,7 +228,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
         let request = raft::transfer_to_wire(&req);
         let reply = within(
-            option.hard_ttl(),
+            self.network.pace.stretch(option.hard_ttl()),
             self.heartbeat_peer().transfer_leader(request),
         )
         .await;
@@ -242,40 +264,161 @@ impl Connection {
         self.peer(Purpose::Heartbeat)
     }
 
+    fn is_voter(&self) -> bool {
+        let Some(metrics) = self.network.metrics.get() else {
+            return false;
+        };
+        let membership = Arc::clone(&metrics.borrow_watched().membership_config);
+        membership.voter_ids().any(|voter| voter == self.target)
+    }
+
+    async fn heartbeat(&mut self, request: AppendEntriesRequest<TypeConfig>) -> AppendAnswer {
+        let previous = request.prev_log_id;
+        let pace = Arc::clone(&self.network.pace);
+        let peer = self.heartbeat_peer();
+        let sent = async move {
+            let mut answers = append(peer, pace, stream::iter([request])).await?;
+            let ended = || Err(rpc_error(&PeerError::Failed("no answer".to_owned())));
+            answers.next().await.unwrap_or_else(ended)
+        };
+        if !self.is_voter() {
+            return self.learner_heartbeats.send(previous, sent);
+        }
+        let mut measurement = Measurement {
+            pace: &self.network.pace,
+            round_trip: None,
+        };
+        let sent_at = Instant::now();
+        let answer = sent.await;
+        measurement.round_trip = answer.is_ok().then(|| sent_at.elapsed());
+        answer
+    }
+
+    /// Sends the part of the snapshot that the peer lacks.
+    async fn send_snapshot(
+        &self,
+        outgoing: Outgoing,
+        vote: Vote,
+    ) -> Result<wire::SnapshotReply, PeerError> {
+        let peer = self.peer(self.purpose);
+        let request = wire::DescribeRequest {
+            report: None,
+            snapshot: outgoing.checksum(),
+        };
+        let offset = match within(OPEN_TIMEOUT + APPEND_TIMEOUT, peer.describe(request)).await {
+            Ok(description) => description.snapshot_bytes,
+            // Earlier releases do not know the request.
+            Err(PeerError::Refused(_)) => 0,
+            Err(error) => return Err(error),
+        };
+        let bytes = outgoing.bytes();
+        tracing::debug!(node = self.target.node, offset, bytes, "sending a snapshot");
+        let time_limit = INSTALL_TIMEOUT + transfer_time(bytes);
+        within(
+            time_limit,
+            peer.install_snapshot(outgoing.chunks(vote, offset)),
+        )
+        .await
+    }
+
     async fn ask_vote(
         &self,
         request: wire::VoteRequest,
         option: &RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let reply = within(option.hard_ttl(), self.heartbeat_peer().vote(request)).await;
+        let reply = within(
+            self.network.pace.stretch(option.hard_ttl()),
+            self.heartbeat_peer().vote(request),
+        )
+        .await;
         let reply = reply.map_err(|error| rpc_error(&error))?;
         let reply = raft::vote_reply_from_wire(reply);
         reply.map_err(|error| RPCError::Network(NetworkError::new(&error)))
     }
 }
 
-/// The send times of all unanswered requests.
+/// Reports a heartbeat to the pace, also if openraft drops it for being late.
+struct Measurement<'a> {
+    pace: &'a Pace,
+    round_trip: Option<Duration>,
+}
+
+impl Drop for Measurement<'_> {
+    fn drop(&mut self) {
+        self.pace.observe(self.round_trip);
+    }
+}
+
+/// Opens a stream of requests to a peer.
+async fn append(
+    peer: Arc<dyn Peer>,
+    pace: Arc<Pace>,
+    requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 'static,
+) -> Result<AppendAnswers<'static>, RPCError<TypeConfig>> {
+    let pending = PendingRequests::default();
+    let sent = pending.clone();
+    // A request without entries, although there are later ones, means that they are purged. openraft would repeat it
+    // for as long as the stream lasts.
+    let requests = requests.scan(false, |is_over, request| {
+        let is_stuck = request.entries.is_empty() && request.prev_log_id < request.leader_commit;
+        std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
+    });
+    let requests = requests.map(move |request| {
+        let request = raft::append_to_wire(&request, &pace);
+        sent.add(request.encoded_len() as u64);
+        request
+    });
+    let replies = within(OPEN_TIMEOUT, peer.append(requests.boxed())).await;
+    let replies = replies.map_err(|error| rpc_error(&error))?;
+    Ok(answers(replies, pending))
+}
+
+/// The time that the slowest link needs for some bytes.
+pub(crate) fn transfer_time(bytes: u64) -> Duration {
+    Duration::from_secs(bytes / MIN_BYTES_A_SECOND)
+}
+
+/// The unanswered requests of a stream, the oldest first.
 #[derive(Clone, Default)]
-struct PendingRequests(Arc<Mutex<VecDeque<Instant>>>);
+struct PendingRequests(Arc<Mutex<VecDeque<PendingRequest>>>);
+
+struct PendingRequest {
+    /// When the request was sent, or the one before it was answered. Its wait in the queue does not count.
+    since: Instant,
+    bytes: u64,
+}
 
 impl PendingRequests {
-    fn lock(&self) -> MutexGuard<'_, VecDeque<Instant>> {
-        // Poisoning can be ignored: each use of the lock is a single operation.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    fn add(&self, bytes: u64) {
+        let since = Instant::now();
+        self.lock().push_back(PendingRequest { since, bytes });
     }
 
-    /// Resolves when the oldest request has waited longer than the timeout. Without pending requests, a stream may wait
-    /// forever.
+    fn remove_oldest(&self) {
+        let mut pending = self.lock();
+        pending.pop_front();
+        if let Some(next) = pending.front_mut() {
+            next.since = Instant::now();
+        }
+    }
+
+    /// Resolves when the oldest request is overdue. Without pending requests, a stream may wait forever.
     async fn too_long(&self) {
         loop {
-            let oldest = self.lock().front().copied();
-            let now = Instant::now();
-            let due = oldest.map_or(now, |sent| sent) + APPEND_TIMEOUT;
-            if oldest.is_some() && due <= now {
-                return;
+            let due = |oldest: &PendingRequest| {
+                oldest.since + APPEND_TIMEOUT + transfer_time(oldest.bytes)
+            };
+            let due = self.lock().front().map(due);
+            match due {
+                Some(due) => return sleep_until(due).await,
+                None => sleep(APPEND_TIMEOUT).await,
             }
-            sleep_until(due).await;
         }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, VecDeque<PendingRequest>> {
+        // Poisoning can be ignored: no use of the lock can panic.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -293,7 +436,7 @@ fn answers(
                 Err(PeerError::Unreachable("appending entries took too long".to_owned()))
             }
         };
-        pending.lock().pop_front();
+        pending.remove_oldest();
         match reply.map(raft::append_reply_from_wire) {
             Ok(Ok(Ok(last))) => Some((Ok(Ok(last)), Some((replies, pending)))),
             Ok(Ok(Err(refused))) => Some((Ok(Err::<_, StreamAppendError<_>>(refused)), None)),
@@ -304,7 +447,7 @@ fn answers(
     answers.boxed()
 }
 
-async fn within<T>(
+pub(crate) async fn within<T>(
     time_limit: Duration,
     reply: impl Future<Output = Result<T, PeerError>>,
 ) -> Result<T, PeerError> {

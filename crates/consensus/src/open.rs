@@ -1,77 +1,138 @@
 //! The steps that open a node's log and start Raft on it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use std::{fmt, io};
 
+use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Config, ReadPolicy, SnapshotPolicy};
-use tandem_model::Revision;
+use tokio::sync::watch;
+use tokio::time::sleep;
 
-use crate::config::{ConsensusConfig, OpenError, Retention, Timing};
+use crate::config::{ConsensusConfig, OpenError, Retention, Start, Timing};
+use crate::context::NodeContext;
 use crate::decider::Raft;
+use crate::describe::{OwnState, is_earlier_release};
+use crate::findings::Findings;
+use crate::freshness::Freshness;
+use crate::hashes::JournalHashes;
 use crate::member::Member;
-use crate::service::NodeContext;
-use crate::store::{
-    Identity, Journal, Log, MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, WriterHandle,
-};
-use crate::types::NodeId;
+use crate::network::Network;
+use crate::pace::{Pace, SLOW_FACTOR};
+use crate::peers::Peers;
+use crate::runtime::Scope;
+use crate::schema::MemberLevels;
+use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
+use crate::storage::Storage;
+use crate::store::{MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, Watermark, WriterHandle};
+use crate::types::RaftId;
 
 /// Timeout from opening the log until this node leads. Replaying the log is not included.
 const LEAD_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(crate) fn open_log(
-    config: &ConsensusConfig,
-    identity: Identity,
-    open: OpenGuard,
-    simulated_disk: Option<Arc<dyn SimulatedDisk>>,
-) -> Result<(Log, WriterHandle), OpenError> {
-    std::fs::create_dir_all(&config.dir).map_err(disk("the directory"))?;
-    let known = identity.read().map_err(disk("the identity"))?;
-    let expected = config.node_id;
-    if let Some(known) = &known {
-        if known.node != expected {
-            let found = known.node;
-            return Err(OpenError::OtherNode { found, expected });
-        }
-        if let Some(found) = known
-            .cluster
-            .clone()
-            .filter(|found| *found != config.cluster)
+/// Everything that opening a log needs.
+pub(crate) struct Opening {
+    pub(crate) config: ConsensusConfig,
+    pub(crate) observer: Arc<dyn Observer>,
+    pub(crate) peers: Arc<dyn Peers>,
+    pub(crate) simulated_disk: Option<Arc<dyn SimulatedDisk>>,
+    pub(crate) open: OpenGuard,
+}
+
+/// A log on which Raft runs.
+pub(crate) struct Started {
+    pub(crate) context: Arc<NodeContext>,
+    pub(crate) watermark: Arc<Watermark>,
+    pub(crate) writer: WriterHandle,
+    /// Closes when Raft has stopped.
+    pub(crate) raft_stopped: watch::Receiver<()>,
+}
+
+impl Opening {
+    pub(crate) async fn start(self) -> Result<Started, OpenError> {
+        let pace = Arc::new(Pace::new(self.config.timing.distance));
+        let seed = self.simulated_disk.as_ref().map(|disk| disk.seed());
+        let scope = Scope::new(Arc::clone(&pace), seed);
+        scope.run(self.start_in(Arc::clone(&scope), pace)).await
+    }
+
+    async fn start_in(self, scope: Arc<Scope>, pace: Arc<Pace>) -> Result<Started, OpenError> {
+        let config = &self.config;
+        let storage = Storage::open(config, &self.open, self.simulated_disk.as_ref()).await?;
+        let id = storage.id;
+        let published = Arc::new(Published::new(id));
+        let state_machine = self.state_machine(&storage, &published);
+        let network = Network::new(self.peers, &config.cluster, id.node, Arc::clone(&pace));
+        let space = storage.log.space();
+        let raft_stopped = storage.log.dropped();
+        let settings = raft_config(&config.timing, &config.retention)?;
+        let raft = Raft::build(id, settings, network.clone(), storage.log, state_machine).await;
+        let raft = raft.map_err(raft_error)?;
+        self.observer.installed(&published.catalog.load());
+        published.live.store(true, Ordering::Release);
+        network.follow_members(raft.server_metrics());
+        raft.run();
+        // The metrics are empty until Raft has taken its first message.
+        raft.with_raft_state(|_| ()).await.map_err(raft_error)?;
+        if config.start == Start::Alone
+            && let Err(error) = lead(&raft, id).await
         {
-            let expected = config.cluster.clone();
-            return Err(OpenError::OtherCluster { found, expected });
+            // The node has already failed; an error of the shutdown adds nothing.
+            let _ = raft.shutdown().await;
+            return Err(error);
         }
+        let context = NodeContext {
+            id,
+            cluster: config.cluster.as_str().into(),
+            profile: config.profile,
+            timing: config.timing,
+            raft,
+            network,
+            scope,
+            pace,
+            published,
+            journal: storage.journal,
+            hashes: Arc::new(JournalHashes::new()),
+            snapshots: storage.snapshots,
+            space,
+            levels: Arc::new(MemberLevels::open(&config.dir, id.node)),
+            freshness: Freshness::default(),
+            findings: Findings::default(),
+            own: OwnState::new(config.dir.clone()),
+        };
+        Ok(Started {
+            context: Arc::new(context),
+            watermark: storage.watermark,
+            writer: storage.writer,
+            raft_stopped,
+        })
     }
-    let dir = config.dir.join("log");
-    let lost = OpenError::LostLog { node: expected };
-    if known.is_some() && !dir.join("db").exists() {
-        return Err(lost);
+
+    fn state_machine(&self, storage: &Storage, published: &Arc<Published>) -> StateMachine {
+        let config = &self.config;
+        let snapshots = Snapshots {
+            dir: storage.snapshots.clone(),
+            space: storage.log.space(),
+            after: config.retention.snapshot_after,
+            node: config.node_id,
+            simulated_disk: self.simulated_disk.clone(),
+        };
+        // A single node commits its whole log again at each start.
+        let must_wait = config.profile.routes_calls && config.start == Start::Member;
+        let journal = Arc::clone(&storage.journal);
+        StateMachine::new(
+            journal,
+            Arc::clone(published),
+            Arc::clone(&self.observer),
+            snapshots,
+        )
+        .behind(must_wait.then(|| Arc::clone(&storage.watermark)))
     }
-    let (log, writer) = Log::open(&dir, open, simulated_disk).map_err(disk("the log"))?;
-    if known.is_some() && !log.has_voted() {
-        return Err(lost);
-    }
-    let log = log.with_identity(identity).map_err(disk("the identity"))?;
-    Ok((log, writer))
 }
 
-/// Checks that the journal reaches the catalog's revision. If it ends earlier, history that the log no longer has is
-/// lost.
-pub(crate) fn check_journal(journal: &Journal, revision: Revision) -> Result<(), OpenError> {
-    let last = journal.last();
-    if last >= revision {
-        return Ok(());
-    }
-    let text = format!("it ends at revision {last}, but the catalog is at revision {revision}");
-    let source = io::Error::new(io::ErrorKind::InvalidData, text);
-    Err(disk("the journal")(source))
-}
-
-pub(crate) fn raft_config(
-    timing: &Timing,
-    retention: &Retention,
-) -> Result<Arc<Config>, OpenError> {
+fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, OpenError> {
     let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     let config = Config {
         cluster_name: "tandem".to_owned(),
@@ -83,7 +144,8 @@ pub(crate) fn raft_config(
         snapshot_policy: SnapshotPolicy::LogsSinceLast(retention.check_interval),
         max_in_snapshot_log_to_keep: retention.kept,
         purge_batch_size: retention.kept,
-        replication_lag_threshold: retention.lag,
+        // A gateway may come back with an older copy of its directory, and must get the entries again.
+        allow_log_reversion: Some(true),
         enable_pre_vote: Some(true),
         // A leader without a quorum must pause its heartbeats. Otherwise the followers that it still reaches refuse to
         // vote, and the others may never form a majority. The pause covers a lease, an election timeout and the vote.
@@ -95,15 +157,15 @@ pub(crate) fn raft_config(
 }
 
 /// Creates a cluster of one at the first start. Waits until this node leads and has applied the whole log.
-pub(crate) async fn lead(raft: &Raft, node_id: NodeId) -> Result<(), OpenError> {
+async fn lead(raft: &Raft, id: RaftId) -> Result<(), OpenError> {
     if raft.is_initialized().await.map_err(raft_error)? {
         raft.trigger().elect(false).await.map_err(raft_error)?;
     } else {
-        let members = BTreeMap::from([(node_id, Member::default())]);
+        let members = BTreeMap::from([(id, Member::default())]);
         raft.initialize(members).await.map_err(raft_error)?;
     }
     let wait = raft.wait(Some(LEAD_TIMEOUT));
-    let led = wait.current_leader(node_id, "the only voter leads").await;
+    let led = wait.current_leader(id, "the only voter leads").await;
     led.map_err(raft_error)?;
     let read = raft.ensure_linearizable(ReadPolicy::ReadIndex).await;
     read.map(|_| ()).map_err(raft_error)
@@ -118,10 +180,47 @@ pub(crate) async fn abstain_while_full(context: Arc<NodeContext>) {
     }
 }
 
+/// Tells the pace whether the voters are in several regions. Runs until it is aborted.
+pub(crate) async fn follow_regions(context: Arc<NodeContext>) {
+    let mut metrics = context.raft.server_metrics();
+    let mut levels = context.levels.watch();
+    loop {
+        let membership = Arc::clone(&metrics.borrow_and_update().membership_config);
+        let voters = || membership.voter_ids();
+        let members = voters().filter_map(|id| membership.membership().get_node(&id));
+        let regions: BTreeSet<_> = members.map(|member| &member.region).collect();
+        // An earlier release has only the fast timeouts, and would take slow heartbeats for missing ones.
+        let is_mixed = voters().any(|id| is_earlier_release(&context, id));
+        context
+            .pace
+            .set_spans_regions(regions.len() > 1 && !is_mixed);
+        let is_open = tokio::select! {
+            changed = metrics.changed() => changed.is_ok(),
+            changed = levels.changed() => changed.is_ok(),
+        };
+        if !is_open {
+            return;
+        }
+    }
+}
+
+/// Sends the first heartbeats of the fast pace. openraft has timed its next one by the slow pace, and the lease would lapse
+/// before it. Runs until it is aborted.
+pub(crate) async fn bridge_speed_up(context: Arc<NodeContext>) {
+    loop {
+        context.pace.sped_up().await;
+        for _ in 0..=SLOW_FACTOR {
+            // If Raft has stopped, no heartbeat is needed.
+            let _ = context.raft.trigger().heartbeat().await;
+            sleep(context.timing.heartbeat).await;
+        }
+    }
+}
+
 pub(crate) fn disk(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {
     move |source| OpenError::Disk { part, source }
 }
 
-pub(crate) fn raft_error(error: impl fmt::Display) -> OpenError {
+fn raft_error(error: impl fmt::Display) -> OpenError {
     OpenError::Raft(error.to_string())
 }

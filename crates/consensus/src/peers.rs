@@ -9,13 +9,14 @@ use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 
 use crate::member::Member;
-use crate::types::NodeId;
+use crate::types::{DiskId, NodeId};
 
 /// The messages of `tandem.raft.v1` that peers exchange.
 pub mod wire {
     pub use crate::generated::raft::{
-        AppendReply, AppendRequest, JournalChunk, JournalRequest, LogId, SnapshotChunk,
-        SnapshotReply, TransferLeaderReply, TransferLeaderRequest, Vote, VoteReply, VoteRequest,
+        AppendReply, AppendRequest, DescribeRequest, Description, JournalChunk, JournalRequest,
+        LogId, RepairReply, RepairRequest, SnapshotChunk, SnapshotReply, TransferLeaderReply,
+        TransferLeaderRequest, Vote, VoteReply, VoteRequest,
     };
 }
 
@@ -33,6 +34,8 @@ pub struct Hello {
     pub from: NodeId,
     /// The node that is called.
     pub to: NodeId,
+    /// The disk that the caller expects the node to have.
+    pub disk: DiskId,
     /// The schema version that the caller writes.
     pub schema: u32,
 }
@@ -43,7 +46,7 @@ pub enum PeerError {
     /// The peer cannot be reached, or did not answer in time.
     #[error("the peer cannot be reached: {0}")]
     Unreachable(String),
-    /// The peer refuses this node because of its cluster, node id or schema version.
+    /// The peer refuses this node because of its cluster, node id, disk or schema version.
     #[error("the peer refuses this node: {0}")]
     Refused(String),
     /// The peer could not process the request, or sent an invalid message.
@@ -60,6 +63,8 @@ pub enum Purpose {
     /// Heartbeats and votes.
     Heartbeat,
     /// Snapshots and the journal.
+    Transfer,
+    /// The requests of other services.
     Bulk,
     /// The control of WebRTC connections on the other node. Its clients must join again if this connection breaks.
     WebRtc,
@@ -102,6 +107,12 @@ pub trait Peer: Send + Sync + 'static {
 
     /// Reads envelopes from the journal.
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>>;
+
+    /// Asks for the node's disk and the hash of its journal. Served whichever disk the caller expects.
+    fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description>;
+
+    /// Sets the repair for the node's next start. Served whichever disk the caller expects.
+    fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply>;
 }
 
 /// No peers at all, for a cluster of one.
@@ -151,6 +162,14 @@ impl Peer for NoPeer {
     }
 
     fn fetch_journal(&self, _request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>> {
+        self.unreachable()
+    }
+
+    fn describe(&self, _request: wire::DescribeRequest) -> Reply<wire::Description> {
+        self.unreachable()
+    }
+
+    fn repair(&self, _request: wire::RepairRequest) -> Reply<wire::RepairReply> {
         self.unreachable()
     }
 }

@@ -1,60 +1,30 @@
 //! Handles the calls of other nodes.
 
 use std::sync::{Arc, Mutex, PoisonError, Weak};
-use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use futures::{StreamExt, stream};
 use openraft::Snapshot;
+use openraft::async_runtime::watch::WatchReceiver;
+use openraft::raft::AppendEntriesRequest;
 use tandem_model::Revision;
-use tokio::time::Instant;
 
 use crate::codec::raft;
-use crate::decider::Raft;
+use crate::context::NodeContext;
+use crate::describe::{describe_self, schedule_repair};
 use crate::peers::{Hello, Peer, PeerError, Replies, Reply, SCHEMA, wire};
-use crate::schema::MemberLevels;
-use crate::snapshot::SnapshotDir;
-use crate::state_machine::blocking;
+use crate::repair::Repair;
 use crate::store::entry::vote_to_wire;
-use crate::store::{Cursor, DiskSpace, Journal};
+use crate::store::{Cursor, Journal, blocking};
 use crate::transfer::Incoming;
-use crate::types::NodeId;
+use crate::types::{DiskId, LogId, TypeConfig, Vote, term_of};
 
 /// Bytes of envelopes in one message of the journal; the last envelope may exceed the limit.
-const JOURNAL_CHUNK_BYTES: usize = 1 << 20;
+const JOURNAL_CHUNK_BYTES: usize = 128 << 10;
 
 /// Maximum number of envelopes in one message of the journal.
 const JOURNAL_CHUNK_ENVELOPES: usize = 4_096;
-
-/// The parts of a node that its peers may use.
-pub(crate) struct NodeContext {
-    pub(crate) raft: Raft,
-    pub(crate) journal: Arc<Journal>,
-    pub(crate) snapshots: SnapshotDir,
-    pub(crate) space: Arc<DiskSpace>,
-    pub(crate) levels: Arc<MemberLevels>,
-    pub(crate) cluster: Arc<str>,
-    pub(crate) node: NodeId,
-    /// When this node last received a message of the leader.
-    pub(crate) leader_contact: Arc<LeaderContact>,
-}
-
-/// When this node last received a message of the leader; `None` before the first one.
-#[derive(Default)]
-pub(crate) struct LeaderContact(Mutex<Option<Instant>>);
-
-impl LeaderContact {
-    fn note(&self) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
-    }
-
-    /// Time since the last message of the leader.
-    pub(crate) fn elapsed(&self) -> Option<Duration> {
-        let last = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        last.map(|last| last.elapsed())
-    }
-}
 
 /// Accepts the calls of other nodes, without keeping the log open. After the shutdown, calls are refused.
 #[derive(Clone)]
@@ -74,7 +44,8 @@ impl Service {
         let gone = || PeerError::Unreachable("the node has shut down".to_owned());
         let context = self.0.upgrade().ok_or_else(gone)?;
         let refused = |text: String| {
-            tracing::warn!(from = caller.from, reason = %text, "a call from another node was rejected");
+            // The caller repeats its calls, and reports the refusal once.
+            tracing::debug!(from = caller.from, reason = %text, "a call from another node was rejected");
             Err(PeerError::Refused(text))
         };
         if caller.cluster != context.cluster {
@@ -83,10 +54,10 @@ impl Service {
                 context.cluster, caller.cluster
             ));
         }
-        if caller.to != context.node || caller.from == context.node {
+        if caller.to != context.id.node || caller.from == context.id.node {
             return refused(format!(
                 "this is node {}, but node {} is calling node {}",
-                context.node, caller.from, caller.to
+                context.id.node, caller.from, caller.to
             ));
         }
         if caller.schema > SCHEMA {
@@ -97,6 +68,7 @@ impl Service {
         }
         Ok(Arc::new(Admitted {
             context: self.0.clone(),
+            disk: caller.disk,
         }))
     }
 }
@@ -104,11 +76,34 @@ impl Service {
 /// A caller that has passed the check.
 struct Admitted {
     context: Weak<NodeContext>,
+    /// The disk that the caller expects.
+    disk: DiskId,
 }
 
 impl Admitted {
-    /// Runs a call, unless the node has shut down.
+    /// Runs a call that concerns the log, unless it is meant for another disk. This disk has made none of that one's
+    /// promises, so it must not vote or confirm entries in its name.
     fn serve<T, F>(&self, call: impl FnOnce(Arc<NodeContext>) -> F + Send + 'static) -> Reply<T>
+    where
+        F: Future<Output = Result<T, PeerError>> + Send + 'static,
+    {
+        let expected = self.disk;
+        self.serve_any_disk(move |context| async move {
+            let disk = context.id.disk;
+            if disk != expected {
+                let text =
+                    format!("this node has disk {disk}, and the call is for disk {expected}");
+                return Err(PeerError::Refused(text));
+            }
+            call(context).await
+        })
+    }
+
+    /// Runs a call, unless the node has shut down.
+    fn serve_any_disk<T, F>(
+        &self,
+        call: impl FnOnce(Arc<NodeContext>) -> F + Send + 'static,
+    ) -> Reply<T>
     where
         F: Future<Output = Result<T, PeerError>> + Send + 'static,
     {
@@ -131,13 +126,12 @@ impl Peer for Admitted {
 
     fn vote(&self, request: wire::VoteRequest) -> Reply<wire::VoteReply> {
         self.serve(move |context| async move {
-            let pre_vote = request.pre_vote;
+            if request.pre_vote {
+                return pre_vote(&context, request).await;
+            }
             let request = raft::vote_request_from_wire(request).map_err(failed)?;
-            let reply = match pre_vote {
-                true => context.raft.pre_vote(request).await,
-                false => context.raft.vote(request).await,
-            };
-            Ok(raft::vote_reply_to_wire(&reply.map_err(failed)?))
+            let reply = context.raft.vote(request).await.map_err(failed)?;
+            Ok(raft::vote_reply_to_wire(&reply))
         })
     }
 
@@ -165,37 +159,131 @@ impl Peer for Admitted {
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>> {
         self.serve(move |context| async move { Ok(journal(Arc::clone(&context.journal), request)) })
     }
+
+    fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
+        self.serve_any_disk(move |context| async move { Ok(describe_self(&context, request)) })
+    }
+
+    fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {
+        self.serve_any_disk(move |context| async move {
+            schedule_repair(&context, Repair::from_wire(request).map_err(failed)?).await?;
+            Ok(wire::RepairReply {})
+        })
+    }
+}
+
+async fn pre_vote(
+    context: &NodeContext,
+    request: wire::VoteRequest,
+) -> Result<wire::VoteReply, PeerError> {
+    let parsed = raft::vote_request_from_wire(request).map_err(failed)?;
+    let mut reply = context.raft.pre_vote(parsed).await.map_err(failed)?;
+    let tie_break = context.network.tie_break();
+    let round_trip = context.pace.stretch(context.timing.heartbeat);
+    reply.vote_granted &= !tie_break.loses(&request, round_trip);
+    if reply.vote_granted {
+        tie_break.support(&request);
+    }
+    Ok(raft::vote_reply_to_wire(&reply))
 }
 
 fn append(
-    context: &NodeContext,
+    context: &Arc<NodeContext>,
     requests: BoxStream<'static, wire::AppendRequest>,
 ) -> Replies<wire::AppendReply> {
-    // An unreadable request ends the stream. The error is sent after the answers to the requests before it.
-    let unread = Arc::new(Mutex::new(None));
-    let noted = Arc::clone(&unread);
-    let requests = requests.map(raft::append_from_wire);
-    let requests = requests.scan(noted, |noted, request| {
-        let request = request.map_err(|error| {
-            tracing::error!(%error, "the leader sent a malformed message");
-            *noted.lock().unwrap_or_else(PoisonError::into_inner) = Some(failed(error));
+    // A request that is not accepted ends the stream. The error is sent after the answers to the requests before it.
+    let refusal = Arc::new(Mutex::new(None));
+    let noted = Arc::clone(&refusal);
+    // An idle stream must not keep the log open.
+    let node = Arc::downgrade(context);
+    let requests = requests.scan(node.clone(), move |node, request| {
+        let accepted = node.upgrade().map(|context| accept(&context, request));
+        let accepted = accepted.transpose().unwrap_or_else(|error| {
+            *noted.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
+            None
         });
-        std::future::ready(request.ok())
+        std::future::ready(accepted)
     });
-    let leader_contact = Arc::clone(&context.leader_contact);
     let answers = context.raft.stream_append(Box::pin(requests));
     let answers = answers.map(move |answer| {
         let answer = answer.map_err(failed)?;
-        if answer.is_ok() {
-            leader_contact.note();
+        if let (Ok(matching), Some(context)) = (&answer, node.upgrade())
+            && *matching >= progress(&context).1
+        {
+            // The leader has every entry that this node has applied.
+            context.own.set_conflict(false);
         }
         Ok(raft::append_reply_to_wire(&answer))
     });
     let end = stream::once(async move {
-        let unread = unread.lock().unwrap_or_else(PoisonError::into_inner).take();
-        unread.map(Err)
+        let refusal = refusal
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .take();
+        refusal.map(Err)
     });
     answers.chain(end.filter_map(std::future::ready)).boxed()
+}
+
+/// Reads a request, and notes what it tells about the leader.
+fn accept(
+    context: &NodeContext,
+    request: wire::AppendRequest,
+) -> Result<AppendEntriesRequest<TypeConfig>, PeerError> {
+    let is_slow = request.slow;
+    let request = raft::append_from_wire(request).map_err(|error| {
+        tracing::error!(%error, "the leader sent a malformed message");
+        failed(error)
+    })?;
+    let entries = request.entries.iter().map(|entry| entry.log_id);
+    let ids = entries
+        .chain(request.prev_log_id)
+        .chain(request.leader_commit);
+    check_leader(context, request.vote, ids)?;
+    let (term, applied) = progress(context);
+    if request.vote.leader_id.term >= term {
+        context.pace.follow(is_slow);
+        let index = |id: LogId| id.index;
+        context
+            .freshness
+            .note(request.leader_commit.map(index), applied.map(index));
+    }
+    Ok(request)
+}
+
+/// This node's term, and the last entry that it has applied.
+fn progress(context: &NodeContext) -> (u64, Option<LogId>) {
+    let metrics = context.raft.metrics();
+    let metrics = metrics.borrow_watched();
+    (metrics.current_term, metrics.last_applied)
+}
+
+/// Refuses a leader whose log, of which `ids` are a part, lacks an entry that this node has applied. Raft rules that out,
+/// unless voters were restored from older copies. It would then overwrite the entry, or stop.
+fn check_leader(
+    context: &NodeContext,
+    vote: Vote,
+    mut ids: impl Iterator<Item = LogId>,
+) -> Result<(), PeerError> {
+    let (term, applied) = progress(context);
+    // A deposed leader may well lack entries, and Raft refuses it itself.
+    let is_deposed = vote.leader_id.term < term;
+    if is_deposed || !applied.is_some_and(|applied| ids.any(|id| are_of_two_logs(applied, id))) {
+        return Ok(());
+    }
+    if context.own.set_conflict(true) {
+        tracing::error!(
+            "the leader lacks changes that this node has applied: this node keeps them, and stops following"
+        );
+    }
+    let text = "this node has applied entries that the leader lacks";
+    Err(PeerError::Refused(text.to_owned()))
+}
+
+/// Within one log, an entry of a later term has a higher index.
+fn are_of_two_logs(one: LogId, other: LogId) -> bool {
+    let (earlier, later) = (one.min(other), one.max(other));
+    term_of(earlier) < term_of(later) && earlier.index >= later.index
 }
 
 async fn install_snapshot(
@@ -207,21 +295,29 @@ async fn install_snapshot(
         let incoming = match &mut incoming {
             Some(incoming) => incoming,
             None => {
-                let path = context.snapshots.incoming();
-                let begun = Incoming::begin(path, chunk.offer).await;
+                let begun = Incoming::begin(&context.snapshots, chunk.offer).await;
                 incoming.insert(begun.map_err(failed)?)
             }
         };
         let added = incoming.add(chunk.data, chunk.checksum).await;
         added.map_err(failed)?;
     }
-    let mut incoming = incoming.ok_or_else(|| PeerError::Failed("an empty snapshot".to_owned()))?;
-    let (vote, file) = incoming.finish().await.map_err(failed)?;
+    let incoming = incoming.ok_or_else(|| PeerError::Failed("an empty snapshot".to_owned()))?;
+    let received = incoming.finish(&context.snapshots).await.map_err(failed)?;
     let snapshot = Snapshot {
-        meta: file.meta().map_err(failed)?,
-        snapshot: file,
+        meta: received.file().meta().map_err(failed)?,
+        snapshot: received.file(),
     };
-    let installed = context.raft.install_full_snapshot(vote, snapshot).await;
+    check_leader(
+        context,
+        received.vote(),
+        snapshot.meta.last_log_id.into_iter(),
+    )?;
+    // The connection may break meanwhile, and the file must stay until Raft has taken it.
+    let raft = context.raft.clone();
+    let installed =
+        tokio::spawn(async move { raft.install_full_snapshot(received.vote(), snapshot).await });
+    let installed = installed.await.map_err(failed)?;
     Ok(wire::SnapshotReply {
         vote: Some(vote_to_wire(&installed.map_err(failed)?.vote)),
     })

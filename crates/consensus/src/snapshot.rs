@@ -8,8 +8,8 @@
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use prost::Message;
 use sha2::{Digest, Sha256};
@@ -19,7 +19,7 @@ use tandem_provisioning::{Catalog, Event};
 use crate::codec;
 use crate::generated::raft as wire;
 use crate::store::{entry, sync_dir};
-use crate::types::{SnapshotMeta, StoredMembership};
+use crate::types::{LogId, SnapshotMeta, StoredMembership};
 
 const MAGIC: &[u8; 8] = b"TNDMSNP1";
 
@@ -28,6 +28,9 @@ const END: u32 = u32::MAX;
 
 /// The maximum length of a record, far above the size of any object.
 const MAX_RECORD_BYTES: u32 = 64 << 20;
+
+/// The extension of a snapshot that is still being received.
+const PARTIAL: &str = "part";
 
 const BUFFER_BYTES: usize = 1 << 20;
 
@@ -43,6 +46,8 @@ pub(crate) struct SnapshotDir {
     dir: Arc<Path>,
     /// Number of snapshots received from other nodes since the start, used for file names.
     incoming: Arc<AtomicU64>,
+    /// Held while the current snapshot is replaced.
+    adopting: Arc<Mutex<()>>,
 }
 
 impl SnapshotDir {
@@ -52,6 +57,7 @@ impl SnapshotDir {
         let opened = Self {
             dir: dir.into(),
             incoming: Arc::default(),
+            adopting: Arc::default(),
         };
         for entry in fs::read_dir(&opened.dir)? {
             let path = entry?.path();
@@ -74,6 +80,18 @@ impl SnapshotDir {
         };
         let meta = meta_from_wire(&reader.head()?)?;
         Ok(Some((meta, file)))
+    }
+
+    /// Verifies the checksum of the current snapshot. Returns its last entry and its revision, both empty without one.
+    pub(crate) fn verify(&self) -> io::Result<(Option<LogId>, Revision)> {
+        let file = self.file();
+        if !file.path.try_exists()? {
+            return Ok((None, Revision::ZERO));
+        }
+        file.verify()?;
+        let head = Reader::open(&file.path)?.head()?;
+        let last = head.last_log_id.map(entry::log_id_from_wire);
+        Ok((last, Revision(head.revision)))
     }
 
     /// Writes the catalog as the current snapshot. The file is durable when this returns.
@@ -121,14 +139,43 @@ impl SnapshotDir {
         *file.path == *self.file().path
     }
 
-    /// A new path for a snapshot from another node.
+    /// The file that collects the snapshot with this checksum from other nodes. It outlasts connections and restarts.
+    pub(crate) fn partial(&self, checksum: &[u8]) -> PathBuf {
+        let name = crc32fast::hash(checksum);
+        self.dir.join(format!("{name:08x}.{PARTIAL}"))
+    }
+
+    /// Removes the parts of all snapshots, except for one file.
+    pub(crate) fn remove_other_partials(&self, kept: &Path) -> io::Result<()> {
+        for entry in fs::read_dir(&self.dir)? {
+            let path = entry?.path();
+            if path != kept && path.extension().is_some_and(|end| end == PARTIAL) {
+                fs::remove_file(path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A new path for a complete snapshot from another node.
     pub(crate) fn incoming(&self) -> PathBuf {
         let number = self.incoming.fetch_add(1, Ordering::Relaxed);
         self.dir.join(format!("incoming-{number}.new"))
     }
 
+    /// Makes a file the current snapshot, unless that is newer. A snapshot of the leader may have been installed while
+    /// this node wrote its own, and the log is purged up to the newer one.
     fn adopt(&self, next: &Path) -> io::Result<SnapshotFile> {
+        // Poisoning can be ignored: the lock guards no data.
+        let _adopting = self.adopting.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file();
+        let offered = SnapshotFile::at(next.to_owned()).meta()?.last_log_id;
+        if self
+            .current()?
+            .is_some_and(|(current, _)| current.last_log_id > offered)
+        {
+            fs::remove_file(next)?;
+            return Ok(file);
+        }
         fs::rename(next, &file.path)?;
         sync_dir(&self.dir)?;
         Ok(file)
@@ -379,4 +426,26 @@ impl Reader {
 
 fn corrupt(what: &'static str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, what)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::types::log_id;
+
+    #[test]
+    fn older_snapshot_does_not_replace_newer() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let snapshots = SnapshotDir::open(dir.path().to_owned()).expect("opens");
+        for index in [9, 5] {
+            let meta = SnapshotMeta {
+                last_log_id: Some(log_id(1, index)),
+                ..SnapshotMeta::default()
+            };
+            snapshots
+                .write(&meta, &Catalog::default(), Vec::new())
+                .expect("written");
+        }
+        assert_eq!(snapshots.verify().expect("whole").0, Some(log_id(1, 9)));
+    }
 }

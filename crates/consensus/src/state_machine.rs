@@ -16,9 +16,10 @@ use tokio::sync::watch;
 use crate::codec;
 use crate::recent::{EVENT_IDS, Envelopes, EventIds};
 use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
-use crate::store::{DiskSpace, Journal, SimulatedDisk};
+use crate::store::{DiskSpace, Journal, SimulatedDisk, Watermark, blocking};
 use crate::types::{
-    Applied, Entry, Group, LogId, NodeId, Record, SnapshotMeta, StoredMembership, TypeConfig,
+    Applied, Entry, Group, LogId, NodeId, RaftId, Record, SnapshotMeta, StoredMembership,
+    TypeConfig,
 };
 
 /// Receives every change of the catalog, in order, before the submitter gets its answer.
@@ -42,6 +43,8 @@ pub(crate) struct Published {
     /// The applied revision.
     pub(crate) revision: watch::Sender<Revision>,
     recent: Mutex<Recent>,
+    own: RaftId,
+    is_member: AtomicBool,
 }
 
 /// The newest recorded event ids and envelopes.
@@ -53,14 +56,27 @@ struct Recent {
 
 impl Published {
     /// An empty catalog; the observer is not notified yet.
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(own: RaftId) -> Self {
         Self {
             catalog: ArcSwap::default(),
             live: AtomicBool::new(false),
             snapshot_wanted: AtomicBool::new(false),
             revision: watch::Sender::new(Revision::default()),
             recent: Mutex::default(),
+            own,
+            is_member: AtomicBool::new(false),
         }
+    }
+
+    /// Whether the applied membership contains this node with its present disk. The catalog then has every change
+    /// from before the node was added.
+    pub(crate) fn is_member(&self) -> bool {
+        self.is_member.load(Ordering::Acquire)
+    }
+
+    fn set_membership(&self, membership: &StoredMembership) {
+        let is_member = membership.membership().get_node(&self.own).is_some();
+        self.is_member.store(is_member, Ordering::Release);
     }
 
     /// The revision of a recorded event, if it is among the newest.
@@ -140,6 +156,8 @@ pub(crate) struct StateMachine {
     journal: Arc<Journal>,
     published: Arc<Published>,
     observer: Arc<dyn Observer>,
+    /// If set, entries are applied only when it has them as committed.
+    watermark: Option<Arc<Watermark>>,
 }
 
 impl StateMachine {
@@ -158,7 +176,14 @@ impl StateMachine {
             journal,
             published,
             observer,
+            watermark: None,
         }
+    }
+
+    /// Applies no change that a restart without a leader would take back.
+    pub(crate) fn behind(mut self, watermark: Option<Arc<Watermark>>) -> Self {
+        self.watermark = watermark;
+        self
     }
 
     /// Writes envelopes to the journal, applies and publishes them, notifies the observer and sends the answers.
@@ -265,9 +290,13 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                     None => answer(responder, self.catalog.revision()),
                 }
             }
+            if let (Some(watermark), Some(applied)) = (&self.watermark, self.applied) {
+                watermark.await_committed(applied).await?;
+            }
             if !groups.is_empty() {
                 self.apply_and_answer(groups)?;
             }
+            self.published.set_membership(&self.membership);
         }
         Ok(())
     }
@@ -325,6 +354,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         if self.published.live.load(Ordering::Acquire) {
             self.observer.installed(&catalog);
         }
+        self.published.set_membership(&self.membership);
         Ok(())
     }
 
@@ -394,14 +424,6 @@ fn event_ids(journal: &Journal, last: Revision) -> io::Result<Vec<EventId>> {
         envelope.map(|envelope| envelope.event_id)
     });
     ids.collect()
-}
-
-/// Runs blocking disk access outside the async tasks.
-pub(crate) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> io::Result<T> + Send + 'static,
-) -> io::Result<T> {
-    let done = tokio::task::spawn_blocking(work).await;
-    done.map_err(io::Error::other)?
 }
 
 #[cfg(test)]

@@ -3,11 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use openraft::{Instant as _, RaftMetrics, ServerState};
+use openraft::async_runtime::watch::WatchReceiver;
+use openraft::{RaftMetrics, ServerState};
 use tandem_model::Revision;
 
+use crate::context::NodeContext;
+use crate::freshness::{CONTACT_TIMEOUT, unaware_for};
 use crate::member::Member;
-use crate::types::{NodeId, TypeConfig};
+use crate::submit::NotApplied;
+use crate::types::{DiskId, NodeId, RaftId, TypeConfig};
 
 /// The present role of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,6 +33,8 @@ pub enum Role {
 pub struct Status {
     /// The id of this node.
     pub node_id: NodeId,
+    /// The id of its data directory.
+    pub disk: DiskId,
     /// The role of this node.
     pub state: Role,
     /// The present term.
@@ -43,11 +49,24 @@ pub struct Status {
     pub revision: Revision,
     /// All members.
     pub members: BTreeMap<NodeId, MemberStatus>,
-    /// Time since a quorum last responded. Only set on the leader, after the first response.
-    pub heard_quorum: Option<Duration>,
-    /// Time since the last message of the leader, or on the leader itself since a quorum responded: the maximum age of
-    /// this node's data. `None` before the first message after the start.
+    /// Time since the last message of the leader, or on the leader itself since a quorum responded. `None` before the
+    /// first one after the start.
     pub heard_leader: Option<Duration>,
+    /// The highest index that a leader has announced as committed; on the leader, that of its last entry.
+    pub leader_index: Option<u64>,
+    /// The age of the oldest committed change that this node lacks; zero if it has all. After [`CONTACT_TIMEOUT`]
+    /// without a leader, at least `heard_leader`. `None` when that is.
+    pub staleness: Option<Duration>,
+    /// The number of revisions that this node is behind the leader's last report.
+    pub revision_lag: u64,
+    /// Why the cluster cannot record changes, as far as this node knows; `None` if it can.
+    pub write_obstacle: Option<String>,
+    /// Whether the leader has reported another vault key than this node has.
+    pub has_other_key: bool,
+    /// Whether the timeouts for voters in several regions apply.
+    pub is_slow: bool,
+    /// The longest round trip between voters that the present timeouts allow.
+    pub max_round_trip: Duration,
     /// The first and the last revision that the journal still has to fetch from other nodes.
     pub journal_missing: Option<(Revision, Revision)>,
     /// Why the log has stopped, for example because of a disk error; `None` while it runs. After a full
@@ -64,35 +83,66 @@ pub struct MemberStatus {
     pub is_voter: bool,
     /// Index of the last entry that the member is known to have. Only set on the leader.
     pub matched_index: Option<u64>,
-    /// Time since the member's last answer. Only set on the leader.
-    pub heard: Option<Duration>,
+    /// Whether the leader has found that the member's journal is not its own.
+    pub journal_differs: bool,
+    /// Another fault that the leader has found, with its remedy.
+    pub notice: Option<String>,
 }
 
 impl Status {
-    pub(crate) fn new(metrics: &RaftMetrics<TypeConfig>, revision: Revision) -> Self {
-        let voters: Vec<NodeId> = metrics.membership_config.voter_ids().collect();
-        let members = metrics.membership_config.nodes();
-        let members = members.map(|(id, member)| {
-            let status = MemberStatus {
-                member: member.clone(),
-                is_voter: voters.contains(id),
-                matched_index: matched(metrics, *id),
-                heard: heard(metrics, *id),
-            };
-            (*id, status)
-        });
+    pub(crate) fn of(context: &NodeContext) -> Self {
+        let metrics = context.raft.metrics();
+        let mut status = Self::from_metrics(context, &metrics.borrow_watched());
+        // The lock of the metrics is released, because these steps take it again.
+        if status.state != Role::Leader {
+            status.heard_leader = context.freshness.silence();
+            status.leader_index = context.freshness.committed();
+            status.staleness = context.freshness.staleness(status.applied_index);
+            let leader_revision = context.findings.leader_revision().unwrap_or_default();
+            status.revision_lag = leader_revision.0.saturating_sub(status.revision.0);
+        }
+        if context.space.is_full() {
+            status
+                .stopped
+                .get_or_insert_with(|| NotApplied::DiskFull.to_string());
+        }
+        status.write_obstacle = status.find_obstacle(context);
+        status
+    }
+
+    /// The number of entries that a member lacks. Only the leader knows it.
+    #[must_use]
+    pub fn lag_of(&self, node: NodeId) -> Option<u64> {
+        let entries = |last: Option<u64>| last.map_or(0, |last| last + 1);
+        let member = self.members.get(&node)?;
+        Some(entries(self.last_log_index).saturating_sub(entries(member.matched_index)))
+    }
+
+    /// The status, if this node leads.
+    fn from_metrics(context: &NodeContext, metrics: &RaftMetrics<TypeConfig>) -> Self {
+        let heard_quorum = metrics.last_quorum_acked.map(|acked| acked.age());
+        let gap = context.journal.gaps().borrow().first();
+        let leader_key_check = context.findings.leader_key_check();
         Self {
-            node_id: metrics.id,
+            node_id: metrics.id.node,
+            disk: metrics.id.disk,
             state: role(metrics),
             term: metrics.current_term,
-            leader: leader(metrics),
+            leader: leader(metrics).map(|leader| leader.node),
             last_log_index: metrics.last_log_index,
             applied_index: metrics.last_applied.map(|applied| applied.index),
-            revision,
-            members: members.collect(),
-            heard_quorum: metrics.last_quorum_acked.map(|acked| acked.elapsed()),
-            heard_leader: None,
-            journal_missing: None,
+            revision: context.published.catalog.load().revision(),
+            members: members(context, metrics),
+            heard_leader: heard_quorum,
+            leader_index: metrics.last_log_index,
+            staleness: heard_quorum.map(unaware_for),
+            revision_lag: 0,
+            write_obstacle: None,
+            has_other_key: leader_key_check.is_some_and(|check| check != context.profile.key_check),
+            is_slow: context.pace.is_slow(),
+            // A tenth of the interval is left for the follower's work.
+            max_round_trip: context.pace.stretch(context.timing.heartbeat) * 9 / 10,
+            journal_missing: gap.map(|gap| (Revision(gap.first), Revision(gap.last))),
             stopped: metrics
                 .running_state
                 .as_ref()
@@ -100,20 +150,53 @@ impl Status {
                 .map(ToString::to_string),
         }
     }
+
+    fn find_obstacle(&self, context: &NodeContext) -> Option<String> {
+        if let Err(obstacle) = context
+            .check_writable()
+            .and_then(|()| context.check_quorum())
+        {
+            return Some(obstacle.to_string());
+        }
+        if self.stopped.is_some() || self.state == Role::Leader {
+            return self.stopped.clone();
+        }
+        let is_in_contact = self
+            .heard_leader
+            .is_some_and(|silence| silence < CONTACT_TIMEOUT);
+        if self.leader.is_none() || !is_in_contact {
+            return Some("this node hears no leader".to_owned());
+        }
+        context.findings.obstacle(self.term)
+    }
 }
 
-fn matched(metrics: &RaftMetrics<TypeConfig>, id: NodeId) -> Option<u64> {
+fn members(
+    context: &NodeContext,
+    metrics: &RaftMetrics<TypeConfig>,
+) -> BTreeMap<NodeId, MemberStatus> {
+    let voters: Vec<RaftId> = metrics.membership_config.voter_ids().collect();
+    let members = metrics.membership_config.nodes().map(|(id, member)| {
+        let finding = context.findings.of(id.node);
+        let status = MemberStatus {
+            member: member.clone(),
+            is_voter: voters.contains(id),
+            matched_index: matched(metrics, *id),
+            journal_differs: finding.journal_differs,
+            notice: Some(finding.notice).filter(|notice| !notice.is_empty()),
+        };
+        (id.node, status)
+    });
+    members.collect()
+}
+
+fn matched(metrics: &RaftMetrics<TypeConfig>, id: RaftId) -> Option<u64> {
     let matched = metrics.replication.as_ref()?.get(&id).copied()?;
     matched.map(|matched| matched.index)
 }
 
-fn heard(metrics: &RaftMetrics<TypeConfig>, id: NodeId) -> Option<Duration> {
-    let heard = metrics.heartbeat.as_ref()?.get(&id).copied()?;
-    heard.map(|heard| heard.elapsed())
-}
-
 /// The leader. A newly elected node counts as leader only after its election is stored on disk.
-pub(crate) fn leader(metrics: &RaftMetrics<TypeConfig>) -> Option<NodeId> {
+pub(crate) fn leader(metrics: &RaftMetrics<TypeConfig>) -> Option<RaftId> {
     let leader = metrics.current_leader;
     leader.filter(|leader| *leader != metrics.id || metrics.vote.committed)
 }

@@ -53,6 +53,15 @@ pub enum NotApplied {
     /// This node cannot store the change.
     #[error("the disk of storage.dir is full: free some space, and changes resume")]
     DiskFull,
+    /// Members disagree about the history, so a change could mean something else on each.
+    #[error(
+        "the journal of node {node} differs from the leader's: compare them with `tandem history`, \
+         then run `tandem cluster repair --keep NODE`"
+    )]
+    JournalsDiffer {
+        /// One of the members with another journal.
+        node: NodeId,
+    },
     /// A member would stop at the change, or drop a part of it.
     #[error(
         "node {node} runs an earlier release, or has not reported its release, and cannot read {field}: \
@@ -118,10 +127,16 @@ pub(crate) trait Proposal: Send {
     /// The span of the command; disabled without an exporter.
     fn span(&self) -> &Span;
 
-    /// Decides against the catalog. `None` if the decision was refused; the caller then already has its answer.
+    /// Whether the caller no longer waits.
+    fn is_abandoned(&self) -> bool;
+
+    /// Decides against the catalog, once. `None` if the change is refused; the caller learns that from [`Self::refuse`].
     fn decide(&mut self, catalog: &Catalog) -> Option<Envelope>;
 
-    /// Sends the result to the caller.
+    /// Sends the refusal of [`Self::decide`] to the caller.
+    fn refuse(self: Box<Self>);
+
+    /// Sends any other result to the caller.
     fn answer(self: Box<Self>, outcome: Result<Recorded, Failure>);
 }
 
@@ -143,7 +158,8 @@ where
         event_id,
         span,
         decide: Some(decide),
-        answer: Some(answer),
+        refusal: None,
+        answer,
     };
     (Box::new(proposal), receiver)
 }
@@ -152,7 +168,8 @@ struct Submission<F, R: fmt::Debug + fmt::Display> {
     event_id: Option<EventId>,
     span: Span,
     decide: Option<F>,
-    answer: Option<oneshot::Sender<Result<Recorded, SubmitError<R>>>>,
+    refusal: Option<R>,
+    answer: oneshot::Sender<Result<Recorded, SubmitError<R>>>,
 }
 
 impl<F, R> Proposal for Submission<F, R>
@@ -168,11 +185,12 @@ where
         &self.span
     }
 
+    fn is_abandoned(&self) -> bool {
+        self.answer.is_closed()
+    }
+
     fn decide(&mut self, catalog: &Catalog) -> Option<Envelope> {
-        // Skips the decision if the caller no longer waits.
-        self.answer.take_if(|answer| answer.is_closed());
-        let decide = self.decide.take().filter(|_| self.answer.is_some())?;
-        match decide(catalog) {
+        match self.decide.take()?(catalog) {
             Ok(mut envelope) => {
                 if let Some(event_id) = &self.event_id {
                     envelope.event_id = event_id.clone();
@@ -180,22 +198,21 @@ where
                 Some(envelope)
             }
             Err(refusal) => {
-                self.send(Err(SubmitError::Refused(refusal)));
+                self.refusal = Some(refusal);
                 None
             }
         }
     }
 
-    fn answer(mut self: Box<Self>, outcome: Result<Recorded, Failure>) {
-        self.send(outcome.map_err(SubmitError::from));
-    }
-}
-
-impl<F, R: fmt::Debug + fmt::Display> Submission<F, R> {
-    fn send(&mut self, outcome: Result<Recorded, SubmitError<R>>) {
-        if let Some(answer) = self.answer.take() {
-            // The caller may no longer wait. The journal still shows the result.
-            let _ = answer.send(outcome);
+    fn refuse(self: Box<Self>) {
+        if let Some(refusal) = self.refusal {
+            // The caller may no longer wait.
+            let _ = self.answer.send(Err(SubmitError::Refused(refusal)));
         }
+    }
+
+    fn answer(self: Box<Self>, outcome: Result<Recorded, Failure>) {
+        // The caller may no longer wait. The journal still shows the result.
+        let _ = self.answer.send(outcome.map_err(SubmitError::from));
     }
 }

@@ -2,6 +2,8 @@
 //! `store::entry` for the formats on disk and between nodes.
 
 use std::fmt;
+use std::num::ParseIntError;
+use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
@@ -11,30 +13,102 @@ use tandem_provisioning::{Catalog, Envelope};
 
 use crate::codec::{self, DecodeError};
 use crate::member::Member;
+use crate::runtime::{self, PacedRuntime};
 
-/// Identifies a node. An id is never used for another node.
+/// Identifies a node, as its configuration does. The id stays when the node gets another disk.
 pub type NodeId = u64;
+
+/// Identifies a data directory. An empty or damaged directory gets a new, random id.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct DiskId(pub(crate) u64);
+
+impl DiskId {
+    /// The id of all directories that releases without disk ids have created.
+    pub(crate) const LEGACY: Self = Self(0);
+
+    pub(crate) fn random() -> Self {
+        Self(runtime::random().max(1))
+    }
+}
+
+impl fmt::Display for DiskId {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{:016x}", self.0)
+    }
+}
+
+impl FromStr for DiskId {
+    type Err = ParseIntError;
+
+    fn from_str(digits: &str) -> Result<Self, Self::Err> {
+        u64::from_str_radix(digits, 16).map(Self)
+    }
+}
+
+/// A server, as Raft knows it. Raft relies on a server to remember its votes and entries, so a node with another disk is
+/// another server. A membership has at most one for each node.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct RaftId {
+    pub(crate) node: NodeId,
+    pub(crate) disk: DiskId,
+}
+
+impl RaftId {
+    /// The node with a disk that no directory has. It holds the node's place until the leader learns the real one.
+    pub(crate) fn placeholder(node: NodeId) -> Self {
+        let disk = DiskId::random();
+        Self { node, disk }
+    }
+}
+
+/// openraft's test suite makes its ids from numbers.
+#[cfg(test)]
+impl From<u64> for RaftId {
+    fn from(node: NodeId) -> Self {
+        let disk = DiskId::LEGACY;
+        Self { node, disk }
+    }
+}
+
+impl fmt::Display for RaftId {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}/{}", self.node, self.disk)
+    }
+}
 
 openraft::declare_raft_types!(
     /// Tandem's Raft types: one leader for each term, groups of envelopes as entries.
     pub(crate) TypeConfig:
         D = Group,
         R = Applied,
-        NodeId = NodeId,
+        NodeId = RaftId,
         Node = Member,
-        LeaderId = LeaderId<u64, NodeId>,
+        LeaderId = LeaderId<u64, RaftId>,
+        AsyncRuntime = PacedRuntime,
 );
 
 pub(crate) type LogId = openraft::alias::LogIdOf<TypeConfig>;
 pub(crate) type Vote = openraft::alias::VoteOf<TypeConfig>;
 pub(crate) type Entry = openraft::alias::EntryOf<TypeConfig>;
-pub(crate) type Membership = openraft::Membership<NodeId, Member>;
+pub(crate) type Membership = openraft::Membership<RaftId, Member>;
 pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<TypeConfig>;
 pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<TypeConfig>;
 
 /// Creates the id of a log entry.
 pub(crate) fn log_id(term: u64, index: u64) -> LogId {
     LogId::new(term.into(), index)
+}
+
+/// The term in which an entry was written.
+pub(crate) fn term_of(id: LogId) -> u64 {
+    id.leader_id.term
+}
+
+/// The server that stands for a node in a membership.
+pub(crate) fn find_member(membership: &Membership, node: NodeId) -> Option<(RaftId, &Member)> {
+    let mut members = membership.nodes();
+    let (id, member) = members.find(|(id, _)| id.node == node)?;
+    Some((*id, member))
 }
 
 /// An envelope with its encoded bytes, so that log, journal and network encode it only once.

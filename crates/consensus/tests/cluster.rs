@@ -7,7 +7,7 @@ use support::cluster::{Cluster, Net};
 use support::{create_trunk, record_once, trunk};
 use tandem_consensus::peers::{Hello, PeerError, Peers, Purpose, SCHEMA, wire};
 use tandem_consensus::rpc::Channels;
-use tandem_consensus::{MembershipError, NotApplied, Role, SubmitError, Unknown};
+use tandem_consensus::{Leader, MembershipError, NotApplied, Role, SubmitError, Unknown};
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::Catalog;
 
@@ -34,8 +34,11 @@ async fn replicates(cluster: Cluster) {
         leader: Some(leader),
     };
     assert_eq!(refused, Err(SubmitError::NotApplied(not_leader)));
-    let known = cluster.node(follower).leader().expect("known");
-    assert_eq!(known, (leader, cluster.nodes[&leader].member.clone()));
+    let known = Leader::At {
+        node: leader,
+        address: cluster.nodes[&leader].member.address.clone(),
+    };
+    assert_eq!(cluster.node(follower).leader(), known);
     cluster.stop_all().await;
 }
 
@@ -242,6 +245,7 @@ async fn unknown_callers_are_refused() {
         cluster: "test".into(),
         from: 9,
         to: 1,
+        disk: cluster.node(1).status().disk,
         schema: SCHEMA,
     };
     let strangers = [
@@ -268,6 +272,13 @@ async fn unknown_callers_are_refused() {
         ),
         (
             Hello {
+                disk: "1".parse().expect("an id"),
+                ..hello.clone()
+            },
+            "the call is for disk 0000000000000001",
+        ),
+        (
+            Hello {
                 from: 1,
                 ..hello.clone()
             },
@@ -279,6 +290,7 @@ async fn unknown_callers_are_refused() {
             term: 1_000,
             node_id: 9,
             committed: false,
+            disk: 1,
         }),
         last: Some(wire::LogId {
             term: 1_000,
@@ -347,6 +359,7 @@ async fn replayed_vote_is_refused() {
         cluster: "test".into(),
         from: 2,
         to: 1,
+        disk: cluster.node(1).status().disk,
         schema: SCHEMA,
     };
     let peer = Channels::new(None).peer(hello, &cluster.nodes[&1].member, Purpose::Heartbeat);
@@ -357,6 +370,7 @@ async fn replayed_vote_is_refused() {
             term,
             node_id: 2,
             committed: false,
+            disk: 1,
         }),
         last: Some(wire::LogId { term, index: 1_000 }),
         pre_vote: false,

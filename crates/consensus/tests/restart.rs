@@ -77,7 +77,13 @@ async fn corrupt_snapshot_stops_node() {
     for bytes in broken {
         fs::write(&path, bytes).expect("written");
         let stopped = open(dir.path(), Arc::default()).await;
-        assert!(matches!(stopped, Err(OpenError::Raft(_))));
+        assert!(matches!(
+            stopped,
+            Err(OpenError::Damaged {
+                part: "the snapshot",
+                ..
+            })
+        ));
     }
     fs::write(&path, whole).expect("written");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
@@ -103,8 +109,60 @@ async fn lost_log_or_other_id_is_refused() {
     fs::remove_dir_all(dir.path().join("log")).expect("removed");
     for _ in 0..2 {
         let lost = open(dir.path(), Arc::default()).await;
-        assert!(matches!(lost, Err(OpenError::LostLog { node: 1 })));
+        assert!(matches!(
+            lost,
+            Err(OpenError::Damaged {
+                part: "the log",
+                ..
+            })
+        ));
     }
+}
+
+#[tokio::test]
+async fn flipped_bit_is_refused_and_journal_is_saved() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    for number in 1..=40 {
+        record(&consensus, number..=number).await;
+    }
+    close(consensus, owner).await;
+    let path = dir.path().join("log/db");
+    let mut bytes = fs::read(&path).expect("readable");
+    let name = bytes.windows(8).rposition(|window| window == b"trunk 30");
+    bytes[name.expect("stored")] ^= 1;
+    fs::write(&path, bytes).expect("written");
+
+    // The second start has no watermark, like the first one after an upgrade.
+    for _ in 0..2 {
+        let Err(OpenError::Damaged { saved, .. }) = open(dir.path(), Arc::default()).await else {
+            panic!("the damage is not noticed");
+        };
+        let summary = tandem_consensus::verify(&saved.expect("saved").file);
+        assert_eq!(summary.expect("a backup").revision, Revision(40));
+        fs::remove_file(dir.path().join("watermark")).expect("removed");
+    }
+}
+
+#[tokio::test]
+async fn whole_log_without_watermark_opens() {
+    let dir = tempdir().expect("a directory");
+    with_snapshot(dir.path()).await;
+    fs::remove_file(dir.path().join("watermark")).expect("removed");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    assert_eq!(consensus.catalog().revision(), Revision(3_050));
+    close(consensus, owner).await;
+}
+
+/// sled leaves this file when it is opened on a full disk.
+#[tokio::test]
+async fn unfinished_snapshot_of_sled_is_ignored() {
+    let dir = tempdir().expect("a directory");
+    with_snapshot(dir.path()).await;
+    fs::write(dir.path().join("log/snap.00000000FFFFFFFF.generating"), []).expect("written");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    assert_eq!(consensus.catalog().revision(), Revision(3_050));
+    close(consensus, owner).await;
 }
 
 #[tokio::test]
@@ -114,7 +172,10 @@ async fn missing_journal_is_refused() {
     fs::remove_dir_all(dir.path().join("journal")).expect("removed");
     let stopped = open(dir.path(), Arc::default()).await;
     let error = stopped.err().expect("an error").to_string();
-    assert!(error.contains("journal ends at revision 0"), "{error}");
+    assert!(
+        error.contains("the journal is damaged (it ends at revision 0"),
+        "{error}"
+    );
 }
 
 #[tokio::test]

@@ -11,7 +11,7 @@ use support::cluster::{Listening, serve};
 use support::{CLUSTER, RecordingObserver, STEADY, create_trunk};
 use tandem_consensus::peers::{Hello, PeerError, Peers, Purpose, SCHEMA, wire};
 use tandem_consensus::rpc::Channels;
-use tandem_consensus::{Consensus, ConsensusConfig, Member, Retention, Role, Start};
+use tandem_consensus::{Consensus, ConsensusConfig, Member, Profile, Retention, Role, Start};
 use tandem_model::Revision;
 use tonic::transport::{Certificate, ClientTlsConfig, Identity, ServerTlsConfig};
 
@@ -72,6 +72,7 @@ async fn client_certificate_is_required() {
         start: Start::Member,
         timing: STEADY,
         retention: Retention::default(),
+        profile: Profile::default(),
     };
     let observer = Arc::new(RecordingObserver::default());
     let opened = Consensus::open(config, observer, Arc::new(known.clone())).await;
@@ -92,6 +93,7 @@ async fn client_certificate_is_required() {
         cluster: CLUSTER.into(),
         from: 2,
         to: 1,
+        disk: consensus.status().disk,
         schema: SCHEMA,
     };
     let journal = wire::JournalRequest { first: 1, last: 1 };

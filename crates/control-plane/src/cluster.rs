@@ -5,7 +5,10 @@ use std::time::Duration;
 
 use tandem_consensus::peers::{PeerError, Purpose};
 use tandem_consensus::rpc::{self, Channels, RaftServer};
-use tandem_consensus::{Member, MembershipError, NodeId, SchemaLevel, Status, Timing};
+use tandem_consensus::{
+    Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotApplied, RepairOrdered,
+    SchemaLevel, Status, Timing,
+};
 use tandem_telemetry::spans;
 use tokio::time::timeout;
 
@@ -23,38 +26,49 @@ pub struct ClusterConfig {
     pub own: Member,
     /// Heartbeat and election timeouts.
     pub timing: Timing,
+    /// The region that should lead; `None` for any.
+    pub leader_region: Option<String>,
     /// Connections to other nodes.
     pub channels: Channels,
-}
-
-/// The leader of the log, as far as this node knows.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Leader {
-    /// This node leads.
-    Here,
-    /// Another node leads.
-    At {
-        /// The leader's id.
-        node: NodeId,
-        /// The leader's address for other nodes, as `host:port`.
-        address: String,
-    },
-    /// This node knows no leader.
-    Nobody,
 }
 
 impl ControlPlane {
     /// The leader of the log, as far as this node knows.
     #[must_use]
     pub fn leader(&self) -> Leader {
-        match self.consensus().leader() {
-            None => Leader::Nobody,
-            Some((node, _)) if node == self.node_id() => Leader::Here,
-            Some((node, member)) => Leader::At {
-                node,
-                address: member.address,
-            },
-        }
+        self.consensus().leader()
+    }
+
+    /// Waits until this node, as leader, has the catalog of its own term.
+    ///
+    /// # Errors
+    /// [`NotApplied`] if another node leads, or this one has no majority.
+    pub async fn lead(&self) -> Result<Lead, NotApplied> {
+        self.consensus().lead().await
+    }
+
+    /// Takes writes to the leader.
+    #[must_use]
+    pub fn forwarding(&self) -> Forwarding<'_> {
+        self.consensus().forwarding()
+    }
+
+    /// Whether this node has received the log up to its admission. Before that, it cannot tell known callers from
+    /// strangers.
+    #[must_use]
+    pub fn has_log(&self) -> bool {
+        self.consensus().has_log()
+    }
+
+    /// Whether the slower timeouts for voters in several regions apply.
+    #[must_use]
+    pub fn is_slow(&self) -> bool {
+        self.consensus().is_slow()
+    }
+
+    /// Keeps the lead from coming to this node for its region while it is drained.
+    pub fn decline_lead(&self, is_drained: bool) {
+        self.consensus().decline_lead(is_drained);
     }
 
     /// The leader, if it runs a release that knows fewer settings than this one.
@@ -73,14 +87,14 @@ impl ControlPlane {
         self.consensus().status()
     }
 
-    /// The time since this node last heard from a leader with a majority; `None` if it never has.
+    /// The age of the oldest change that this node may lack; `None` if it has never heard a leader.
     #[must_use]
     pub fn staleness(&self) -> Option<Duration> {
         if self.cluster().is_none() {
             // A single node leads, and is its own majority.
             return Some(Duration::ZERO);
         }
-        self.status().heard_leader
+        self.status().staleness
     }
 
     /// Waits until the node's whole log is applied, and returns whether that happened in time. After a restart this
@@ -141,6 +155,14 @@ impl ControlPlane {
     /// [`MembershipError`]
     pub async fn transfer_leader(&self, node: NodeId) -> Result<(), MembershipError> {
         self.consensus().transfer_leader(node).await
+    }
+
+    /// Orders the repair of journals that differ, so that the one of `keep` remains.
+    ///
+    /// # Errors
+    /// [`MembershipError`]
+    pub async fn repair(&self, keep: NodeId) -> Result<RepairOrdered, MembershipError> {
+        self.consensus().repair(keep).await
     }
 
     /// The Raft service for other nodes. Serve it only on the listener between nodes.

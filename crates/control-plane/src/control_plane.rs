@@ -10,7 +10,7 @@ use arc_swap::Guard;
 use tandem_consensus::peers::Peers;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, JournalError, NoPeers, NodeId, NotApplied,
-    OpenError, Retention, Start, SubmitError, Timing, Unknown,
+    OpenError, Profile, Retention, Start, SubmitError, Timing, Unknown,
 };
 use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing, policy_tests};
 use tandem_model::{EventId, Revision};
@@ -180,6 +180,15 @@ impl ControlPlane {
                 .as_ref()
                 .map_or(Timing::ALONE, |cluster| cluster.timing),
             retention: Retention::default(),
+            profile: Profile {
+                key_check: vault.key_check(),
+                routes_calls: cluster
+                    .as_ref()
+                    .is_none_or(|cluster| cluster.own.roles.gateway),
+                prefers_lead: cluster.as_ref().is_some_and(|cluster| {
+                    cluster.leader_region.as_ref() == Some(&cluster.own.region)
+                }),
+            },
         };
         let peers: Arc<dyn Peers> = match &cluster {
             Some(cluster) => Arc::new(cluster.channels.clone()),
@@ -391,7 +400,7 @@ impl ControlPlane {
     /// are known.
     #[must_use]
     pub fn has_recorded(&self, event_id: &EventId) -> bool {
-        self.inner.consensus.has_recorded(event_id)
+        self.inner.consensus.recorded_at(event_id).is_some()
     }
 
     /// Waits until this node has applied a revision, so that clients can read their own writes through another node.

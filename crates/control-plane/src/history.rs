@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 pub use tandem_consensus::history::{Entry, Filter, History, ObjectKey, ObjectKind, Order};
-use tandem_model::Revision;
+use tandem_model::{EventId, Revision};
 use tandem_provisioning::Catalog;
 use tokio::task::spawn_blocking;
 
@@ -26,6 +26,23 @@ impl ControlPlane {
         let consensus = self.consensus().clone();
         let read = spawn_blocking(move || query(&consensus.history()?)).await;
         read.map_err(|error| JournalError::Disk(io::Error::other(error)))?
+    }
+
+    /// The catalog on which a write is based: the latest, or for the repeat of a recorded write, the one before it. The
+    /// repeat would otherwise be refused for its own effect.
+    ///
+    /// # Errors
+    /// As [`Self::read_history`].
+    pub async fn catalog_before(
+        &self,
+        event_id: Option<&EventId>,
+    ) -> Result<Arc<Catalog>, JournalError> {
+        // In this order, because the event may be applied in between.
+        let latest = self.catalog();
+        match event_id.and_then(|id| self.consensus().recorded_at(id)) {
+            Some(revision) => self.catalog_at(Revision(revision.0 - 1)).await,
+            None => Ok(latest),
+        }
     }
 
     /// The catalog with the objects of a revision.

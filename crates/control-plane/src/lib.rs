@@ -28,14 +28,15 @@ pub use backup::restore;
 pub use calls::{CallLog, CallRecord};
 pub use changes::Changes;
 pub use clock::now;
-pub use cluster::{ClusterConfig, Leader};
+pub use cluster::ClusterConfig;
 pub use control_plane::{
     Behind, Config, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request,
 };
 pub use tandem_consensus::rpc::{Channels, RaftServer};
 pub use tandem_consensus::{
-    Backup, BackupError, JournalError, Member, MemberStatus, MembershipError, NodeId, NotApplied,
-    RestoreError, Role, Roles, Status, Summary, Timing, Unknown, verify,
+    Backup, BackupError, CONTACT_TIMEOUT, Decided, Distance, ForwardError, JournalError, Leader,
+    Member, MemberStatus, MembershipError, NodeId, NotApplied, RestoreError, Role, Roles, Status,
+    Summary, Timing, Undecided, Unknown, verify,
 };
 pub use tandem_dispatch::CallsWithoutTrunk;
 pub use vault::{InvalidKey, Unopened, Vault};

@@ -11,6 +11,7 @@ use aes_gcm_siv::{Aes256GcmSiv, KeyInit, Nonce};
 use hmac::{Hmac, Mac};
 use sha2::Sha256;
 use tandem_model::{Pin, PinTag, Sealed, SealedPin};
+use tandem_provisioning::Catalog;
 
 /// The version of the layout, in the first octet of each sealed secret.
 const LAYOUT: u8 = 1;
@@ -51,6 +52,7 @@ struct Keys {
     nonces: Hmac<Sha256>,
     digest: [u8; 32],
     recordings: [u8; 32],
+    check: [u8; 32],
 }
 
 /// The error for a text that is not a valid key.
@@ -77,6 +79,7 @@ impl Vault {
                 nonces: mac(&nonces),
                 digest: derived(&key, b"tandem vault digest nonces 1"),
                 recordings: derived(&key, b"tandem vault recordings 1"),
+                check: derived(&key, b"tandem vault key check 1"),
             }),
         }
     }
@@ -123,15 +126,23 @@ impl Vault {
 
     fn create(path: &Path) -> io::Result<Self> {
         let key: [u8; 32] = rand::random();
-        // Written to another file and renamed, so that a crash never leaves a partial key.
-        let next = path.with_extension("new");
+        // Written to another file first, so that a crash never leaves a partial key.
+        let next = path.with_extension(format!("{:08x}.new", rand::random::<u32>()));
         let mut options = OpenOptions::new();
         let options = options.write(true).create(true).truncate(true).mode(0o600);
         let mut file = options.open(&next)?;
         let text: String = key.iter().map(|byte| format!("{byte:02x}")).collect();
-        writeln!(file, "{text}")?;
-        file.sync_all()?;
-        fs::rename(&next, path)?;
+        // Unlike a rename, a link fails if another node has created the same file meanwhile.
+        let linked = writeln!(file, "{text}")
+            .and_then(|()| file.sync_all())
+            .and_then(|()| fs::hard_link(&next, path));
+        fs::remove_file(&next)?;
+        match linked {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                return Self::read(File::open(path)?);
+            }
+            linked => linked?,
+        }
         if let Some(dir) = path.parent() {
             let dir = if dir.as_os_str().is_empty() {
                 Path::new(".")
@@ -154,6 +165,42 @@ impl Vault {
     #[must_use]
     pub fn recording_key(&self) -> [u8; 32] {
         self.keys.recordings
+    }
+
+    /// A number that is equal for equal keys, and reveals nothing about them.
+    #[must_use]
+    pub fn key_check(&self) -> u64 {
+        u64::from_le_bytes(std::array::from_fn(|index| self.keys.check[index]))
+    }
+
+    /// Whether this key opens any secret of a catalog; `None` if the catalog has no secrets.
+    #[must_use]
+    pub fn opens_any(&self, catalog: &Catalog) -> Option<bool> {
+        let inbound = catalog
+            .inbound_trunks()
+            .map(|trunk| &trunk.spec.auth.password);
+        let outbound = catalog
+            .outbound_trunks()
+            .map(|trunk| &trunk.spec.auth.password);
+        let accounts = catalog
+            .accounts()
+            .iter()
+            .map(|account| &account.spec.password);
+        let passwords = inbound.chain(outbound).chain(accounts).flatten();
+        let pins = catalog
+            .dispatch_rules()
+            .filter_map(|rule| rule.spec.pin.as_ref());
+        let egress = catalog
+            .dispatch_rules()
+            .filter_map(|rule| rule.spec.room.config.as_ref()?.egress.as_ref());
+        let mut secrets = passwords
+            .map(|sealed| (PASSWORD, sealed))
+            .chain(pins.map(|pin| (PIN, &pin.sealed)))
+            .chain(egress.map(|sealed| (ROOM_EGRESS, sealed)))
+            .chain(catalog.webhook_key().map(|key| (SIGNING_KEY, &key.private)))
+            .peekable();
+        secrets.peek()?;
+        Some(secrets.any(|(purpose, sealed)| self.open_octets(purpose, sealed).is_ok()))
     }
 
     /// Seals a password.

@@ -241,7 +241,11 @@ impl Gateway {
             }
             Method::Options => {
                 self.handle_keep_alive(flow);
-                let status = if self.is_draining { 503 } else { 200 };
+                let status = if self.unavailable().is_some() {
+                    503
+                } else {
+                    200
+                };
                 let reply = match self.may_amplify(flow) {
                     true => Self::capabilities(status),
                     false => Reply::new(status).to_tag("options"),
@@ -263,6 +267,15 @@ impl Gateway {
                 );
             }
         }
+    }
+
+    /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263
+    /// §4.3).
+    pub(crate) fn unavailable(&self) -> Option<ReasonCode> {
+        if self.is_draining {
+            return Some(ReasonCode::Draining);
+        }
+        (!self.services.plane.has_log()).then_some(ReasonCode::NotReady)
     }
 
     fn capabilities(status: u16) -> Reply<'static> {

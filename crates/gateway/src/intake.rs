@@ -134,12 +134,11 @@ impl Gateway {
             // This adds no call, so the limits below do not apply.
             return self.take_over(&intake, endpoint, now);
         }
-        if self.is_draining || self.shared.calls() >= self.config.max_calls {
-            let reason = if self.is_draining {
-                ReasonCode::Draining
-            } else {
-                ReasonCode::Overloaded
-            };
+        let is_full = || self.shared.calls() >= self.config.max_calls;
+        if let Some(reason) = self
+            .unavailable()
+            .or_else(|| is_full().then_some(ReasonCode::Overloaded))
+        {
             let fields = vec![("Retry-After", self.config.retry_after_s.to_string())];
             let refused = Refused {
                 status: 503,

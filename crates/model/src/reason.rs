@@ -87,6 +87,8 @@ reasons! {
     MaxDuration = "max-duration", "The call reached its maximum duration.", "Raise max_call_duration.";
     /// The node is shutting down.
     Draining = "draining", "The gateway is shutting down.", "Use another gateway, or try again later.";
+    /// The node has not received the trunks and rules of its cluster.
+    NotReady = "not-ready", "The gateway has not received the trunks and rules yet.", "Use another gateway. /readyz of this one tells what it waits for.";
     /// The node has reached its limit of calls.
     Overloaded = "overloaded", "The gateway has reached its limit of calls.", "Add a gateway, or raise limits.calls.";
     /// The source has too many calls, or too many unconfirmed ones.

@@ -12,6 +12,8 @@ use std::process::ExitCode;
 use tandem_node::cli::{self, Command, Fault};
 use tandem_node::config::{self, Config};
 
+use crate::run::Mode;
+
 /// Returns memory to the system after a burst of calls, and is faster than the system's allocator.
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
@@ -26,15 +28,15 @@ fn main() -> ExitCode {
                 let lines: Vec<_> = mistakes.iter().map(ToString::to_string).collect();
                 Fault::Input(lines.join("\n"))
             })?;
-            run_node(&config)
+            run_node(&config, Mode::Dev)
         }
-        Command::Serve(args) => run_node(&config::load(&args.config)?),
+        Command::Serve(args) => run_node(&config::load(&args.config)?, Mode::Serve),
     });
     exit.into()
 }
 
-fn run_node(config: &Config) -> Result<(), Fault> {
-    run::run(config).map_err(|error| {
+fn run_node(config: &Config, mode: Mode) -> Result<(), Fault> {
+    run::run(config, mode).map_err(|error| {
         Fault::new(
             format!("{error:#}"),
             "remove the cause, and start the node again",

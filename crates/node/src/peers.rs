@@ -4,7 +4,7 @@ use std::net::{SocketAddr, ToSocketAddrs as _};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL};
+use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL, MAX_UNSENT_BYTES};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
 use tandem_node::config::Config;
@@ -96,7 +96,11 @@ impl Credentials {
         ClusterConfig {
             name: cluster.name.clone(),
             own: member::own(config, cluster),
-            timing: Timing::default(),
+            timing: Timing {
+                distance: cluster.timing.into(),
+                ..Timing::default()
+            },
+            leader_region: cluster.leader_region.clone(),
             channels: Channels::new(self.client.clone()),
         }
     }
@@ -170,6 +174,9 @@ impl PeerListener {
     ) -> Result<Self> {
         let listener = FairListener::bind(listen, "cluster", PortLimits::default()).await;
         let listener = listener.with_context(|| format!("cluster.listen {listen}"))?;
+        listener
+            .limit_unsent(MAX_UNSENT_BYTES)
+            .context("cluster.listen")?;
         let address = listener.address();
         let mut server = Server::builder()
             .http2_keepalive_interval(Some(KEEP_ALIVE_INTERVAL))

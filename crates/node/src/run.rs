@@ -12,12 +12,11 @@ mod sip_servers;
 use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_api::{ApiConfig, Keys, Running, VideoSdkKeys};
 use tandem_control_plane::failover::Failover;
-use tandem_control_plane::{CallPlaced, ControlPlane, ControlPlaneOwner, Metrics};
+use tandem_control_plane::{CONTACT_TIMEOUT, CallPlaced, ControlPlane, ControlPlaneOwner, Metrics};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Originator, RedirectPolicy,
     Services, TestPhone, TrunkPlanner,
@@ -51,9 +50,14 @@ use crate::node_polling::poll_nodes;
 use crate::peers::{Credentials, PeerListener, relay_config, require_cluster};
 use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
-/// How long calls wait at start for a leader to confirm which log entries are committed. An isolated node then admits
-/// calls by its own state.
-const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
+/// The command that has started the node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mode {
+    /// Ends with its terminal, unless it has certificates to reload.
+    Dev,
+    /// Never ends by SIGHUP, which service managers and logrotate send.
+    Serve,
+}
 
 /// All parts of a node, in the order of their shutdown.
 struct Node {
@@ -95,7 +99,7 @@ enum StopReason {
 }
 
 /// Runs a node until it is stopped.
-pub(crate) fn run(config: &Config) -> Result<()> {
+pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
@@ -107,10 +111,17 @@ pub(crate) fn run(config: &Config) -> Result<()> {
     };
     raise_descriptor_limit();
     let ended = runtime.block_on(async {
+        // The handlers come first, because the signals may arrive during the start.
+        let handles_hangup = mode == Mode::Serve || config.sip.tls.is_some();
+        let hangup = handles_hangup
+            .then(|| signal(SignalKind::hangup()))
+            .transpose()?;
+        // With a handler, a file size limit fails the write like a full disk, and does not end the process.
+        let _file_too_large = signal(SignalKind::from_raw(nix::libc::SIGXFSZ))?;
         let node = build(config).await?;
         sip_servers::publish(&config.sip, &node);
         banner::print(config, &node);
-        let (reason, log_stopped) = wait_for_stop(&node).await?;
+        let (reason, log_stopped) = wait_for_stop(&node, hangup).await?;
         let lost = match &reason {
             StopReason::Drain | StopReason::Now => None,
             StopReason::ThreadLost(thread) => Some(format!("the {thread} thread panicked")),
@@ -220,9 +231,10 @@ async fn build(config: &Config) -> Result<Node> {
     })
 }
 
-/// An earlier call would match the trunks and rules of an older revision, or none.
+/// An earlier call would match the trunks and rules of an older revision. An isolated node admits calls by its own
+/// state after the timeout.
 async fn wait_for_recovery(plane: &ControlPlane) {
-    if !plane.recovered(RECOVERY_TIMEOUT).await {
+    if !plane.recovered(CONTACT_TIMEOUT).await {
         tracing::warn!("no leader responds: calls may be matched to outdated trunks and rules");
     }
 }
@@ -291,6 +303,11 @@ async fn open_log(
         None => ControlPlane::open(log, vault).await,
     };
     let (plane, owner) = opened.context("the log")?;
+    if let Err(error) = tandem_node::secrets::check_key(config, &plane) {
+        drop(plane);
+        owner.shutdown().await;
+        return Err(error);
+    }
     plane.nodes().introduce(member::facts(config));
     Ok((plane, owner))
 }
@@ -497,14 +514,12 @@ impl Metrics for NodeMetrics {
     }
 }
 
-async fn wait_for_stop(node: &Node) -> Result<(StopReason, Option<String>)> {
+async fn wait_for_stop(
+    node: &Node,
+    mut hangup: Option<Signal>,
+) -> Result<(StopReason, Option<String>)> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
-    // Without certificates to reload, SIGHUP ends the node together with its terminal.
-    let hangup = node.tls.as_ref().map(|_| signal(SignalKind::hangup()));
-    let mut hangup = hangup.transpose()?;
-    // With a handler, a file size limit fails the write like a full disk, and does not end the process.
-    let _file_too_large = signal(SignalKind::from_raw(nix::libc::SIGXFSZ))?;
     let drains = drain::follow_admission(&node.plane, &node.rooms, node.sip.command_sender());
     tokio::pin!(drains);
     let mut log_stopped = None;

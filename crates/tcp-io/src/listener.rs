@@ -50,6 +50,14 @@ impl FairListener {
         })
     }
 
+    /// Limits the bytes that wait in the socket of each later connection before TCP sends them (`TCP_NOTSENT_LOWAT`).
+    ///
+    /// # Errors
+    /// Errors of the system.
+    pub fn limit_unsent(&self, bytes: u32) -> io::Result<()> {
+        socket2::SockRef::from(&self.listener).set_tcp_notsent_lowat(bytes)
+    }
+
     /// The bound address.
     #[must_use]
     pub fn address(&self) -> SocketAddr {

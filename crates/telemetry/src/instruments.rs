@@ -9,6 +9,7 @@ macro_rules! cached {
 }
 
 mod authentication;
+mod cluster;
 mod disk;
 mod failover;
 mod limits;
@@ -24,6 +25,7 @@ use metrics::{
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
 pub use authentication::{auth_failed, locked_out};
+pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};
 pub use limits::{api_limited, call_limited, connection_limited, new_destination};
@@ -66,12 +68,7 @@ const TURN_REFUSED: &str = "tandem_turn_refused_total";
 const WEBRTC_ENDED: &str = "tandem_webrtc_ended_total";
 const REVISION: &str = "tandem_revision";
 const OBJECTS: &str = "tandem_catalog_objects";
-const STALENESS: &str = "tandem_staleness_seconds";
-const IS_LEADER: &str = "tandem_is_leader";
-const TERM: &str = "tandem_term";
-const LAG: &str = "tandem_apply_lag_entries";
 const PLACEMENTS: &str = "tandem_placements_total";
-const LOG_STOPPED: &str = "tandem_log_stopped";
 const COMMITS: &str = "tandem_commits_total";
 const COMMIT_TIME: &str = "tandem_commit_seconds";
 const TASKS: &str = "tandem_tasks";
@@ -145,6 +142,7 @@ fn describe() {
     webhook::describe();
     limits::describe();
     phones::describe();
+    cluster::describe();
     disk::describe();
     recordings::describe();
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
@@ -241,27 +239,6 @@ fn describe_log() {
         "Last applied revision of the catalog"
     );
     describe_gauge!(OBJECTS, Unit::Count, "Trunks and rules in the catalog");
-    describe_gauge!(
-        STALENESS,
-        Unit::Seconds,
-        "Time since the last contact with a leader; +Inf before the first"
-    );
-    describe_gauge!(
-        IS_LEADER,
-        Unit::Count,
-        "1 if this node is the leader, otherwise 0"
-    );
-    describe_gauge!(TERM, Unit::Count, "Raft term of this node");
-    describe_gauge!(
-        LAG,
-        Unit::Count,
-        "Log entries that this node has received and not yet applied"
-    );
-    describe_gauge!(
-        LOG_STOPPED,
-        Unit::Count,
-        "1 if the log has stopped because of a disk failure, otherwise 0"
-    );
     describe_counter!(COMMITS, Unit::Count, "Commands, by outcome");
     describe_histogram!(
         COMMIT_TIME,
@@ -551,31 +528,6 @@ pub fn agent_job_fault(fault: &'static str) {
 pub fn revision_applied(revision: u64, objects: usize) {
     gauge!(REVISION).set(as_f64(usize::try_from(revision).unwrap_or(usize::MAX)));
     gauge!(OBJECTS).set(as_f64(objects));
-}
-
-/// State of a node in its cluster.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ClusterGauges {
-    /// Time since the node heard of a leader; `None` if it never has.
-    pub staleness: Option<Duration>,
-    /// Whether the node leads.
-    pub is_leader: bool,
-    /// Current term of the node.
-    pub term: u64,
-    /// Log entries that the node has received but not applied.
-    pub lag: u64,
-    /// Whether the node's log has stopped, so that it accepts no changes.
-    pub has_stopped: bool,
-}
-
-/// Sets the state of this node in its cluster.
-pub fn cluster(gauges: &ClusterGauges) {
-    let staleness = gauges.staleness.map(|since| since.as_secs_f64());
-    gauge!(STALENESS).set(staleness.unwrap_or(f64::INFINITY));
-    gauge!(IS_LEADER).set(if gauges.is_leader { 1.0 } else { 0.0 });
-    gauge!(LOG_STOPPED).set(if gauges.has_stopped { 1.0 } else { 0.0 });
-    gauge!(TERM).set(as_f64(usize::try_from(gauges.term).unwrap_or(usize::MAX)));
-    gauge!(LAG).set(as_f64(usize::try_from(gauges.lag).unwrap_or(usize::MAX)));
 }
 
 /// Records where an outbound call was placed; `outcome` is `chosen` (in the first region), `fallback` or `none`.

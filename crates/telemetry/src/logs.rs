@@ -96,14 +96,22 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
 }
 
 /// Parses a log filter. An empty one passes errors only.
+///
+/// openraft is silent unless the filter names it. It logs each message to a far or absent member as a warning or an
+/// error, whereas Tandem logs one line when a link changes its state.
 fn targets(filter: &str) -> Result<Targets, ParseError> {
     let directives = filter.split(',').map(str::trim);
     // `Targets` would read an empty directive as one that passes everything.
     let directives: Vec<&str> = directives.filter(|one| !one.is_empty()).collect();
-    if directives.is_empty() {
-        return Ok(Targets::new().with_default(LevelFilter::ERROR));
+    let targets = if directives.is_empty() {
+        Targets::new().with_default(LevelFilter::ERROR)
+    } else {
+        directives.join(",").parse()?
+    };
+    if targets.iter().any(|(target, _)| target == "openraft") {
+        return Ok(targets);
     }
-    directives.join(",").parse()
+    Ok(targets.with_target("openraft", LevelFilter::OFF))
 }
 
 /// Whether this is a span of [`spans`]. Those of libraries may contain anything, so they are not exported.
@@ -165,5 +173,17 @@ mod tests {
             assert_eq!((api, gateway), (api_info, gateway_debug), "{filter}");
         }
         assert!(targets("info=loud").is_err());
+    }
+
+    #[test]
+    fn openraft_logs_only_if_named() {
+        for (filter, is_enabled) in [("debug", false), ("", false), ("info,openraft=warn", true)] {
+            let targets = targets(filter).expect(filter);
+            assert_eq!(
+                targets.would_enable("openraft::core", &Level::ERROR),
+                is_enabled,
+                "{filter}"
+            );
+        }
     }
 }

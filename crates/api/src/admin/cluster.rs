@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use tandem_control_plane::nodes::HEARTBEAT_EXPIRY;
 use tandem_control_plane::{Leader, Member, MemberStatus, Role, Roles, Status};
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
@@ -14,7 +15,7 @@ use crate::{Answer, Api, ApiError, Code};
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
 
-/// How long to wait for the leader's view of the members.
+/// How long to wait for the leader's view of the members, beside two round trips.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Api {
@@ -38,11 +39,8 @@ impl Api {
     }
 
     /// The leader's view: only the leader knows how far the others have replicated the log.
-    pub(crate) async fn status_of_leader(
-        &self,
-        context: &Context,
-    ) -> Option<wire::ClusterStatusResponse> {
-        let Leader::At { address, .. } = self.plane.leader() else {
+    async fn status_of_leader(&self, context: &Context) -> Option<wire::ClusterStatusResponse> {
+        let Leader::At { node, address } = self.plane.leader() else {
             return None;
         };
         if context.is_forwarded {
@@ -52,7 +50,11 @@ impl Api {
         let asked = self
             .forwarder
             .to_leader(&address, (SERVICE, "ClusterStatus"), &call);
-        let reply = timeout(LEADER_TIMEOUT, asked).await.ok()?.ok()?;
+        let round_trip = self.plane.nodes().links().round_trip(node);
+        let reply = timeout(LEADER_TIMEOUT + 2 * round_trip, asked)
+            .await
+            .ok()?
+            .ok()?;
         reply.read().ok()
     }
 
@@ -129,6 +131,20 @@ impl Api {
         Ok(self.status().into())
     }
 
+    pub(crate) async fn cluster_repair(
+        &self,
+        context: &Context,
+        request: wire::ClusterRepairRequest,
+    ) -> Result<Answer<wire::ClusterRepairResponse>, ApiError> {
+        self.check_may_change(context)?;
+        let ordered = self.plane.repair(request.keep).await?;
+        let response = wire::ClusterRepairResponse {
+            restart: ordered.restart,
+            unreached: ordered.unreached,
+        };
+        Ok(response.into())
+    }
+
     fn check_may_change(&self, context: &Context) -> Result<(), ApiError> {
         context.caller.check(Grant::SipAdmin)?;
         if self.plane.cluster().is_some() {
@@ -141,7 +157,15 @@ impl Api {
     pub(super) fn status(&self) -> wire::ClusterStatusResponse {
         let status = self.plane.status();
         let members = status.members.iter();
+        let is_heard = |id: u64| {
+            self.plane
+                .pulse_of(id)
+                .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+        };
+        let link = |id: &u64| self.plane.nodes().links().to(*id).filter(|_| is_heard(*id));
         let members = members.map(|(id, member)| wire::ClusterMember {
+            round_trip_ms: link(id).map(|link| link.round_trip.as_secs_f32() * 1e3),
+            clock_skew_ms: link(id).map(|link| link.clock_skew_us as f32 / 1e3),
             countries: self.countries_of(*id),
             load: self.load_of(*id),
             ..member_to_wire(*id, member, &status)
@@ -164,6 +188,10 @@ impl Api {
             last_log_index: status.last_log_index,
             applied_index: status.applied_index,
             members: members.collect(),
+            can_write: status.write_obstacle.is_none(),
+            write_obstacle: status.write_obstacle.clone().unwrap_or_default(),
+            timing: if status.is_slow { "regions" } else { "local" }.to_owned(),
+            revision_lag: status.revision_lag,
             own: Some(wire::ClusterNode {
                 node_id: status.node_id,
                 address: own.address.clone(),
@@ -193,6 +221,8 @@ fn member_to_wire(id: u64, known: &MemberStatus, status: &Status) -> wire::Clust
         roles: roles_to_wire(member.roles),
         is_voter: known.is_voter,
         is_leader,
+        journal_differs: known.journal_differs,
+        notice: known.notice.clone().unwrap_or_default(),
         matched_index: matched,
         lag: matched.map(|matched| last.saturating_sub(matched)),
         ..wire::ClusterMember::default()

@@ -1,12 +1,12 @@
-//! Readiness: a node is ready after it has caught up, until it drains or its log stops.
+//! Readiness: a node is ready when it can route calls, with or without a quorum, until it drains or its log stops.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use tandem_control_plane::Leader;
+use tandem_control_plane::{CONTACT_TIMEOUT, Status};
+use tokio::time::Instant;
 
 use crate::Api;
-use crate::context::Context;
 
 /// Determines the responses of `/readyz` and of gRPC's health checks. Clones share their state.
 #[derive(Clone)]
@@ -22,61 +22,76 @@ impl Readiness {
         Self {
             api,
             is_draining,
-            catching_up: Arc::default(),
+            catching_up: Arc::new(CatchingUp::new()),
         }
     }
 
     /// The reason why the node is not ready; `None` if it is.
-    pub(crate) async fn not_ready_reason(&self) -> Option<String> {
-        if let Some(cause) = self.api.plane.status().stopped {
+    pub(crate) fn not_ready_reason(&self) -> Option<String> {
+        let status = self.api.plane.status();
+        if let Some(cause) = &status.stopped {
             return Some(format!("the log has stopped: {cause}"));
         }
         if self.is_draining.load(Ordering::Relaxed) || self.api.plane.nodes().is_draining() {
             return Some("draining".to_owned());
         }
-        let missing_step = self.catching_up.missing_step(&self.api).await;
+        let missing_step = if self.api.plane.has_log() {
+            self.catching_up.missing_step(&status)
+        } else {
+            Some(why_no_log(&status))
+        };
         missing_step.map(|what| format!("not ready: {what}"))
     }
 }
 
-/// The progress of a starting node. Once it has caught up it stays ready, as calls need no leader.
-#[derive(Default)]
+fn why_no_log(status: &Status) -> String {
+    if status.has_other_key {
+        return "the cluster has another vault key: give this node the cluster's key".to_owned();
+    }
+    match (status.leader, status.leader_index) {
+        (Some(_), Some(target)) => progress(status, target),
+        (Some(leader), None) => format!("the leader, node {leader}, has not sent the log yet"),
+        (None, _) => "no leader is known yet".to_owned(),
+    }
+}
+
+fn progress(status: &Status, target: u64) -> String {
+    let applied = status.applied_index.unwrap_or_default();
+    format!("log entry {applied} of {target} is applied")
+}
+
+/// The progress of a node that starts with the log. Once it is ready it stays so, as calls need no leader.
 struct CatchingUp {
-    /// The last log index of the leader when it was first asked.
+    started_at: Instant,
+    /// The leader's index when it was first looked at.
     target: OnceLock<u64>,
-    has_caught_up: OnceLock<()>,
+    is_done: AtomicBool,
 }
 
 impl CatchingUp {
-    /// The missing step; `None` once the node has caught up.
-    async fn missing_step(&self, api: &Api) -> Option<String> {
-        if self.has_caught_up.get().is_some() {
-            return None;
+    fn new() -> Self {
+        Self {
+            started_at: Instant::now(),
+            target: OnceLock::new(),
+            is_done: AtomicBool::new(false),
         }
-        let missing_step = self.ask(api).await;
-        if missing_step.is_none() {
-            self.has_caught_up.get_or_init(|| ());
-        }
-        missing_step
     }
 
-    async fn ask(&self, api: &Api) -> Option<String> {
-        let status = api.plane.status();
-        let applied = status.applied_index.unwrap_or_default();
-        let target = match (self.target.get(), api.plane.leader()) {
-            (Some(target), _) => *target,
-            (None, Leader::Nobody) => return Some("no leader is known yet".to_owned()),
-            (None, Leader::Here) => *self
-                .target
-                .get_or_init(|| status.last_log_index.unwrap_or_default()),
-            (None, Leader::At { node, .. }) => {
-                let leader = api.status_of_leader(&Context::of_the_node()).await;
-                let Some(last) = leader.and_then(|leader| leader.last_log_index) else {
-                    return Some(format!("the leader, node {node}, cannot be reached"));
-                };
-                *self.target.get_or_init(|| last)
-            }
-        };
-        (applied < target).then(|| format!("log entry {applied} of {target} is applied"))
+    /// The missing step; `None` once the node has caught up, or has no leader to catch up with.
+    fn missing_step(&self, status: &Status) -> Option<String> {
+        let target = status
+            .leader_index
+            .map(|index| *self.target.get_or_init(|| index));
+        let has_caught_up = target.is_some() && status.applied_index >= target;
+        let silence = status
+            .heard_leader
+            .unwrap_or_else(|| self.started_at.elapsed());
+        if has_caught_up || silence >= CONTACT_TIMEOUT {
+            self.is_done.store(true, Ordering::Relaxed);
+        }
+        if self.is_done.load(Ordering::Relaxed) {
+            return None;
+        }
+        Some(target.map_or_else(|| why_no_log(status), |target| progress(status, target)))
     }
 }

@@ -32,7 +32,7 @@ impl HealthService {
         if !service.is_empty() && !SERVICES.contains(&service) {
             return ServingStatus::ServiceUnknown;
         }
-        match self.readiness.not_ready_reason().await {
+        match self.readiness.not_ready_reason() {
             Some(_) => ServingStatus::NotServing,
             None => ServingStatus::Serving,
         }

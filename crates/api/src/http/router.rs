@@ -72,12 +72,20 @@ fn with_health(routes: Router<Http>, limiter: Arc<Limiter>) -> Router<Http> {
         .layer(from_fn_with_state(limiter, limit))
         .route("/healthz", get(|| async { "ok" }))
         .route("/readyz", get(ready))
+        .route("/writez", get(writable))
 }
 
 async fn ready(State(http): State<Http>) -> Response {
-    match http.readiness.not_ready_reason().await {
+    match http.readiness.not_ready_reason() {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
         None => format!("ready at revision {}", http.api.plane.revision()).into_response(),
+    }
+}
+
+async fn writable(State(http): State<Http>) -> Response {
+    match http.api.plane.status().write_obstacle {
+        Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
+        None => "changes are recorded".into_response(),
     }
 }
 
@@ -89,6 +97,18 @@ async fn metrics(State(http): State<Http>) -> Response {
         is_leader: status.leader == Some(status.node_id),
         has_stopped: status.stopped.is_some(),
         term: status.term,
+        revision_lag: status.revision_lag,
+        can_write: status.write_obstacle.is_none(),
+        voters: status
+            .members
+            .values()
+            .filter(|member| member.is_voter)
+            .count(),
+        differing_journals: status
+            .members
+            .values()
+            .filter(|member| member.journal_differs)
+            .count(),
         lag: last.saturating_sub(status.applied_index.unwrap_or_default()),
     });
     let kind = [(http::header::CONTENT_TYPE, "text/plain; version=0.0.4")];

@@ -268,11 +268,9 @@ fn credentials<'a>(
 
 fn password(auth: Option<&Credentials<'_>>, stored: &Auth) -> Option<Option<Sealed>> {
     let auth = auth?;
-    let kept = stored
-        .password
-        .clone()
-        .filter(|_| auth.username == &*stored.username);
-    Some(auth.password.clone().or(kept))
+    // The stored password is not copied into the command, which would undo a change that is still being committed.
+    let is_kept = auth.password.is_none() && auth.username == &*stored.username;
+    (!is_kept).then(|| auth.password.clone())
 }
 
 fn addresses(fields: &Fields<'_>) -> Result<Option<Vec<AllowedAddress>>, ApiError> {

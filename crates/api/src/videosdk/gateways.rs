@@ -18,7 +18,7 @@ impl VideoSdk {
     pub(super) async fn create_inbound_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let spec = from_wire::inbound(&object(request.body)?, self.api.plane.vault())?;
-        check_name(&self.api.plane.catalog(), &spec.name)?;
+        check_name(&*self.base_of(request).await?, &spec.name)?;
         let command = Command::CreateInboundTrunk(Box::new(spec));
         let receipt = self.api.execute(&request.context, command).await?;
         let trunk =
@@ -79,7 +79,8 @@ impl VideoSdk {
     pub(super) async fn update_inbound_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = gateway_id(request.id)?;
-        let stored = self.api.plane.catalog().inbound_trunk(&id).cloned();
+        let catalog = self.base_of(request).await?;
+        let stored = catalog.inbound_trunk(&id).cloned();
         let stored = stored.ok_or_else(no_gateway)?;
         let update = from_wire::inbound_change(
             &object(request.body)?,
@@ -91,7 +92,7 @@ impl VideoSdk {
             .as_deref()
             .filter(|name| **name != *stored.spec.name)
         {
-            check_name(&self.api.plane.catalog(), name)?;
+            check_name(&catalog, name)?;
         }
         let command = Command::UpdateInboundTrunk(id.clone(), Box::new(update));
         let receipt = self.api.execute(&request.context, command).await?;
@@ -104,7 +105,7 @@ impl VideoSdk {
     pub(super) async fn update_outbound_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = gateway_id(request.id)?;
-        let stored = self.api.plane.catalog().outbound_trunk(&id).cloned();
+        let stored = self.base_of(request).await?.outbound_trunk(&id).cloned();
         let stored = stored.ok_or_else(no_gateway)?;
         let update = from_wire::outbound_change(
             &object(request.body)?,
@@ -121,13 +122,13 @@ impl VideoSdk {
 
     pub(super) async fn delete_inbound_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         let id = gateway_id(request.id)?;
-        let is_there = self.api.plane.catalog().inbound_trunk(&id).is_some();
+        let is_there = self.base_of(request).await?.inbound_trunk(&id).is_some();
         self.delete_gateway(request, id, is_there).await
     }
 
     pub(super) async fn delete_outbound_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         let id = gateway_id(request.id)?;
-        let is_there = self.api.plane.catalog().outbound_trunk(&id).is_some();
+        let is_there = self.base_of(request).await?.outbound_trunk(&id).is_some();
         self.delete_gateway(request, id, is_there).await
     }
 

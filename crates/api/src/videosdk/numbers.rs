@@ -33,7 +33,7 @@ impl VideoSdk {
         request.context.caller.check(Grant::SipAdmin)?;
         let object = object(request.body)?;
         let wanted = NewNumbers::read(&object)?;
-        let catalog = self.api.plane.catalog();
+        let catalog = self.base_of(request).await?;
         for number in &wanted.numbers {
             check_is_free(&catalog, number)?;
         }
@@ -110,7 +110,7 @@ impl VideoSdk {
         let object = object(request.body)?;
         let text = Fields::new(&object).required_text("phoneNumber")?;
         let number = number(text).map_err(|fault| wrong("phoneNumber", fault))?;
-        let catalog = self.api.plane.catalog();
+        let catalog = self.base_of(request).await?;
         if !is_known(&catalog, &number) {
             return Err(no_number());
         }
@@ -155,7 +155,7 @@ impl VideoSdk {
     pub(super) async fn update_number_gateway(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let gateway = gateway_id(request.id)?;
-        let catalog = self.api.plane.catalog();
+        let catalog = self.base_of(request).await?;
         let object = object(request.body)?;
         let fields = Fields::new(&object);
         if let Some(name) = REFUSED.into_iter().find(|name| fields.get(name).is_some()) {

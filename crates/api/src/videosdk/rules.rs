@@ -58,7 +58,7 @@ impl VideoSdk {
     pub(super) async fn update_routing_rule(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = rule_id(request.id)?;
-        let stored = self.api.plane.catalog().dispatch_rule(&id).cloned();
+        let stored = self.base_of(request).await?.dispatch_rule(&id).cloned();
         let stored = stored.ok_or_else(no_rule)?;
         let object = self.rule_object(request, false)?;
         // The direction of a rule never changes, so a concurrent change cannot invalidate the update.

@@ -1,11 +1,12 @@
 //! Serves requests over HTTP, and those that other nodes forward.
 
-use std::time::Duration;
+use std::sync::Arc;
 
 use axum::extract::Request;
 use axum::response::Response;
 use http::Uri;
 use tandem_model::IdSuffix;
+use tandem_provisioning::Catalog;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 
 use super::page::Query;
@@ -20,9 +21,6 @@ use crate::request::{RequestLimits, client_address, collected, header};
 use crate::timeouts::{ANSWER_TIMEOUT, too_slow};
 use crate::traced::traced;
 use crate::{ApiError, Code};
-
-/// How long the response to a forwarded write waits until this node has applied it.
-const SETTLING: Duration = Duration::from_secs(1);
 
 impl VideoSdk {
     /// Serves a path under `/v2/`.
@@ -90,10 +88,6 @@ impl VideoSdk {
         let reply = tokio::time::timeout(timeout, answered)
             .await
             .unwrap_or_else(|_| Err(too_slow()))?;
-        if let Some(revision) = reply.revision {
-            // The client's next read from this node then includes its write. After the time limit it may not.
-            let _ = self.api.plane.wait_for(revision, SETTLING).await;
-        }
         Ok((route.operation.status(), reply))
     }
 
@@ -107,9 +101,6 @@ impl VideoSdk {
         spans::method(SERVICE, format_args!("{operation:?}"));
         self.api.wait_for_revision(&call.context).await?;
         let is_write = method != "GET" && !operation.runs_on_any_node();
-        if is_write {
-            self.api.check_can_decide(&call.context).await?;
-        }
         let request = RestRequest {
             name,
             is_legacy: path.starts_with(LEGACY_RULES),
@@ -118,7 +109,19 @@ impl VideoSdk {
             context: call.context,
             body: &call.body,
         };
-        let (body, revision) = match self.perform(operation, &request).await {
+        let reply = self.reply(operation, &request);
+        if is_write {
+            return self.api.decide_here(&request.context, reply).await;
+        }
+        reply.await
+    }
+
+    async fn reply(
+        &self,
+        operation: Operation,
+        request: &RestRequest<'_>,
+    ) -> Result<Reply, ApiError> {
+        let (body, revision) = match self.perform(operation, request).await {
             Err(error) if is_unknown_call(&error) => {
                 let named = (SERVICE, request.name);
                 return self
@@ -139,6 +142,15 @@ impl VideoSdk {
             body: body.to_string().into(),
             revision,
         })
+    }
+
+    /// The catalog against which a write is checked before it becomes a command.
+    pub(super) async fn base_of(
+        &self,
+        request: &RestRequest<'_>,
+    ) -> Result<Arc<Catalog>, ApiError> {
+        let event_id = request.context.event_id.as_ref();
+        Ok(self.api.plane.catalog_before(event_id).await?)
     }
 
     async fn perform(&self, operation: Operation, request: &RestRequest<'_>) -> Outcome {

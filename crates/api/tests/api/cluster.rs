@@ -27,6 +27,7 @@ const STEADY: Timing = Timing {
     heartbeat: Duration::from_millis(100),
     election_min: Duration::from_millis(1_000),
     election_max: Duration::from_millis(2_000),
+    distance: tandem_control_plane::Distance::Local,
 };
 
 /// One node.
@@ -69,6 +70,7 @@ impl Node {
             name: "test".to_owned(),
             own: own.clone(),
             timing: STEADY,
+            leader_region: None,
             channels: Channels::new(None),
         };
         let opened = ControlPlane::join(config, Vault::from_key([7; 32]), cluster).await;
@@ -190,7 +192,7 @@ impl Nodes {
     }
 }
 
-/// Milliseconds since the node last heard from its leader.
+/// The age of the oldest change that the node may lack, in milliseconds.
 fn staleness(status: &Value) -> u64 {
     let text = status["staleness_ms"].as_str().expect("known");
     text.parse().expect("a number")
@@ -387,6 +389,9 @@ async fn reads_without_a_majority() {
     assert_eq!(listed["items"].as_array().map(Vec::len), Some(1));
     let (status, text) = servers.readiness().await;
     assert_eq!(status, 200, "calls need no leader: {text}");
+    // A short silence is no staleness. Once it is too long, all of it counts.
+    let is_stale = || servers.plane.status().staleness > Some(Duration::ZERO);
+    nodes.until("the silence counts", is_stale).await;
     let waited = u64::try_from(cut_off.elapsed().as_millis()).expect("short");
     let shown = nodes
         .at(last)
@@ -395,6 +400,33 @@ async fn reads_without_a_majority() {
         .json();
     // The node was cut off before the writes were tried.
     assert!(staleness(&shown) >= waited, "{waited} ms: {shown}");
+    nodes.stop_all().await;
+}
+
+/// Another leader may have created the trunk by now.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_without_majority_does_not_answer_not_found() {
+    let mut nodes = Nodes::with(2, Duration::from_secs(1)).await;
+    let update = "livekit.SIP/UpdateSIPInboundTrunk";
+    let missing = json!({"sip_trunk_id": "ST_222222222222", "update": {"name": "any"}}).to_string();
+    let answer = nodes.at(1).servers.post(update, missing.clone()).await;
+    assert_eq!(answer.status, StatusCode::NOT_FOUND, "{}", answer.text());
+    nodes.stop(2).await;
+    let servers = &nodes.at(1).servers;
+    let answer = servers.post(update, missing).await;
+    assert!(
+        answer.json()["meta"]["applied"].is_string(),
+        "{}",
+        answer.text()
+    );
+    assert_eq!(servers.readiness().await.0, 200);
+    nodes
+        .until("it cannot write", || {
+            servers.plane.status().write_obstacle.is_some()
+        })
+        .await;
+    let signal = servers.send(Method::GET, "/writez", &[], "").await;
+    assert_eq!(signal.status, StatusCode::SERVICE_UNAVAILABLE);
     nodes.stop_all().await;
 }
 

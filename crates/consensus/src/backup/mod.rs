@@ -13,6 +13,7 @@ mod restore;
 mod write;
 
 pub use read::{BackupError, Summary, verify};
+pub(crate) use restore::populate_dir;
 pub use restore::{RestoreError, restore};
 pub use write::Backup;
 

@@ -20,8 +20,10 @@ use crate::history::Index;
 use crate::member::Member;
 use crate::recent::EventIds;
 use crate::snapshot::SnapshotDir;
-use crate::store::{Identity, Journal, Log, sync_dir};
-use crate::types::{LogId, Membership, NodeId, SnapshotMeta, StoredMembership, Vote, log_id};
+use crate::store::{Identity, Journal, Log, Watermark, remove_path, sync_dir};
+use crate::types::{
+    DiskId, LogId, Membership, NodeId, RaftId, SnapshotMeta, StoredMembership, Vote, log_id,
+};
 
 /// The term that the restored node appears to have led.
 const TERM: u64 = 1;
@@ -90,7 +92,22 @@ pub async fn restore(
         dir: dir.to_owned(),
     };
     let _lock = lock(&temporary).map_err(disk)?.ok_or_else(under_way)?;
-    let made = populate_dir(file, &temporary, node, cluster, member).await;
+    let id = RaftId {
+        node,
+        disk: DiskId::random(),
+    };
+    let made = async {
+        remove_content(&temporary)?;
+        populate_dir(
+            file,
+            &temporary,
+            cluster,
+            id,
+            BTreeMap::from([(id, member)]),
+        )
+        .await
+    };
+    let made = made.await;
     let placed = made.and_then(|summary| {
         fs::rename(&temporary, &absolute)?;
         sync_dir(parent)?;
@@ -128,21 +145,12 @@ fn lock(temporary: &Path) -> io::Result<Option<File>> {
 }
 
 /// An error while the directory is created.
-enum Failure {
-    Backup(BackupError),
-    Disk(io::Error),
-}
-
-impl From<BackupError> for Failure {
-    fn from(error: BackupError) -> Self {
-        Self::Backup(error)
-    }
-}
-
-impl From<io::Error> for Failure {
-    fn from(error: io::Error) -> Self {
-        Self::Disk(error)
-    }
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Failure {
+    #[error(transparent)]
+    Backup(#[from] BackupError),
+    #[error(transparent)]
+    Disk(#[from] io::Error),
 }
 
 /// Whether the directory is missing or has no content.
@@ -154,26 +162,26 @@ fn is_empty(dir: &Path) -> io::Result<bool> {
     }
 }
 
-async fn populate_dir(
+/// Removes the files of a restore that was killed.
+fn remove_content(dir: &Path) -> io::Result<()> {
+    for left in fs::read_dir(dir)? {
+        remove_path(&left?.path())?;
+    }
+    Ok(())
+}
+
+/// Creates the files of a cluster's only voter from a backup. The other `members` are learners.
+pub(crate) async fn populate_dir(
     file: &Path,
     dir: &Path,
-    node: NodeId,
     cluster: &str,
-    member: Member,
+    voter: RaftId,
+    members: BTreeMap<RaftId, Member>,
 ) -> Result<Summary, Failure> {
-    for left in fs::read_dir(dir)? {
-        // Left by a restore that was killed.
-        let left = left?;
-        match left.file_type()?.is_dir() {
-            true => fs::remove_dir_all(left.path())?,
-            false => fs::remove_file(left.path())?,
-        }
-    }
     let (summary, catalog, event_ids) = write_journal(file, dir)?;
     // The log of a new cluster begins with its membership and the first leader's blank entry.
     let last = log_id(TERM, summary.revision.0 + 1);
-    let members = BTreeMap::from([(node, member)]);
-    let membership = Membership::new(vec![BTreeSet::from([node])], members);
+    let membership = Membership::new(vec![BTreeSet::from([voter])], members);
     let meta = SnapshotMeta {
         last_log_id: Some(last),
         last_membership: StoredMembership::new(
@@ -183,8 +191,8 @@ async fn populate_dir(
     };
     let snapshots = SnapshotDir::open(dir.join("snapshot"))?;
     snapshots.write(&meta, &catalog, event_ids.to_wire())?;
-    create_purged_log(dir, node, last).await?;
-    Identity::new(dir, node, cluster).write()?;
+    create_purged_log(dir, voter, last).await?;
+    Identity::write(dir, voter, cluster)?;
     Ok(summary)
 }
 
@@ -214,11 +222,12 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
 }
 
 /// Creates a log that was purged up to `last`.
-async fn create_purged_log(dir: &Path, node: NodeId, last: LogId) -> io::Result<()> {
+async fn create_purged_log(dir: &Path, voter: RaftId, last: LogId) -> io::Result<()> {
     let (open, _) = mpsc::channel(1);
-    let (mut log, writer) = Log::open(&dir.join("log"), open, None)?;
+    let watermark = Watermark::open(dir, None)?;
+    let (mut log, writer) = Log::open(&dir.join("log"), watermark, open, None)?;
     let written = async {
-        log.save_vote(&Vote::new_committed(TERM, node)).await?;
+        log.save_vote(&Vote::new_committed(TERM, voter)).await?;
         log.purge(last).await
     };
     let written = written.await;

@@ -9,15 +9,20 @@ use openraft::raft::{
 
 use crate::generated::raft as wire;
 use crate::generated::raft::append_reply::{Appended, Result as Outcome};
+use crate::pace::Pace;
 use crate::store::entry::{
     entry_from_wire, entry_to_wire, log_id_from_wire, log_id_to_wire, vote_from_wire, vote_to_wire,
 };
-use crate::types::{TypeConfig, Vote};
+use crate::types::{DiskId, RaftId, TypeConfig, Vote};
 
 type Answer = StreamAppendResult<TypeConfig>;
 
-pub(crate) fn append_to_wire(request: &AppendEntriesRequest<TypeConfig>) -> wire::AppendRequest {
+pub(crate) fn append_to_wire(
+    request: &AppendEntriesRequest<TypeConfig>,
+    pace: &Pace,
+) -> wire::AppendRequest {
     wire::AppendRequest {
+        slow: pace.is_slow_for_followers(),
         vote: Some(vote_to_wire(&request.vote)),
         previous: request.prev_log_id.as_ref().map(log_id_to_wire),
         entries: request.entries.iter().map(entry_to_wire).collect(),
@@ -99,7 +104,8 @@ pub(crate) fn transfer_to_wire(
 ) -> wire::TransferLeaderRequest {
     wire::TransferLeaderRequest {
         from: Some(vote_to_wire(request.from_leader())),
-        to: *request.to_node_id(),
+        to: request.to_node_id().node,
+        to_disk: request.to_node_id().disk.0,
         last: request.last_log_id().map(log_id_to_wire),
     }
 }
@@ -109,7 +115,11 @@ pub(crate) fn transfer_from_wire(
 ) -> io::Result<TransferLeaderRequest<TypeConfig>> {
     let from = some_vote(request.from)?;
     let last = request.last.map(log_id_from_wire);
-    Ok(TransferLeaderRequest::new(from, request.to, last))
+    let to = RaftId {
+        node: request.to,
+        disk: DiskId(request.to_disk),
+    };
+    Ok(TransferLeaderRequest::new(from, to, last))
 }
 
 /// The vote, which every message must contain.

@@ -17,6 +17,19 @@ pub struct Vote {
     /// Whether a quorum has granted the vote.
     #[prost(bool, tag = "3")]
     pub committed: bool,
+    /// The disk of `node_id`.
+    #[prost(fixed64, tag = "4")]
+    pub disk: u64,
+}
+/// How far the log has come. Stored outside the log's database, which does not report lost data.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Watermark {
+    #[prost(message, optional, tag = "1")]
+    pub vote: ::core::option::Option<Vote>,
+    #[prost(message, optional, tag = "2")]
+    pub last: ::core::option::Option<LogId>,
+    #[prost(message, optional, tag = "3")]
+    pub committed: ::core::option::Option<LogId>,
 }
 /// One entry of the log.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -90,6 +103,9 @@ pub struct Node {
     pub gateway: bool,
     #[prost(bool, tag = "7")]
     pub rooms: bool,
+    /// The random id of its data directory; 0 for directories of earlier releases. Raft knows a node by both ids.
+    #[prost(fixed64, tag = "8")]
+    pub disk: u64,
 }
 /// The first record of a snapshot file. The objects of the catalog follow.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -119,6 +135,9 @@ pub struct AppendRequest {
     pub entries: ::prost::alloc::vec::Vec<Entry>,
     #[prost(message, optional, tag = "4")]
     pub committed: ::core::option::Option<LogId>,
+    /// Whether the followers must use the timeouts for voters in several regions.
+    #[prost(bool, tag = "5")]
+    pub slow: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendReply {
@@ -175,6 +194,9 @@ pub struct TransferLeaderRequest {
     pub to: u64,
     #[prost(message, optional, tag = "3")]
     pub last: ::core::option::Option<LogId>,
+    /// The disk of `to`.
+    #[prost(fixed64, tag = "4")]
+    pub to_disk: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeaderReply {
@@ -193,7 +215,7 @@ pub struct SnapshotChunk {
     #[prost(uint32, tag = "3")]
     pub checksum: u32,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SnapshotOffer {
     /// The leader's vote.
     #[prost(message, optional, tag = "1")]
@@ -201,6 +223,12 @@ pub struct SnapshotOffer {
     /// The size of the file in bytes.
     #[prost(uint64, tag = "2")]
     pub bytes: u64,
+    /// The SHA-256 at the end of the file. Empty from earlier releases, which always send the whole file.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub checksum: ::prost::bytes::Bytes,
+    /// The position of the first chunk in the file.
+    #[prost(uint64, tag = "4")]
+    pub offset: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SnapshotReply {
@@ -228,6 +256,96 @@ pub struct JournalChunk {
     #[prost(uint32, tag = "3")]
     pub checksum: u32,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DescribeRequest {
+    /// Only in the leader's periodic requests.
+    #[prost(message, optional, tag = "1")]
+    pub report: ::core::option::Option<LeaderReport>,
+    /// The checksum of a snapshot that the caller is about to send.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub snapshot: ::prost::bytes::Bytes,
+}
+/// The leader's view of the cluster.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct LeaderReport {
+    #[prost(uint64, tag = "1")]
+    pub term: u64,
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    #[prost(message, optional, tag = "3")]
+    pub journal: ::core::option::Option<JournalHash>,
+    #[prost(fixed64, tag = "4")]
+    pub key_check: u64,
+    /// Why the leader cannot record changes. Empty if it can.
+    #[prost(string, tag = "5")]
+    pub obstacle: ::prost::alloc::string::String,
+    /// The members that need an operator.
+    #[prost(message, repeated, tag = "6")]
+    pub findings: ::prost::alloc::vec::Vec<Finding>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Finding {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(bool, tag = "2")]
+    pub journal_differs: bool,
+    /// The fault and its remedy.
+    #[prost(string, tag = "3")]
+    pub notice: ::prost::alloc::string::String,
+}
+/// A running hash of all envelopes up to a revision.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JournalHash {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    #[prost(fixed64, tag = "2")]
+    pub hash: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Description {
+    #[prost(fixed64, tag = "1")]
+    pub disk: u64,
+    /// Equal on nodes with the same vault key.
+    #[prost(fixed64, tag = "2")]
+    pub key_check: u64,
+    #[prost(message, optional, tag = "3")]
+    pub journal: ::core::option::Option<JournalHash>,
+    /// Whether the node has found that its journal is not the leader's.
+    #[prost(bool, tag = "4")]
+    pub journal_differs: bool,
+    /// The members as the node knows them; none if its log is empty.
+    #[prost(message, optional, tag = "5")]
+    pub membership: ::core::option::Option<Membership>,
+    /// Whether the node is in the region that should lead, and is fit to.
+    #[prost(bool, tag = "6")]
+    pub wants_lead: bool,
+    /// The number of bytes that the node has of the requested snapshot.
+    #[prost(uint64, tag = "7")]
+    pub snapshot_bytes: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RepairRequest {
+    /// Absent to cancel a repair.
+    #[prost(oneof = "repair_request::Action", tags = "1, 2")]
+    pub action: ::core::option::Option<repair_request::Action>,
+}
+/// Nested message and enum types in `RepairRequest`.
+pub mod repair_request {
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Discard {}
+    /// Absent to cancel a repair.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Action {
+        /// Sets the log aside, and starts with an empty one.
+        #[prost(message, tag = "1")]
+        Discard(Discard),
+        /// Keeps the journal, and starts a new log as the only voter. The other nodes of this list become learners.
+        #[prost(message, tag = "2")]
+        Found(super::Membership),
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RepairReply {}
 /// Generated client implementations.
 pub mod raft_client {
     #![allow(
@@ -241,6 +359,7 @@ pub mod raft_client {
     use tonic::codegen::http::Uri;
     /// Raft between nodes. The metadata of each call contains the caller's cluster, node and schema version
     /// (`tandem-cluster`, `tandem-node`, `tandem-schema`). If they do not match, the call is rejected unread.
+    /// Only Describe and Repair are served if `tandem-disk` names another disk than the called node has.
     #[derive(Debug, Clone)]
     pub struct RaftClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -436,6 +555,50 @@ pub mod raft_client {
                 .insert(GrpcMethod::new("tandem.raft.v1.Raft", "FetchJournal"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// Returns the node's disk and the hash of its journal. The leader asks every member once a second.
+        pub async fn describe(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DescribeRequest>,
+        ) -> std::result::Result<tonic::Response<super::Description>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.raft.v1.Raft/Describe",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.raft.v1.Raft", "Describe"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sets the repair that the node makes at its next start.
+        pub async fn repair(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RepairRequest>,
+        ) -> std::result::Result<tonic::Response<super::RepairReply>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.raft.v1.Raft/Repair",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.raft.v1.Raft", "Repair"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -493,9 +656,20 @@ pub mod raft_server {
             tonic::Response<Self::FetchJournalStream>,
             tonic::Status,
         >;
+        /// Returns the node's disk and the hash of its journal. The leader asks every member once a second.
+        async fn describe(
+            &self,
+            request: tonic::Request<super::DescribeRequest>,
+        ) -> std::result::Result<tonic::Response<super::Description>, tonic::Status>;
+        /// Sets the repair that the node makes at its next start.
+        async fn repair(
+            &self,
+            request: tonic::Request<super::RepairRequest>,
+        ) -> std::result::Result<tonic::Response<super::RepairReply>, tonic::Status>;
     }
     /// Raft between nodes. The metadata of each call contains the caller's cluster, node and schema version
     /// (`tandem-cluster`, `tandem-node`, `tandem-schema`). If they do not match, the call is rejected unread.
+    /// Only Describe and Repair are served if `tandem-disk` names another disk than the called node has.
     #[derive(Debug)]
     pub struct RaftServer<T> {
         inner: Arc<T>,
@@ -795,6 +969,92 @@ pub mod raft_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.raft.v1.Raft/Describe" => {
+                    #[allow(non_camel_case_types)]
+                    struct DescribeSvc<T: Raft>(pub Arc<T>);
+                    impl<T: Raft> tonic::server::UnaryService<super::DescribeRequest>
+                    for DescribeSvc<T> {
+                        type Response = super::Description;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::DescribeRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Raft>::describe(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DescribeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.raft.v1.Raft/Repair" => {
+                    #[allow(non_camel_case_types)]
+                    struct RepairSvc<T: Raft>(pub Arc<T>);
+                    impl<T: Raft> tonic::server::UnaryService<super::RepairRequest>
+                    for RepairSvc<T> {
+                        type Response = super::RepairReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RepairRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Raft>::repair(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RepairSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)

@@ -7,7 +7,7 @@ use super::History;
 use super::segment::Segment;
 use crate::JournalError;
 use crate::consensus::missing;
-use crate::state_machine::blocking;
+use crate::store::blocking;
 use crate::store::journal::{Journal, files_of};
 
 /// Files that are indexed in the background without a pause. A shutdown waits for them.

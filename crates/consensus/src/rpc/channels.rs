@@ -8,10 +8,18 @@ use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioIo;
+use socket2::SockRef;
+use tokio::net::TcpStream;
 use tonic::transport::{Channel, ClientTlsConfig, Endpoint};
 use tonic::{Request, Status};
+use tower::ServiceExt as _;
 
-use super::{CONNECT_TIMEOUT, KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, hello};
+use super::{
+    CONNECT_TIMEOUT, KEEP_ALIVE_INTERVAL, KEEP_ALIVE_TIMEOUT, MAX_MESSAGE_BYTES, MAX_UNSENT_BYTES,
+    hello,
+};
 use crate::generated::raft::raft_client::RaftClient;
 use crate::member::Member;
 use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
@@ -55,7 +63,7 @@ impl Channels {
         let channel = self
             .endpoint(address, purpose)
             .map_err(unusable)?
-            .connect_lazy();
+            .connect_with_connector_lazy(connector().map_response(limit_unsent));
         channels.insert(key, channel.clone());
         Ok(channel)
     }
@@ -66,18 +74,17 @@ impl Channels {
         purpose: Purpose,
     ) -> Result<Endpoint, tonic::transport::Error> {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let timeout = match purpose == Purpose::WebRtc {
-            true => WEBRTC_TIMEOUT,
-            false => KEEP_ALIVE_TIMEOUT,
+        let timeout = match purpose {
+            Purpose::Heartbeat | Purpose::Bulk => KEEP_ALIVE_TIMEOUT,
+            Purpose::Log | Purpose::Transfer => LOADED_TIMEOUT,
+            Purpose::WebRtc => WEBRTC_TIMEOUT,
         };
         let endpoint = Endpoint::from_shared(format!("{scheme}://{address}"))?
-            .connect_timeout(CONNECT_TIMEOUT)
             .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
             .keep_alive_timeout(timeout)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(WINDOW_BYTES)
-            .initial_connection_window_size(WINDOW_BYTES)
-            .tcp_nodelay(true);
+            .initial_connection_window_size(WINDOW_BYTES);
         match &self.tls {
             Some(tls) => endpoint.tls_config(tls.clone()),
             None => Ok(endpoint),
@@ -85,6 +92,22 @@ impl Channels {
     }
 }
 
+fn connector() -> HttpConnector {
+    let mut connector = HttpConnector::new();
+    connector.enforce_http(false);
+    connector.set_nodelay(true);
+    connector.set_connect_timeout(Some(CONNECT_TIMEOUT));
+    connector
+}
+
+fn limit_unsent(stream: TokioIo<TcpStream>) -> TokioIo<TcpStream> {
+    // Without the limit, the connection still works on all but slow links.
+    let _ = SockRef::from(stream.inner()).set_tcp_notsent_lowat(MAX_UNSENT_BYTES);
+    stream
+}
+
+/// How long a ping may take on a connection that is full of data: TCP may need several retransmissions in a row.
+const LOADED_TIMEOUT: Duration = Duration::from_secs(6);
 /// HTTP/2 flow-control window: holds a batch of entries on a connection with high latency.
 const WINDOW_BYTES: u32 = 4 << 20;
 /// How long a node may leave a ping unanswered before it loses the WebRTC clients that it serves for this one.
@@ -186,6 +209,18 @@ impl Peer for RemotePeer {
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>> {
         self.call(request, |mut client, request| async move {
             Ok(replies(client.fetch_journal(request).await?.into_inner()))
+        })
+    }
+
+    fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
+        self.call(request, |mut client, request| async move {
+            Ok(client.describe(request).await?.into_inner())
+        })
+    }
+
+    fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {
+        self.call(request, |mut client, request| async move {
+            Ok(client.repair(request).await?.into_inner())
         })
     }
 }

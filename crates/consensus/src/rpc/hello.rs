@@ -7,24 +7,30 @@ use tonic::metadata::{AsciiMetadataValue, MetadataMap};
 use tonic::{Code, Status};
 
 use crate::peers::{Hello, PeerError};
+use crate::types::DiskId;
 
 /// The cluster's name in hexadecimal, because metadata must be ASCII.
 const CLUSTER: &str = "tandem-cluster";
 const FROM: &str = "tandem-node";
 const TO: &str = "tandem-to";
+const DISK: &str = "tandem-disk";
 const SCHEMA: &str = "tandem-schema";
 
 pub(super) fn to_metadata(hello: &Hello, metadata: &mut MetadataMap) {
     metadata.insert(CLUSTER, value(&hex(&hello.cluster)));
     metadata.insert(FROM, value(&hello.from.to_string()));
     metadata.insert(TO, value(&hello.to.to_string()));
+    metadata.insert(DISK, value(&hello.disk.to_string()));
     metadata.insert(SCHEMA, value(&hello.schema.to_string()));
 }
 
 pub(super) fn from_metadata(metadata: &MetadataMap) -> Result<Hello, Status> {
     let cluster = text(metadata, CLUSTER)?;
     let cluster = from_hex(cluster).ok_or_else(|| unreadable(CLUSTER))?;
+    // Earlier releases know only the directories that they have created themselves.
+    let disk = metadata.contains_key(DISK).then(|| number(metadata, DISK));
     Ok(Hello {
+        disk: disk.transpose()?.unwrap_or(DiskId::LEGACY),
         cluster: cluster.into(),
         from: number(metadata, FROM)?,
         to: number(metadata, TO)?,

@@ -25,3 +25,7 @@ pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Timeout for the answer to a ping.
 pub const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The bytes that may wait in a socket before TCP sends them, also for the listener. A ping queues behind them, and with
+/// the kernel's megabytes it would time out on a link that is only slow.
+pub const MAX_UNSENT_BYTES: u32 = 32 << 10;

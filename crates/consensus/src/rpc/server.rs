@@ -102,4 +102,22 @@ impl raft_server::Raft for Endpoint {
         let replies = peer.fetch_journal(request.into_inner()).await;
         replies.map(answers).map_err(hello::to_status)
     }
+
+    async fn describe(
+        &self,
+        request: Request<wire::DescribeRequest>,
+    ) -> Result<Response<wire::Description>, Status> {
+        let peer = self.admit(request.metadata())?;
+        let reply = peer.describe(request.into_inner()).await;
+        reply.map(Response::new).map_err(hello::to_status)
+    }
+
+    async fn repair(
+        &self,
+        request: Request<wire::RepairRequest>,
+    ) -> Result<Response<wire::RepairReply>, Status> {
+        let peer = self.admit(request.metadata())?;
+        let reply = peer.repair(request.into_inner()).await;
+        reply.map(Response::new).map_err(hello::to_status)
+    }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 use super::{LEDGER, SchemaLevel};
-use crate::state_machine::blocking;
+use crate::store::blocking;
 use crate::{NodeId, NotApplied};
 
 /// The pause after the levels could not be stored.
@@ -43,21 +43,25 @@ impl MemberLevels {
             .send_if_modified(|levels| levels.insert(node, level) != Some(level));
     }
 
+    pub(crate) fn watch(&self) -> watch::Receiver<BTreeMap<NodeId, SchemaLevel>> {
+        self.levels.subscribe()
+    }
+
+    pub(crate) fn of(&self, node: NodeId) -> SchemaLevel {
+        if node == self.own {
+            return SchemaLevel::own();
+        }
+        let reported = self.levels.borrow().get(&node).copied();
+        reported.unwrap_or(SchemaLevel::FIRST)
+    }
+
     /// Fails if one of the members cannot read an encoded envelope.
     pub(crate) fn check(
         &self,
         members: impl Iterator<Item = NodeId>,
         envelope: &[u8],
     ) -> Result<(), NotApplied> {
-        let level_of = |node| {
-            self.levels
-                .borrow()
-                .get(&node)
-                .copied()
-                .unwrap_or(SchemaLevel::FIRST)
-        };
-        let others = members.filter(|node| *node != self.own);
-        match others.map(|node| (level_of(node), node)).min() {
+        match members.map(|node| (self.of(node), node)).min() {
             Some((level, node)) if level < SchemaLevel::own() => LEDGER
                 .check("Envelope", envelope, level)
                 .map_err(|field| NotApplied::UpgradeNeeded { node, field }),

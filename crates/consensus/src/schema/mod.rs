@@ -18,6 +18,9 @@ impl SchemaLevel {
     /// The level of the last release that reports none.
     pub const FIRST: Self = Self(195);
 
+    /// The first level that keeps the disk ids of members.
+    pub(crate) const DISKS: Self = Self(222);
+
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]
     pub fn new(number: u32) -> Self {

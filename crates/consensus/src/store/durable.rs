@@ -2,7 +2,7 @@
 
 use std::convert::Infallible;
 use std::fs::{self, File, TryLockError};
-use std::io;
+use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -60,7 +60,8 @@ impl Durable {
             .cache_capacity(cache_bytes)
             .mode(Mode::HighThroughput)
             .flush_every_ms(None);
-        await_close(&dir.join("db"))?;
+        await_close(dir)?;
+        remove_unfinished_snapshots(dir)?;
         let db = config.open()?;
         let file = File::open(dir.join("db"))?;
         sync_new_files(dir)?;
@@ -112,9 +113,22 @@ impl Durable {
     }
 }
 
-/// Waits until no process holds the lock of a database file. Returns at once if the file is missing.
-fn await_close(path: &Path) -> io::Result<()> {
-    let file = match File::open(path) {
+/// Removes the file that sled leaves when it is opened on a full disk. sled would report it as corruption for ever.
+fn remove_unfinished_snapshots(dir: &Path) -> io::Result<()> {
+    fs::create_dir_all(dir)?;
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|end| end == "generating") {
+            fs::remove_file(path)?;
+        }
+    }
+    Ok(())
+}
+
+/// Waits until no process holds the lock of the database in `dir`. Returns at once if there is no database.
+pub(crate) fn await_close(dir: &Path) -> io::Result<()> {
+    let path = dir.join("db");
+    let file = match File::open(&path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         opened => opened?,
     };
@@ -151,7 +165,26 @@ fn sync_new_files(dir: &Path) -> io::Result<()> {
     dir.parent().map_or(Ok(()), sync_dir)
 }
 
+/// Gives a small file a new content. After a power cut, it has either the old or the new one.
+pub(crate) fn replace_file(path: &Path, content: &[u8]) -> io::Result<()> {
+    let next = path.with_extension("new");
+    let mut file = File::create(&next)?;
+    file.write_all(content)?;
+    file.sync_all()?;
+    fs::rename(&next, path)?;
+    path.parent().map_or(Ok(()), sync_dir)
+}
+
 /// Makes file names in a directory durable.
 pub(crate) fn sync_dir(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
+}
+
+/// Removes a file, or a directory with its content.
+pub(crate) fn remove_path(path: &Path) -> io::Result<()> {
+    if path.is_dir() {
+        fs::remove_dir_all(path)
+    } else {
+        fs::remove_file(path)
+    }
 }

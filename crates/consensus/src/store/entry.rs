@@ -9,7 +9,7 @@ use prost::Message;
 
 use crate::generated::raft as wire;
 use crate::member::{Member, Roles};
-use crate::types::{Entry, Group, LogId, Membership, Record, Vote, log_id};
+use crate::types::{DiskId, Entry, Group, LogId, Membership, RaftId, Record, Vote, log_id};
 
 pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
     entry_to_wire(entry).encode_to_vec()
@@ -17,6 +17,13 @@ pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
 
 pub(crate) fn decode_entry(bytes: Bytes) -> io::Result<Entry> {
     decode(bytes).and_then(entry_from_wire)
+}
+
+/// Reads only the id of an entry, so that the events of a later release are no error.
+pub(crate) fn decode_entry_id(bytes: Bytes) -> io::Result<LogId> {
+    let entry = wire::Entry::decode(bytes).map_err(other)?;
+    let id = entry.id.ok_or_else(|| corrupt("an entry without id"))?;
+    Ok(log_id_from_wire(id))
 }
 
 pub(crate) fn entry_to_wire(entry: &Entry) -> wire::Entry {
@@ -66,7 +73,7 @@ fn group(envelopes: &[Bytes]) -> io::Result<Group> {
         kept.extend_from_slice(envelope);
         Record::decode(kept.split().freeze())
     });
-    let records = records.collect::<Result<_, _>>().map_err(other)?;
+    let records = records.collect::<Result<_, _>>().map_err(unsupported)?;
     Ok(Group::new(records))
 }
 
@@ -81,15 +88,21 @@ pub(crate) fn decode_vote(bytes: Bytes) -> io::Result<Vote> {
 pub(crate) fn vote_to_wire(vote: &Vote) -> wire::Vote {
     wire::Vote {
         term: vote.leader_id.term,
-        node_id: vote.leader_id.voted_for,
+        node_id: vote.leader_id.voted_for.node,
+        disk: vote.leader_id.voted_for.disk.0,
         committed: vote.committed,
     }
 }
 
 pub(crate) fn vote_from_wire(vote: wire::Vote) -> Vote {
-    match vote.committed {
-        true => Vote::new_committed(vote.term, vote.node_id),
-        false => Vote::new(vote.term, vote.node_id),
+    let candidate = RaftId {
+        node: vote.node_id,
+        disk: DiskId(vote.disk),
+    };
+    if vote.committed {
+        Vote::new_committed(vote.term, candidate)
+    } else {
+        Vote::new(vote.term, candidate)
     }
 }
 
@@ -120,7 +133,7 @@ pub(crate) fn membership_to_wire(membership: &Membership) -> wire::Membership {
     wire::Membership {
         configurations: configurations
             .map(|voters| wire::membership::Configuration {
-                voters: voters.iter().copied().collect(),
+                voters: voters.iter().map(|id| id.node).collect(),
             })
             .collect(),
         nodes: nodes.collect(),
@@ -128,26 +141,31 @@ pub(crate) fn membership_to_wire(membership: &Membership) -> wire::Membership {
 }
 
 pub(crate) fn membership_from_wire(membership: wire::Membership) -> io::Result<Membership> {
-    let configurations = membership.configurations.into_iter();
-    let configurations = configurations.map(|one| one.voters.into_iter().collect::<BTreeSet<_>>());
     let nodes = membership.nodes.into_iter();
-    let nodes = nodes.map(|node| (node.id, member_from_wire(node)));
-    let configurations: Vec<_> = configurations.collect();
-    let nodes: BTreeMap<_, _> = nodes.collect();
+    let nodes: BTreeMap<_, _> = nodes.map(member_from_wire).collect();
+    let server = |node: &u64| {
+        let id = nodes.keys().find(|id| id.node == *node);
+        id.copied().ok_or_else(|| corrupt("a voter is no member"))
+    };
+    let configurations = membership.configurations.iter();
+    let configurations = configurations
+        .map(|one| one.voters.iter().map(server).collect())
+        .collect::<io::Result<Vec<BTreeSet<_>>>>()?;
     if configurations.is_empty() && nodes.is_empty() {
         return Ok(Membership::default());
     }
     Membership::new(configurations, nodes).map_err(other)
 }
 
-fn member_to_wire(id: u64, member: &Member) -> wire::Node {
+fn member_to_wire(id: RaftId, member: &Member) -> wire::Node {
     let Roles {
         voter,
         gateway,
         rooms,
     } = member.roles;
     wire::Node {
-        id,
+        id: id.node,
+        disk: id.disk.0,
         address: member.address.clone(),
         http: member.http.clone(),
         region: member.region.clone(),
@@ -157,8 +175,12 @@ fn member_to_wire(id: u64, member: &Member) -> wire::Node {
     }
 }
 
-fn member_from_wire(node: wire::Node) -> Member {
-    Member {
+fn member_from_wire(node: wire::Node) -> (RaftId, Member) {
+    let id = RaftId {
+        node: node.id,
+        disk: DiskId(node.disk),
+    };
+    let member = Member {
         address: node.address,
         http: node.http,
         region: node.region,
@@ -167,14 +189,15 @@ fn member_from_wire(node: wire::Node) -> Member {
             gateway: node.gateway,
             rooms: node.rooms,
         },
-    }
+    };
+    (id, member)
 }
 
 fn decode<M: Message + Default>(bytes: Bytes) -> io::Result<M> {
     let length = bytes.len();
     let message = M::decode(bytes).map_err(other)?;
     if message.encoded_len() != length {
-        return Err(corrupt(
+        return Err(unsupported(
             "a record with fields that this release does not know",
         ));
     }
@@ -183,6 +206,11 @@ fn decode<M: Message + Default>(bytes: Bytes) -> io::Result<M> {
 
 fn corrupt(what: &'static str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, what)
+}
+
+/// The bytes are whole, but a later release has written them. This must not count as damage.
+fn unsupported(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> io::Error {
+    io::Error::new(io::ErrorKind::Unsupported, error)
 }
 
 fn other(error: impl std::error::Error + Send + Sync + 'static) -> io::Error {

@@ -4,11 +4,11 @@
 //! <journal>/missing = the line "tandem missing 1", then one line for each gap: first and last revision
 //! ```
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
-use super::sync_dir;
+use super::replace_file;
 
 const HEADER: &str = "tandem missing 1";
 
@@ -37,15 +37,11 @@ impl Gaps {
 
     /// Replaces the list on disk. The change is durable when this returns.
     pub(crate) fn write(&self, dir: &Path) -> io::Result<()> {
-        let next = path(dir).with_extension("new");
-        let mut file = File::create(&next)?;
-        writeln!(file, "{HEADER}")?;
+        let mut text = format!("{HEADER}\n");
         for gap in &self.0 {
-            writeln!(file, "{} {}", gap.first, gap.last)?;
+            text += &format!("{} {}\n", gap.first, gap.last);
         }
-        file.sync_all()?;
-        fs::rename(&next, path(dir))?;
-        sync_dir(dir)
+        replace_file(&path(dir), text.as_bytes())
     }
 
     /// The gap that contains a revision.

@@ -13,7 +13,7 @@ use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
 use tandem_model::Revision;
@@ -22,7 +22,7 @@ use tokio::sync::{Notify, watch};
 use super::cursor::Cursor;
 use super::gaps::{Gap, Gaps};
 use super::space::lacks_room;
-use super::{OpenGuard, sync_dir};
+use super::{OpenGuard, SimulatedDisk, sync_dir};
 
 /// Size at which a new file is started. Reading from a revision scans at most one file.
 const FILE_BYTES: u64 = 8 << 20;
@@ -55,6 +55,7 @@ pub(crate) struct Journal {
     /// Revisions that are still to be fetched.
     gaps: watch::Sender<Gaps>,
     file_finished: Notify,
+    simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     /// Dropped last, to signal that the journal is closed.
     _open: OpenGuard,
 }
@@ -75,23 +76,55 @@ struct Pending {
     last: u64,
 }
 
+/// The end of the journal's last complete record.
+struct End {
+    /// The first revision of the last file.
+    first: u64,
+    last: u64,
+    /// The bytes of that file up to the end.
+    whole: u64,
+}
+
+impl End {
+    fn find(dir: &Path) -> io::Result<Self> {
+        let first = files_of(dir)?.pop().unwrap_or(1);
+        let mut end = Self {
+            first,
+            last: first.saturating_sub(1),
+            whole: 0,
+        };
+        if path_of(dir, first).exists() {
+            let mut records = Records::open(dir, first)?;
+            while let Ok(Some((revision, _))) = records.next()
+                && revision == end.last + 1
+            {
+                end.last = revision;
+                end.whole = records.offset;
+            }
+        }
+        Ok(end)
+    }
+}
+
 impl Journal {
+    /// Fails unless the journal in `dir` reaches the revision of the snapshot, up to which it was synced. Changes no
+    /// file, whereas [`Self::open`] would remove everything after a corrupt record.
+    pub(crate) fn check(dir: &Path, snapshot: Revision) -> io::Result<()> {
+        fs::create_dir_all(dir)?;
+        let last = End::find(dir)?.last;
+        if last >= snapshot.0 {
+            return Ok(());
+        }
+        let text =
+            format!("it ends at revision {last}, but the snapshot is at revision {snapshot}");
+        Err(io::Error::new(io::ErrorKind::InvalidData, text))
+    }
+
     /// Opens or creates the journal, and removes an incomplete record at its end.
     pub(crate) fn open(dir: &Path, open: OpenGuard) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
         dir.parent().map_or(Ok(()), sync_dir)?;
-        let first = files_of(dir)?.pop().unwrap_or(1);
-        let (mut last, mut whole) = (first - 1, 0);
-        if path_of(dir, first).exists() {
-            let mut records = Records::open(dir, first)?;
-            while let Ok(Some((revision, _))) = records.next() {
-                if revision != last + 1 {
-                    break;
-                }
-                last = revision;
-                whole = records.offset;
-            }
-        }
+        let End { first, last, whole } = End::find(dir)?;
         let current = CurrentFile::open(dir, first)?;
         current.file.set_len(whole)?;
         current.file.sync_all()?;
@@ -108,8 +141,15 @@ impl Journal {
             last: AtomicU64::new(last),
             is_broken: AtomicBool::new(false),
             file_finished: Notify::new(),
+            simulated_disk: None,
             _open: open,
         })
+    }
+
+    /// Reports each sync to a simulated disk.
+    pub(crate) fn on(mut self, simulated_disk: Option<Arc<dyn SimulatedDisk>>) -> Self {
+        self.simulated_disk = simulated_disk;
+        self
     }
 
     /// The revision of the last envelope.
@@ -264,7 +304,12 @@ impl Journal {
             self.flush_to(&mut current)?;
             current.file.try_clone()?
         };
-        file.sync_data()
+        file.sync_data()?;
+        if let Some(simulated_disk) = &self.simulated_disk {
+            let first = files_of(&self.dir)?.pop().unwrap_or(1);
+            simulated_disk.synced(&path_of(&self.dir, first));
+        }
+        Ok(())
     }
 
     fn pending(&self) -> MutexGuard<'_, Pending> {

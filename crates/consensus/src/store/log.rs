@@ -9,8 +9,8 @@ use std::thread::{self, JoinHandle};
 
 use arc_swap::ArcSwapOption;
 use bytes::Bytes;
-use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
+use openraft::{EntryPayload, LogIdOptionExt as _, OptionalSend};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task;
 
@@ -18,19 +18,21 @@ use super::durable::{Durable, OpenGuard};
 use super::pieces::Kind;
 use super::simulated_disk::SimulatedDisk;
 use super::tail::{Tail, size};
-use super::writer::{Done, Op, Writer};
-use super::{DiskSpace, Identity, Journal};
+use super::watermark::Watermark;
+use super::writer::{Done, Op, Writer, catch_panic};
+use super::{DiskSpace, Journal};
 use super::{LOG_CACHE_BYTES, WRITER_QUEUE, entry};
-use crate::state_machine::blocking;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
 pub(super) const ENTRIES: Kind = Kind(b'e');
 pub(super) const VOTE_KEY: &[u8] = b"vote";
 pub(super) const PURGED_KEY: &[u8] = b"purged";
-pub(super) const COMMITTED_KEY: &[u8] = b"committed";
+/// Only earlier releases write this key. The watermark has replaced it.
+const COMMITTED_KEY: &[u8] = b"committed";
 
-/// Bytes of envelopes in one message to a follower; the envelope that reaches the limit is the last.
-const MESSAGE_BYTES: usize = 4 << 20;
+/// Bytes of envelopes in one message to a follower; the envelope that reaches the limit is the last. Messages are
+/// pipelined, so small ones cost no time, and a broken connection loses little.
+const MESSAGE_BYTES: usize = 128 << 10;
 
 /// Number of entries that are read at once for a message, because their sizes are not known in advance.
 const ENTRIES_A_STEP: u64 = 32;
@@ -42,6 +44,7 @@ pub(super) struct Shared {
     dir: PathBuf,
     pub(super) space: Arc<DiskSpace>,
     tail: Mutex<Tail>,
+    pub(super) watermark: Arc<Watermark>,
     /// The journal, which the log's writer also writes.
     pub(super) journal: OnceLock<Arc<Journal>>,
     open: OpenGuard,
@@ -70,8 +73,6 @@ impl Shared {
 pub(crate) struct Log {
     shared: Arc<Shared>,
     ops: mpsc::Sender<Op>,
-    /// Written with the first vote. From then on, this node must not start with an empty log.
-    unwritten_identity: Option<Identity>,
     /// Closes its receivers when the log is dropped.
     dropped: watch::Sender<()>,
 }
@@ -104,14 +105,15 @@ impl WriterHandle {
 impl Log {
     /// Opens or creates the log in `dir` and starts its writer, which ends when the log is dropped.
     ///
-    /// The writer is a thread, or with a simulated disk a task.
+    /// The writer is a thread, or with a simulated disk a task. The error is `InvalidData` if the log has lost
+    /// entries or its vote.
     pub(crate) fn open(
         dir: &Path,
+        watermark: Arc<Watermark>,
         open: OpenGuard,
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> io::Result<(Self, WriterHandle)> {
-        let durable = recover(dir, open.clone())?;
-        let tail = read_tail(&durable)?;
+        let (durable, tail) = open_checked(dir, &watermark, open.clone())?;
         let first = ENTRIES.first(durable.tree())?;
         let purge_upto = tail.purged.map(|purged| purged.index);
         let purge_upto = purge_upto.filter(|upto| first.is_some_and(|first| first <= *upto));
@@ -121,6 +123,7 @@ impl Log {
             space: Arc::new(DiskSpace::new(dir)),
             open,
             tail: Mutex::new(tail),
+            watermark,
             journal: OnceLock::new(),
         });
         let (sender, receiver) = mpsc::channel(WRITER_QUEUE);
@@ -137,7 +140,6 @@ impl Log {
         let log = Self {
             shared,
             ops: sender,
-            unwritten_identity: None,
             dropped: watch::Sender::new(()),
         };
         Ok((log, running))
@@ -158,22 +160,37 @@ impl Log {
         self
     }
 
-    /// Writes the identity file when the node becomes part of a cluster, or now if it already is.
-    pub(crate) fn with_identity(mut self, identity: Identity) -> io::Result<Self> {
-        if identity.is_written()? {
-            return Ok(self);
-        }
-        if self.has_voted() {
-            identity.write()?;
-        } else {
-            self.unwritten_identity = Some(identity);
-        }
-        Ok(self)
+    /// The node's last vote; `None` if it was never part of a cluster.
+    pub(crate) fn vote(&self) -> Option<Vote> {
+        self.shared.tail().vote
     }
 
-    /// Whether this node ever voted, and so is part of a cluster.
-    pub(crate) fn has_voted(&self) -> bool {
-        self.shared.tail().vote.is_some()
+    /// Accepts the log as whole, and brings the watermark up to date. Call it before the first write.
+    pub(crate) fn renew_watermark(&self) -> io::Result<()> {
+        let mark = self.shared.tail().mark();
+        self.shared.watermark.write(mark)?;
+        self.shared.watermark.sync()
+    }
+
+    /// The number of envelopes in the stored entries after one. Reads and decodes them all.
+    pub(crate) fn count_envelopes_after(&self, id: Option<LogId>) -> io::Result<u64> {
+        let durable = self.shared.durable()?;
+        let mut count = 0;
+        for value in ENTRIES.range(durable.tree(), id.next_index(), u64::MAX) {
+            if let EntryPayload::Normal(group) = entry::decode_entry(value?.1)?.payload {
+                count += group.records().len() as u64;
+            }
+        }
+        Ok(count)
+    }
+
+    pub(crate) fn has_entries(&self) -> bool {
+        self.shared.tail().last.is_some()
+    }
+
+    /// The last entry that only the snapshot has.
+    pub(crate) fn purged(&self) -> Option<LogId> {
+        self.shared.tail().purged
     }
 
     /// The first index that is still on disk.
@@ -193,6 +210,24 @@ impl Log {
     async fn send(&self, op: Op) -> io::Result<()> {
         self.ops.send(op).await.map_err(|_| stopped())
     }
+}
+
+/// Opens the database, and compares it with the watermark.
+fn open_checked(
+    dir: &Path,
+    watermark: &Watermark,
+    open: OpenGuard,
+) -> io::Result<(Arc<Durable>, Tail)> {
+    let opened = catch_panic(|| {
+        let durable = recover(dir, open)?;
+        let tail = read_tail(&durable)?;
+        Ok((durable, tail))
+    });
+    let (durable, mut tail) = opened?;
+    let found = watermark.found().unwrap_or_default();
+    found.check(&tail.mark())?;
+    tail.committed = tail.committed.max(found.committed);
+    Ok((durable, tail))
 }
 
 /// Opens the database, and removes an entry that was only written in part.
@@ -216,12 +251,23 @@ fn read_tail(durable: &Durable) -> io::Result<Tail> {
     let committed = value(COMMITTED_KEY)?
         .map(entry::decode_log_id)
         .transpose()?;
-    let last = match ENTRIES.last(tree)? {
-        Some(index) => read(durable, index, index)?.pop(),
-        None => None,
-    };
-    let last = last.map(|entry| entry.log_id).max(purged);
+    let last = last_of_unbroken(durable, purged)?;
     Ok(Tail::new(purged, last, vote, committed))
+}
+
+/// Reads all entries after the purged ones, and returns the last id. Damage in an old segment of sled leaves a hole.
+fn last_of_unbroken(durable: &Durable, purged: Option<LogId>) -> io::Result<Option<LogId>> {
+    let mut last = purged;
+    for value in ENTRIES.range(durable.tree(), purged.next_index(), u64::MAX) {
+        let id = entry::decode_entry_id(value?.1)?;
+        let expected = last.next_index();
+        if id.index != expected || Some(id) < last {
+            let text = format!("entry {expected} is lost");
+            return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        last = Some(id);
+    }
+    Ok(last)
 }
 
 fn read(durable: &Durable, from: u64, to: u64) -> io::Result<Vec<Entry>> {
@@ -270,7 +316,13 @@ impl RaftLogReader<TypeConfig> for LogReader {
         while next < end && bytes < MESSAGE_BYTES {
             let step = next..end.min(next + ENTRIES_A_STEP);
             next = step.end;
-            for entry in self.try_get_log_entries(step).await? {
+            let entries = self.try_get_log_entries(step).await;
+            // openraft purges under a stream that it has given up, as for a follower that came back with fewer entries.
+            // The entries after the hole would be sent as if they followed the follower's.
+            if self.shared.tail().first_index() > start {
+                return Ok(Vec::new());
+            }
+            for entry in entries? {
                 if bytes >= MESSAGE_BYTES {
                     break;
                 }
@@ -307,17 +359,13 @@ impl RaftLogStorage<TypeConfig> for Log {
         let vote = *vote;
         self.ask(|done| Op::SaveVote { vote, done }).await?;
         self.shared.tail().vote = Some(vote);
-        if let Some(identity) = self.unwritten_identity.take() {
-            // The identity must be durable before the vote is sent.
-            blocking(move || identity.write()).await?;
-        }
         Ok(())
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
-        // The writer stores this value with its next write, and is not woken for it.
         self.shared.tail().committed = committed;
-        Ok(())
+        // The queue keeps the order, so the entries are on disk before they are marked as committed.
+        self.send(Op::Commit { committed }).await
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
@@ -336,7 +384,7 @@ impl RaftLogStorage<TypeConfig> for Log {
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
         let index = last.map_or(0, |last| last.index + 1);
-        self.ask(|done| Op::TruncateFrom { index, done }).await?;
+        self.ask(|done| Op::TruncateAfter { last, done }).await?;
         self.shared.tail().truncate(index, last);
         Ok(())
     }

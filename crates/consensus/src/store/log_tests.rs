@@ -10,7 +10,7 @@ use tandem_provisioning::{Actor, Envelope, Event};
 use tempfile::tempdir;
 use tokio::sync::mpsc;
 
-use super::Log;
+use super::{Log, Watermark};
 use crate::types::{Entry, Group, Record, Vote, log_id};
 
 struct Opened {
@@ -21,7 +21,8 @@ struct Opened {
 impl Opened {
     fn new(dir: &Path) -> Self {
         let (open, closed) = mpsc::channel(1);
-        let (log, _writer) = Log::open(dir, open, None).expect("opens");
+        let watermark = Watermark::open(dir, None).expect("opens");
+        let (log, _writer) = Log::open(dir, watermark, open, None).expect("opens");
         Self { log, closed }
     }
 
@@ -63,7 +64,7 @@ async fn truncated_entries_stay_removed() {
     opened.append(blanks(2, 7..9)).await;
     opened
         .log
-        .save_vote(&Vote::new_committed(2, 1))
+        .save_vote(&Vote::new_committed(2, 1.into()))
         .await
         .expect("saved");
     let expected: Vec<_> = (0..7)
@@ -77,9 +78,12 @@ async fn truncated_entries_stay_removed() {
         opened.close().await;
         opened = Opened::new(dir.path());
     }
-    assert!(opened.log.has_voted());
+    assert!(opened.log.vote().is_some());
     let vote = opened.log.get_log_reader().await.read_vote().await;
-    assert_eq!(vote.expect("readable"), Some(Vote::new_committed(2, 1)));
+    assert_eq!(
+        vote.expect("readable"),
+        Some(Vote::new_committed(2, 1.into()))
+    );
 }
 
 #[tokio::test]
@@ -132,7 +136,7 @@ async fn large_entries() {
 async fn follower_message_size_is_limited() {
     let dir = tempdir().expect("a directory");
     let mut opened = Opened::new(dir.path());
-    let entries: Vec<_> = [3_000_000, 3_000_000, 10]
+    let entries: Vec<_> = [100_000, 100_000, 10]
         .into_iter()
         .chain([1; 97])
         .zip(0..)
@@ -161,7 +165,7 @@ async fn group_is_restored_from_disk() {
         .collect();
     let bytes: Vec<_> = group.iter().map(|record| record.bytes.clone()).collect();
     let entry = Entry {
-        log_id: log_id(1, 1),
+        log_id: log_id(1, 0),
         payload: openraft::EntryPayload::Normal(Group::new(group)),
     };
     opened.append(vec![entry]).await;
@@ -169,12 +173,23 @@ async fn group_is_restored_from_disk() {
 
     let mut opened = Opened::new(dir.path());
     let mut reader = opened.log.get_log_reader().await;
-    let found = reader.try_get_log_entries(1..2).await.expect("readable");
+    let found = reader.try_get_log_entries(0..1).await.expect("readable");
     let found: Vec<_> = records(&found[0])
         .into_iter()
         .map(|record| record.bytes)
         .collect();
     assert_eq!(found, bytes);
+}
+
+#[tokio::test]
+async fn purged_entries_are_not_skipped_for_a_follower() {
+    let dir = tempdir().expect("a directory");
+    let mut opened = Opened::new(dir.path());
+    opened.append(blanks(1, 0..10)).await;
+    opened.log.purge(log_id(1, 5)).await.expect("purged");
+    let mut reader = opened.log.get_log_reader().await;
+    let found = reader.limited_get_log_entries(3, 10).await;
+    assert_eq!(found.expect("readable").len(), 0);
 }
 
 fn large((bytes, index): (usize, u64)) -> Entry {

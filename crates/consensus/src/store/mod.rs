@@ -1,11 +1,14 @@
 //! The files of a node.
 //!
 //! ```text
-//! <dir>/identity          node id and cluster name; written when the node first becomes part of a cluster
+//! <dir>/identity          node id, cluster name and disk id
+//! <dir>/watermark         the vote, the last and the committed log id: the evidence for lost entries
 //! <dir>/schema-levels     the schema level that each member reported last
-//! <dir>/log/              sled: the Raft log, the vote, the committed and the purged log id
+//! <dir>/log/              sled: the Raft log, the vote and the purged log id
 //! <dir>/journal/          all envelopes by revision, never deleted, and their index
 //! <dir>/snapshot/catalog  the catalog at one log id, with a checksum
+//! <dir>/repair            a repair that the next start makes
+//! <dir>/set-aside-N/      the files above, as they were before a repair or with damage
 //! ```
 
 mod cursor;
@@ -23,16 +26,19 @@ mod space;
 #[cfg(test)]
 mod suite_tests;
 mod tail;
+mod watermark;
 mod writer;
 
 pub(crate) use cursor::Cursor;
-pub(crate) use durable::{OpenGuard, sync_dir};
+pub(crate) use durable::{OpenGuard, await_close, remove_path, replace_file, sync_dir};
 pub(crate) use gaps::{Gap, Gaps};
 pub(crate) use identity::Identity;
 pub(crate) use journal::Journal;
 pub(crate) use log::{Log, WriterHandle};
 pub use simulated_disk::SimulatedDisk;
-pub(crate) use space::DiskSpace;
+pub(crate) use simulated_disk::{blocking, run_blocking_inline};
+pub(crate) use space::{DiskSpace, lacks_room};
+pub(crate) use watermark::Watermark;
 
 /// The maximum number of entries in one sync, as it determines sled's memory usage.
 pub(crate) const MAX_ENTRIES_A_SYNC: usize = 1_000;

@@ -80,7 +80,7 @@ impl DiskSpace {
     }
 
     /// Writes a file, because free blocks say nothing about quotas, inodes and limits of the process.
-    fn probe(&self) -> io::Result<()> {
+    pub(crate) fn probe(&self) -> io::Result<()> {
         let mut file = File::create(&self.probe)?;
         // Another waiting write may have removed the name already.
         let _ = fs::remove_file(&self.probe);
@@ -90,7 +90,7 @@ impl DiskSpace {
 }
 
 /// Whether a write can succeed later. After any other error, the content of the disk is unknown.
-pub(super) fn lacks_room(error: &io::Error) -> bool {
+pub(crate) fn lacks_room(error: &io::Error) -> bool {
     matches!(
         error.kind(),
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge

@@ -9,7 +9,7 @@ use tandem_provisioning::{Catalog, Envelope};
 use tempfile::TempDir;
 use tokio::sync::mpsc;
 
-use super::{Journal, Log};
+use super::{Journal, Log, Watermark};
 use crate::snapshot::SnapshotDir;
 use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
 use crate::types::TypeConfig;
@@ -27,7 +27,8 @@ impl StoreBuilder<TypeConfig, Log, StateMachine, TempDir> for Builder {
     async fn build(&self) -> Result<(TempDir, Log, StateMachine), StorageError<TypeConfig>> {
         let dir = tempfile::tempdir().expect("a directory");
         let (open, _) = mpsc::channel(1);
-        let log = Log::open(&dir.path().join("log"), open.clone(), None);
+        let watermark = Watermark::open(dir.path(), None).expect("a watermark");
+        let log = Log::open(&dir.path().join("log"), watermark, open.clone(), None);
         let (log, _writer) = log.expect("a log");
         let journal = Journal::open(&dir.path().join("journal"), open).expect("a journal");
         let snapshots = Snapshots {
@@ -37,7 +38,7 @@ impl StoreBuilder<TypeConfig, Log, StateMachine, TempDir> for Builder {
             node: 1,
             simulated_disk: None,
         };
-        let published = Published::new();
+        let published = Published::new(1.into());
         let state_machine = StateMachine::new(
             Arc::new(journal),
             Arc::new(published),

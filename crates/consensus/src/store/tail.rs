@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use openraft::EntryPayload;
 
+use super::watermark::Mark;
 use crate::types::{Entry, LogId, Vote};
 
 /// Number of written entries that stay in memory: as many as are appended between two calls of the state machine.
@@ -45,6 +46,14 @@ impl Tail {
             last,
             vote,
             committed,
+        }
+    }
+
+    pub(super) fn mark(&self) -> Mark {
+        Mark {
+            vote: self.vote,
+            last: self.last,
+            committed: self.committed,
         }
     }
 

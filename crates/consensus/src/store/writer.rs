@@ -6,13 +6,15 @@ use std::io;
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
+use openraft::LogIdOptionExt as _;
 use openraft::storage::IOFlushed;
 use tokio::sync::mpsc::error::TryRecvError;
 use tokio::sync::{mpsc, oneshot};
 
 use super::durable::Changes;
-use super::log::{COMMITTED_KEY, ENTRIES, PURGED_KEY, Shared, VOTE_KEY};
+use super::log::{ENTRIES, PURGED_KEY, Shared, VOTE_KEY};
 use super::simulated_disk::SimulatedDisk;
+use super::watermark::Mark;
 use super::{MAX_ENTRIES_A_SYNC, PURGE_CHUNK_KEYS, entry};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
@@ -26,8 +28,11 @@ pub(super) enum Op {
         vote: Vote,
         done: Done,
     },
-    TruncateFrom {
-        index: u64,
+    Commit {
+        committed: Option<LogId>,
+    },
+    TruncateAfter {
+        last: Option<LogId>,
         done: Done,
     },
     Purge {
@@ -43,8 +48,8 @@ pub(super) struct Writer {
     ops: mpsc::Receiver<Op>,
     /// Entries up to this index are still to be deleted.
     purge_upto: Option<u64>,
-    /// The committed log id that is stored on disk.
-    committed: Option<LogId>,
+    /// The state of the log on disk.
+    mark: Mark,
 }
 
 impl Writer {
@@ -53,12 +58,12 @@ impl Writer {
         ops: mpsc::Receiver<Op>,
         purge_upto: Option<u64>,
     ) -> Self {
-        let committed = shared.tail().committed;
+        let mark = shared.tail().mark();
         Self {
             shared,
             ops,
             purge_upto,
-            committed,
+            mark,
         }
     }
 
@@ -79,6 +84,7 @@ impl Writer {
 
     fn fail(mut self, error: io::Error) {
         tracing::error!(%error, "the log cannot be written; the node must stop");
+        self.shared.watermark.abandon();
         // Operations that arrived in the meantime must be answered too.
         let failed = Err(error);
         self.ops.close();
@@ -88,6 +94,7 @@ impl Writer {
     }
 
     async fn fail_simulated(mut self, error: io::Error) {
+        self.shared.watermark.abandon();
         let failed = Err(error);
         self.ops.close();
         while let Some(op) = self.ops.recv().await {
@@ -98,13 +105,15 @@ impl Writer {
     async fn write_simulated(&mut self, simulated_disk: &dyn SimulatedDisk) -> io::Result<()> {
         while let Some(first) = self.ops.recv().await {
             let ops = self.with_waiting(first);
-            let mut written = simulated_disk.begin().await;
-            if written.is_ok() {
-                written = catch_panic(|| self.write(&ops));
-            }
-            if written.is_ok() {
-                written = simulated_disk.end().await;
-            }
+            let written = async {
+                if needs_database(&ops) {
+                    simulated_disk.begin().await?;
+                    catch_panic(|| self.write_entries(&ops))?;
+                    simulated_disk.end().await?;
+                }
+                self.raise_mark(&ops)
+            };
+            let written = written.await;
             for op in ops {
                 self.answer(op, &written);
             }
@@ -116,29 +125,27 @@ impl Writer {
 
     fn write_all(&mut self) -> io::Result<()> {
         while let Some(ops) = self.next_ops()? {
-            let written = self.with_room(|writer| writer.write(&ops));
+            let written = self.with_room(|writer| {
+                writer.write_entries(&ops)?;
+                writer.raise_mark(&ops)
+            });
             for op in ops {
                 self.answer(op, &written);
             }
             written?;
             self.flush_journal();
         }
-        let mut changes = Changes::default();
-        self.stage_committed(&mut changes);
-        self.shared.durable()?.apply(changes)?;
-        self.shared.durable()?.sync()
+        self.shared.watermark.sync()
     }
 
     /// Repeats a write until the disk has room for it. Writing the same keys again does no harm.
     fn with_room(&mut self, write: impl Fn(&mut Self) -> io::Result<()>) -> io::Result<()> {
         let shared = Arc::clone(&self.shared);
-        let committed = self.committed;
         let mut has_failed = false;
         shared.space.retry(|| {
             catch_panic(|| {
                 if std::mem::replace(&mut has_failed, true) {
                     shared.reopen()?;
-                    self.committed = committed;
                 }
                 write(self)
             })
@@ -175,14 +182,16 @@ impl Writer {
         Ok(self.ops.blocking_recv())
     }
 
-    fn write(&mut self, ops: &[Op]) -> io::Result<()> {
+    fn write_entries(&mut self, ops: &[Op]) -> io::Result<()> {
+        if !needs_database(ops) {
+            return Ok(());
+        }
         let mut changes = Changes::default();
         let mut must_be_atomic = false;
         for op in ops {
-            must_be_atomic |= matches!(op, Op::TruncateFrom { .. } | Op::Purge { .. });
+            must_be_atomic |= matches!(op, Op::TruncateAfter { .. } | Op::Purge { .. });
             changes = self.stage(op, changes)?;
         }
-        self.stage_committed(&mut changes);
         if must_be_atomic {
             self.shared.durable()?.apply(changes)?;
         } else {
@@ -203,17 +212,34 @@ impl Writer {
         }
     }
 
-    /// Adds the committed log id to the next write. If the id is lost, a restart only replays more entries.
-    fn stage_committed(&mut self, changes: &mut Changes) {
-        let committed = self.shared.tail().committed;
-        if committed == self.committed {
-            return;
+    /// Notes synced operations in the watermark, before they are acknowledged.
+    fn raise_mark(&mut self, ops: &[Op]) -> io::Result<()> {
+        let mut mark = self.mark;
+        for op in ops {
+            match op {
+                Op::Append { entries, .. } => {
+                    mark.last = entries.last().map(|entry| entry.log_id).or(mark.last);
+                }
+                Op::SaveVote { vote, .. } => mark.vote = Some(*vote),
+                Op::Commit { committed } => mark.committed = *committed,
+                Op::TruncateAfter { last, .. } => mark.last = mark.last.min(*last),
+                Op::Purge { upto, .. } => mark.last = mark.last.max(Some(*upto)),
+            }
         }
-        self.committed = committed;
-        match committed {
-            Some(id) => changes.insert(COMMITTED_KEY, entry::encode_log_id(&id)),
-            None => changes.remove(COMMITTED_KEY),
+        self.shared.watermark.write(mark)?;
+        if mark.vote != self.mark.vote {
+            // Votes are rare, and no later write shows that one is lost.
+            self.shared.watermark.sync()?;
         }
+        self.mark = mark;
+        Ok(())
+    }
+
+    /// Lowers the watermark before entries are removed, so that the shorter log does not count as damaged.
+    fn lower_mark(&mut self, last: Option<LogId>) -> io::Result<()> {
+        self.mark.last = self.mark.last.min(last);
+        self.shared.watermark.write(self.mark)?;
+        self.shared.watermark.sync()
     }
 
     fn stage(&mut self, op: &Op, mut changes: Changes) -> io::Result<Changes> {
@@ -225,12 +251,14 @@ impl Writer {
                 }
             }
             Op::SaveVote { vote, .. } => changes.insert(VOTE_KEY, entry::encode_vote(vote)),
-            Op::TruncateFrom { index, .. } => {
+            Op::Commit { .. } => {}
+            Op::TruncateAfter { last, .. } => {
+                self.lower_mark(*last)?;
                 // Earlier appends must be in the tree, so that they are found and removed.
                 self.shared.durable()?.apply(std::mem::take(&mut changes))?;
                 let durable = self.shared.durable()?;
                 let tree = durable.tree();
-                ENTRIES.remove_from(tree, &mut changes, *index)?;
+                ENTRIES.remove_from(tree, &mut changes, last.next_index())?;
             }
             Op::Purge { upto, .. } => {
                 changes.insert(PURGED_KEY, entry::encode_log_id(upto));
@@ -264,7 +292,8 @@ impl Writer {
                 }
                 flushed.io_completed(copy(written));
             }
-            Op::SaveVote { done, .. } | Op::TruncateFrom { done, .. } | Op::Purge { done, .. } => {
+            Op::Commit { .. } => {}
+            Op::SaveVote { done, .. } | Op::TruncateAfter { done, .. } | Op::Purge { done, .. } => {
                 // The receiver may be gone when the node stops.
                 let _ = done.send(copy(written));
             }
@@ -276,14 +305,20 @@ impl Op {
     fn entries(&self) -> usize {
         match self {
             Self::Append { entries, .. } => entries.len(),
-            Self::SaveVote { .. } | Self::TruncateFrom { .. } | Self::Purge { .. } => 1,
+            Self::Commit { .. } => 0,
+            Self::SaveVote { .. } | Self::TruncateAfter { .. } | Self::Purge { .. } => 1,
         }
     }
 }
 
+/// A commit only changes the watermark, and costs no sync.
+fn needs_database(ops: &[Op]) -> bool {
+    ops.iter().any(|op| !matches!(op, Op::Commit { .. }))
+}
+
 /// Converts a panic to an error, because sled panics on some I/O errors. The writer then answers the waiting operations
 /// and stops, as the panic may have left its state incomplete.
-fn catch_panic(work: impl FnOnce() -> io::Result<()>) -> io::Result<()> {
+pub(super) fn catch_panic<T>(work: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
     let panicked = |_| Err(io::Error::other("the log's database has panicked"));
     panic::catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(panicked)
 }

@@ -1,6 +1,9 @@
-//! A disk with simulated timing and errors.
+//! A disk with simulated timing, errors and power cuts. The files themselves are real.
 
+use std::collections::BTreeMap;
+use std::fs::{self, OpenOptions};
 use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -23,6 +26,8 @@ pub(crate) enum State {
 pub(crate) struct Disk {
     state: watch::Sender<State>,
     rng: Mutex<StdRng>,
+    /// The content of each file at its last sync.
+    synced: Mutex<BTreeMap<PathBuf, Vec<u8>>>,
 }
 
 impl Disk {
@@ -30,6 +35,7 @@ impl Disk {
         Arc::new(Self {
             state: watch::Sender::new(State::Works),
             rng: Mutex::new(StdRng::seed_from_u64(seed)),
+            synced: Mutex::default(),
         })
     }
 
@@ -46,6 +52,19 @@ impl Disk {
 
     pub(crate) fn has_failed(&self) -> bool {
         *self.state.borrow() == State::Failed
+    }
+
+    /// Notes that opening a node has synced its journal.
+    pub(crate) fn opened(&self, dir: &Path) {
+        self.synced(&last_journal_file(dir));
+    }
+
+    /// Returns the state that a power cut at this moment leaves.
+    pub(crate) fn cut_power(&self) -> PowerCut {
+        PowerCut {
+            synced: self.synced.lock().expect("not poisoned").clone(),
+            share_kept: self.rng.lock().expect("not poisoned").random(),
+        }
     }
 
     fn step(&self) -> BoxFuture<'_, io::Result<()>> {
@@ -75,5 +94,62 @@ impl SimulatedDisk for Disk {
 
     fn end(&self) -> BoxFuture<'_, io::Result<()>> {
         self.step()
+    }
+
+    fn synced(&self, file: &Path) {
+        let content = fs::read(file).expect("readable");
+        self.synced
+            .lock()
+            .expect("not poisoned")
+            .insert(file.to_owned(), content);
+    }
+
+    fn seed(&self) -> u64 {
+        self.rng.lock().expect("not poisoned").random()
+    }
+}
+
+/// The synced part of a node's files.
+pub(crate) struct PowerCut {
+    synced: BTreeMap<PathBuf, Vec<u8>>,
+    /// How much of the journal's unsynced end has reached the disk, from 0 to 1.
+    share_kept: f64,
+}
+
+impl PowerCut {
+    /// Takes the unsynced writes out of the files of a node that has stopped.
+    pub(crate) fn apply(self, dir: &Path) {
+        let watermark = dir.join("watermark");
+        fs::write(&watermark, &self.synced[&watermark]).expect("writable");
+        let path = last_journal_file(dir);
+        let synced = self.synced.get(&path).map_or(0, Vec::len) as u64;
+        let file = OpenOptions::new().write(true).open(path).expect("writable");
+        let unsynced = file.metadata().expect("readable").len() - synced;
+        let kept = (unsynced as f64 * self.share_kept) as u64;
+        file.set_len(synced + kept).expect("writable");
+    }
+}
+
+fn last_journal_file(dir: &Path) -> PathBuf {
+    let entries = fs::read_dir(dir.join("journal")).expect("readable");
+    let paths = entries.map(|entry| entry.expect("readable").path());
+    let files = paths.filter(|path| path.extension().is_some_and(|end| end == "journal"));
+    files.max().expect("a journal has a file")
+}
+
+/// Replaces a directory with a copy of another.
+pub(crate) fn copy_dir(from: &Path, to: &Path) {
+    if to.exists() {
+        fs::remove_dir_all(to).expect("removable");
+    }
+    fs::create_dir_all(to).expect("writable");
+    for entry in fs::read_dir(from).expect("readable") {
+        let entry = entry.expect("readable");
+        let target = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            copy_dir(&entry.path(), &target);
+        } else {
+            fs::copy(entry.path(), target).expect("writable");
+        }
     }
 }

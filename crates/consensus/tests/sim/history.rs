@@ -1,27 +1,45 @@
 //! Records what the nodes applied, and which results clients and watchers received. The invariants check this history.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex};
 
 use tandem_consensus::{NodeId, Observer};
-use tandem_model::{EventId, InboundTrunk, Revision};
+use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Catalog, Envelope};
 use tokio::time::Instant;
 
+use crate::change::Change;
+
 /// The result of a client's operation.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {
     Recorded(Revision),
-    /// Refused, or not applied in any try.
+    /// The catalog of this revision already was as the client wanted.
+    Unchanged(Revision),
+    Refused(&'static str),
+    /// Not applied in any try.
     Never,
     Unknown,
+}
+
+impl Outcome {
+    pub(crate) fn revision(self) -> Option<Revision> {
+        match self {
+            Self::Recorded(revision) | Self::Unchanged(revision) => Some(revision),
+            Self::Refused(_) | Self::Never | Self::Unknown => None,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
     pub(crate) event_id: EventId,
-    pub(crate) began: Instant,
-    pub(crate) ended: Instant,
+    pub(crate) change: Change,
+    /// The highest revision that any node had applied when the operation began, and when it ended.
+    pub(crate) began: Revision,
+    pub(crate) ended: Revision,
     pub(crate) outcome: Outcome,
 }
 
@@ -32,7 +50,7 @@ pub(crate) struct Applied {
     pub(crate) life: u64,
     pub(crate) revision: Revision,
     pub(crate) envelope: Arc<Envelope>,
-    /// Only set for some revisions, because it needs a pass over the catalog.
+    /// Of the catalog. Only set for the last of the envelopes that were applied together.
     pub(crate) digest: Option<u64>,
 }
 
@@ -61,9 +79,29 @@ pub(crate) struct History {
     /// Samples of leaders: term and node.
     pub(crate) leads: Vec<(u64, NodeId)>,
     pub(crate) installed: Vec<Installed>,
+    /// The highest revision that any node has applied.
+    committed: Revision,
+    /// A line with the time for each fault, operation and applied revision.
+    pub(crate) trace: Vec<String>,
 }
 
 impl History {
+    /// The catalog at each revision, beginning with the empty one.
+    pub(crate) fn catalogs(&self) -> Vec<Catalog> {
+        let envelopes: BTreeMap<_, _> = self
+            .applied
+            .iter()
+            .map(|one| (one.revision, &one.envelope))
+            .collect();
+        let mut catalog = Catalog::default();
+        let mut catalogs = vec![catalog.clone()];
+        for envelope in envelopes.into_values() {
+            catalog.apply(envelope);
+            catalogs.push(catalog.clone());
+        }
+        catalogs
+    }
+
     /// Number of snapshots installed from other nodes. The first catalog after each start does not count.
     pub(crate) fn snapshots(&self) -> usize {
         let lives: BTreeSet<u64> = self.installed.iter().map(|one| one.life).collect();
@@ -71,12 +109,43 @@ impl History {
     }
 }
 
-#[derive(Clone, Default)]
-pub(crate) struct Recorder(pub(crate) Arc<Mutex<History>>);
+#[derive(Clone)]
+pub(crate) struct Recorder {
+    history: Arc<Mutex<History>>,
+    start: Instant,
+    /// Whether the trace is printed as it grows, so that it is there after a panic.
+    is_printing: bool,
+}
 
 impl Recorder {
-    pub(crate) fn note(&self, note: impl FnOnce(&mut History)) {
-        note(&mut self.0.lock().expect("not poisoned"));
+    pub(crate) fn new() -> Self {
+        Self {
+            history: Arc::default(),
+            start: Instant::now(),
+            is_printing: std::env::var_os("SIM_TRACE").is_some(),
+        }
+    }
+
+    pub(crate) fn note<T>(&self, note: impl FnOnce(&mut History) -> T) -> T {
+        note(&mut self.history.lock().expect("not poisoned"))
+    }
+
+    #[expect(clippy::print_stdout, reason = "the test prints its trace on request")]
+    pub(crate) fn trace(&self, text: impl Display) {
+        let line = format!("{:8.3} {text}", self.start.elapsed().as_secs_f64());
+        if self.is_printing {
+            println!("{line}");
+        }
+        self.note(|history| history.trace.push(line));
+    }
+
+    pub(crate) fn committed(&self) -> Revision {
+        self.note(|history| history.committed)
+    }
+
+    pub(crate) fn operation(&self, operation: Operation) {
+        self.trace(format_args!("{operation:?}"));
+        self.note(|history| history.operations.push(operation));
     }
 }
 
@@ -87,23 +156,22 @@ pub(crate) struct RecordingObserver {
     pub(crate) life: u64,
 }
 
-/// The interval of the revisions that are compared while the nodes run.
-const DIGEST_EVERY: u64 = 32;
-
 impl Observer for RecordingObserver {
     fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>) {
-        let is_due = |revision: &Revision| revision.0.is_multiple_of(DIGEST_EVERY);
-        let is_due = envelopes.iter().any(|(revision, _)| is_due(revision));
         let last = catalog.revision();
         let applied = envelopes.iter().map(|(revision, envelope)| Applied {
             node: self.node,
             life: self.life,
             revision: *revision,
             envelope: Arc::clone(envelope),
-            digest: (is_due && *revision == last).then(|| digest(catalog)),
+            digest: (*revision == last).then(|| digest(catalog)),
         });
         self.recorder
-            .note(|history| history.applied.extend(applied));
+            .trace(format_args!("node {} applies {last}", self.node));
+        self.recorder.note(|history| {
+            history.applied.extend(applied);
+            history.committed = history.committed.max(last);
+        });
     }
 
     fn installed(&self, catalog: &Arc<Catalog>) {
@@ -120,19 +188,9 @@ impl Observer for RecordingObserver {
 
 /// A hash of all objects that the clients create.
 pub(crate) fn digest(catalog: &Catalog) -> u64 {
-    let trunks = catalog.inbound_trunks();
-    digest_of(catalog.revision(), trunks.map(|trunk| &**trunk))
-}
-
-/// A hash of a revision and its trunks, by ascending id.
-pub(crate) fn digest_of<'a>(
-    revision: Revision,
-    trunks: impl Iterator<Item = &'a InboundTrunk>,
-) -> u64 {
-    use std::hash::{DefaultHasher, Hash, Hasher};
     let mut hasher = DefaultHasher::new();
-    revision.0.hash(&mut hasher);
-    for trunk in trunks {
+    catalog.revision().0.hash(&mut hasher);
+    for trunk in catalog.inbound_trunks() {
         trunk.id.as_str().hash(&mut hasher);
         trunk.spec.name.hash(&mut hasher);
     }

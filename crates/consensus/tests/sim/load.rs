@@ -1,4 +1,4 @@
-//! Clients that write and retry, and watchers that follow the log.
+//! Clients that write through any node and retry, and watchers that follow the log.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,109 +6,136 @@ use std::time::Duration;
 use futures::StreamExt;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
-use tandem_consensus::SubmitError;
-use tandem_model::{
-    EventId, InboundTrunk, InboundTrunkSpec, PhoneNumber, Revision, Stamps, Timestamp, TrunkId,
-};
-use tandem_provisioning::{Actor, Catalog, Envelope, Event};
-use tokio::time::{Instant, sleep, timeout};
+use tandem_consensus::{Decided, ForwardError, NodeId, SubmitError, Undecided};
+use tandem_model::{EventId, Revision};
+use tokio::time::{sleep, timeout};
 
+use crate::change::Change;
 use crate::history::{Operation, Outcome};
 use crate::simulation::Simulation;
 
-/// Trunks that several clients try to create; other writes create one that no other client uses.
-const CONTENDED: u64 = 20;
+/// The number of nodes at which a client tries one operation.
+const TRIES: u32 = 2;
 
-/// Number of tries for an operation.
-const TRIES: u32 = 6;
-
-/// Timeout of a client.
-const CLIENT_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// How long a node looks for a leader.
+const FORWARD_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// How long a watcher waits for a silent node.
 const SILENCE: Duration = Duration::from_secs(2);
 
-pub(crate) fn create_trunk(
-    number: u64,
-) -> impl FnOnce(&Catalog) -> Result<Envelope, &'static str> + Send + 'static {
-    move |catalog| {
-        let id = TrunkId::try_new(format!("ST_{number:012}")).expect("an id");
-        if catalog.inbound_trunk(&id).is_some() {
-            return Err("there is one");
-        }
-        let trunk = InboundTrunk {
-            id,
-            stamps: Stamps::default(),
-            spec: InboundTrunkSpec {
-                name: format!("trunk {number}").into(),
-                numbers: vec![PhoneNumber::new(&format!("+49301{number:08}"))],
-                ..InboundTrunkSpec::default()
-            },
-        };
-        Ok(Envelope {
-            event_id: EventId::from_random(0),
-            actor: Actor::new("sim"),
-            recorded_at: Timestamp { unix_nanos: 1 },
-            comment: "".into(),
-            expected_revision: None,
-            events: vec![Event::InboundTrunkCreated(Arc::new(trunk))],
-        })
-    }
-}
-
 pub(crate) async fn client(simulation: Arc<Simulation>, number: u64) {
     let mut rng = StdRng::seed_from_u64(simulation.seed ^ (number << 32));
-    let mut written = 0;
     while !simulation.is_over() {
-        sleep(Duration::from_millis(rng.random_range(20..400))).await;
-        written += 1;
-        let trunk = match rng.random_bool(0.2) {
-            true => rng.random_range(0..CONTENDED),
-            false => number * 100_000 + written,
-        };
-        write(&simulation, &mut rng, trunk).await;
+        sleep(Duration::from_millis(rng.random_range(5..400))).await;
+        let change = Change::random(&mut rng);
+        write(&simulation, &mut rng, change).await;
     }
 }
 
 /// Runs one operation. Retries use the same event id, but may go to another node.
-pub(crate) async fn write(simulation: &Simulation, rng: &mut StdRng, trunk: u64) -> Outcome {
-    let event_id = EventId::from_random(rng.random());
-    let began = Instant::now();
+pub(crate) async fn write(simulation: &Simulation, rng: &mut StdRng, change: Change) -> Outcome {
+    let write = Write {
+        simulation,
+        event_id: EventId::from_random(rng.random()),
+        change,
+    };
+    let began = simulation.recorder.committed();
     let mut outcome = Outcome::Never;
     for _ in 0..TRIES {
-        let Some(node) = simulation.pick(rng) else {
-            sleep(Duration::from_millis(50)).await;
-            continue;
+        let Some(node) = simulation.any(rng) else {
+            break;
         };
-        let submitted = node.submit_once(event_id.clone(), create_trunk(trunk));
-        let answer = timeout(CLIENT_TIMEOUT, submitted).await;
-        drop(node);
-        match answer {
-            Ok(Ok(recorded)) => {
-                outcome = Outcome::Recorded(recorded.revision);
+        match write.through(node).await {
+            Outcome::Never => {}
+            Outcome::Unknown => outcome = Outcome::Unknown,
+            answer @ (Outcome::Recorded(_) | Outcome::Unchanged(_) | Outcome::Refused(_)) => {
+                outcome = answer;
                 break;
             }
-            // Trunks are never deleted. A refused change is therefore also refused if an earlier try is still pending
-            // on another node.
-            Ok(Err(SubmitError::Refused(_))) => {
-                outcome = Outcome::Never;
-                break;
-            }
-            Ok(Err(SubmitError::NotApplied(_))) => {}
-            Ok(Err(SubmitError::Unknown(_))) | Err(_) => outcome = Outcome::Unknown,
         }
-        sleep(Duration::from_millis(rng.random_range(10..200))).await;
     }
-    let operation = Operation {
-        event_id,
+    simulation.recorder.operation(Operation {
+        event_id: write.event_id,
+        change,
         began,
-        ended: Instant::now(),
-        outcome: outcome.clone(),
-    };
-    simulation
-        .recorder
-        .note(|history| history.operations.push(operation));
+        ended: simulation.recorder.committed(),
+        outcome,
+    });
     outcome
+}
+
+struct Write<'a> {
+    simulation: &'a Simulation,
+    event_id: EventId,
+    change: Change,
+}
+
+impl Write<'_> {
+    /// Sends the write to a node, which forwards it as the API does.
+    async fn through(&self, node: NodeId) -> Outcome {
+        let answered = self.simulation.at(node, async |consensus| {
+            let first = match self.submit(node).await {
+                Ok(decided) => return decided.answer,
+                Err(undecided) => undecided,
+            };
+            let here = || self.submit(node);
+            let there = |leader, _| self.forward(node, leader);
+            match consensus
+                .forwarding()
+                .write(FORWARD_TIMEOUT, first, here, there)
+                .await
+            {
+                Ok(answer) => {
+                    let revision = Some(consensus.catalog().revision());
+                    assert!(
+                        revision >= answer.revision(),
+                        "node {node} lacks its own write"
+                    );
+                    answer
+                }
+                Err(ForwardError::Behind(_) | ForwardError::Undecided(Undecided::Unknown(_))) => {
+                    Outcome::Unknown
+                }
+                Err(ForwardError::Undecided(Undecided::NotApplied(_))) => Outcome::Never,
+            }
+        });
+        answered.await.unwrap_or(Outcome::Unknown)
+    }
+
+    async fn forward(&self, from: NodeId, leader: NodeId) -> Result<Decided<Outcome>, Undecided> {
+        let net = &self.simulation.net;
+        if net.delivers(from, leader).await {
+            let answer = self.submit(leader).await;
+            if net.delivers(leader, from).await {
+                return answer;
+            }
+        }
+        Err(Undecided::Unknown("a message is lost".to_owned()))
+    }
+
+    async fn submit(&self, node: NodeId) -> Result<Decided<Outcome>, Undecided> {
+        let submitted = self.simulation.at(node, async |consensus| {
+            consensus
+                .submit_once(self.event_id.clone(), self.change.decide())
+                .await
+        });
+        let answer = match submitted.await {
+            Some(Ok(recorded)) if recorded.envelope.events.is_empty() => {
+                Outcome::Unchanged(recorded.revision)
+            }
+            Some(Ok(recorded)) => Outcome::Recorded(recorded.revision),
+            Some(Err(SubmitError::Refused(reason))) => Outcome::Refused(reason),
+            Some(Err(SubmitError::NotApplied(cause))) => {
+                return Err(Undecided::NotApplied(cause.to_string()));
+            }
+            Some(Err(SubmitError::Unknown(cause))) => {
+                return Err(Undecided::Unknown(cause.to_string()));
+            }
+            None => return Err(Undecided::Unknown("the node has stopped".to_owned())),
+        };
+        let revision = answer.revision();
+        Ok(Decided { answer, revision })
+    }
 }
 
 pub(crate) async fn watcher(simulation: Arc<Simulation>, number: usize) {
@@ -116,7 +143,7 @@ pub(crate) async fn watcher(simulation: Arc<Simulation>, number: usize) {
     let mut next = Revision(1);
     while !simulation.is_over() {
         sleep(Duration::from_millis(20)).await;
-        let Some(node) = simulation.any(&mut rng) else {
+        let Some(node) = simulation.any(&mut rng).and_then(|id| simulation.node(id)) else {
             continue;
         };
         let mut changes = node.changes(next);

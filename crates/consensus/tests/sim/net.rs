@@ -1,12 +1,13 @@
 //! A network in memory that delays, loses, duplicates and blocks messages, controlled by a seed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use futures::StreamExt;
 use futures::stream::BoxStream;
+use futures::{FutureExt, StreamExt, stream};
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_consensus::peers::{Hello, Peer, PeerError, Peers, Purpose, Replies, Reply, wire};
@@ -19,6 +20,48 @@ const LOST_AFTER: Duration = Duration::from_millis(200);
 
 /// The maximum delay of a duplicate, in milliseconds.
 const LATE_MS: u64 = 2_000;
+
+/// The messages of one stream that may be on their way at the same time.
+const PIPELINE: usize = 64;
+
+/// The regions of the nodes, by their id modulo 3, and the round trips between them.
+const REGIONS: [&str; 3] = ["ap", "eu", "us"];
+const ROUND_TRIPS_MS: [[u64; 3]; 3] = [[0, 240, 160], [240, 0, 90], [160, 90, 0]];
+
+/// The places of the nodes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Layout {
+    OneRegion,
+    /// Three regions in one data centre, in which the cluster keeps changing its timeouts.
+    NearRegions,
+    Continents,
+}
+
+impl Layout {
+    pub(crate) fn region(self, node: NodeId) -> &'static str {
+        match self {
+            Self::OneRegion => REGIONS[0],
+            Self::NearRegions | Self::Continents => REGIONS[node as usize % 3],
+        }
+    }
+
+    /// A time for one data centre, adjusted to the timeouts of this layout.
+    pub(crate) fn stretch(self, time: Duration) -> Duration {
+        match self {
+            Self::OneRegion => time,
+            Self::NearRegions | Self::Continents => 5 * time,
+        }
+    }
+
+    fn one_way(self, from: NodeId, to: NodeId) -> Duration {
+        match self {
+            Self::OneRegion | Self::NearRegions => Duration::ZERO,
+            Self::Continents => {
+                Duration::from_millis(ROUND_TRIPS_MS[from as usize % 3][to as usize % 3] / 2)
+            }
+        }
+    }
+}
 
 /// The present faults of the network.
 #[derive(Clone)]
@@ -52,24 +95,26 @@ struct Running {
 
 /// Resolves when the node stops.
 #[derive(Clone)]
-struct Life(watch::Receiver<()>);
+pub(crate) struct Life(watch::Receiver<()>);
 
 impl Life {
-    async fn ends(mut self) {
+    pub(crate) async fn ends(mut self) {
         while self.0.changed().await.is_ok() {}
     }
 }
 
 #[derive(Clone)]
 pub(crate) struct Net {
+    layout: Layout,
     running: Arc<Mutex<BTreeMap<NodeId, Running>>>,
     conditions: Arc<watch::Sender<Conditions>>,
     rng: Arc<Mutex<StdRng>>,
 }
 
 impl Net {
-    pub(crate) fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64, layout: Layout) -> Self {
         Self {
+            layout,
             running: Arc::default(),
             conditions: Arc::new(watch::Sender::new(Conditions::default())),
             rng: Arc::new(Mutex::new(StdRng::seed_from_u64(seed))),
@@ -87,6 +132,11 @@ impl Net {
         self.running.lock().expect("not poisoned").remove(&node);
         // Wakes all tasks that wait for a change of the network.
         self.conditions.send_modify(|_| {});
+    }
+
+    pub(crate) fn life(&self, node: NodeId) -> Option<Life> {
+        let running = self.running.lock().expect("not poisoned");
+        Some(Life(running.get(&node)?.life.subscribe()))
     }
 
     fn runs(&self, node: NodeId) -> bool {
@@ -113,9 +163,10 @@ impl Net {
     }
 
     /// Delivers one message. Returns false when the message is lost, after the caller's timeout.
-    async fn delivers(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) async fn delivers(&self, from: NodeId, to: NodeId) -> bool {
         let delay_us = 1_000 * self.conditions.borrow().delay_ms;
-        sleep(Duration::from_micros(200 + self.up_to(delay_us))).await;
+        let jitter = Duration::from_micros(200 + self.up_to(delay_us));
+        sleep(self.layout.one_way(from, to) + jitter).await;
         let mut conditions = self.conditions.subscribe();
         let has_ended = || !self.runs(from) || !self.runs(to);
         let awake = |conditions: &Conditions| {
@@ -193,29 +244,17 @@ impl Link {
         life: Life,
         broken: Arc<AtomicBool>,
     ) -> Replies<T> {
-        let state = (replies, self, broken, false);
-        let next = |(mut replies, link, broken, ended): (
-            Replies<T>,
-            Self,
-            Arc<AtomicBool>,
-            bool,
-        )| async move {
-            if ended {
-                return None;
-            }
-            match replies.next().await {
-                Some(reply) => match link.deliver_reply().await {
-                    Ok(()) => Some((reply, (replies, link, broken, false))),
-                    Err(lost) => Some((Err(lost), (replies, link, broken, true))),
-                },
-                None if broken.load(Ordering::Relaxed) => {
-                    Some((Err(away()), (replies, link, broken, true)))
-                }
-                None => None,
-            }
-        };
-        let replies = futures::stream::unfold(state, next);
-        replies.take_until(life.ends()).boxed()
+        let deliveries = replies.map(move |reply| {
+            let link = self.clone();
+            async move { link.deliver_reply().await.and(reply) }
+        });
+        let end = stream::once(async move { broken.load(Ordering::Relaxed).then(|| Err(away())) });
+        let replies = deliveries.buffered(PIPELINE).chain(end.filter_map(ready));
+        let until_error = replies.scan(false, |has_failed, reply| {
+            let had_failed = std::mem::replace(has_failed, reply.is_err());
+            ready((!had_failed).then_some(reply))
+        });
+        until_error.take_until(life.ends()).boxed()
     }
 
     /// Forwards requests until one is lost. Some are delivered a second time, much later and in any order.
@@ -224,23 +263,26 @@ impl Link {
         requests: BoxStream<'static, wire::AppendRequest>,
         broken: Arc<AtomicBool>,
     ) -> BoxStream<'static, wire::AppendRequest> {
-        let next = |(mut requests, link, broken): (
-            BoxStream<'static, wire::AppendRequest>,
-            Self,
-            Arc<AtomicBool>,
-        )| async move {
-            let request = requests.next().await?;
-            let probability = link.net.conditions.borrow().duplicates;
-            if link.net.chance(probability) {
-                tokio::spawn(link.clone().duplicate_append(request.clone()));
+        let deliveries = requests.map(move |request| {
+            let probability = self.net.conditions.borrow().duplicates;
+            if self.net.chance(probability) {
+                tokio::spawn(self.clone().duplicate_append(request.clone()));
             }
-            if !link.net.delivers(link.hello.from, link.hello.to).await {
-                broken.store(true, Ordering::Relaxed);
-                return None;
+            let link = self.clone();
+            async move {
+                link.net
+                    .delivers(link.hello.from, link.hello.to)
+                    .await
+                    .then_some(request)
             }
-            Some((request, (requests, link, broken)))
-        };
-        futures::stream::unfold((requests, self, broken), next).boxed()
+        });
+        let until_lost = deliveries
+            .buffered(PIPELINE)
+            .scan(broken, |broken, request| {
+                broken.store(request.is_none(), Ordering::Relaxed);
+                ready(request)
+            });
+        until_lost.boxed()
     }
 
     async fn duplicate_append(self, request: wire::AppendRequest) {
@@ -248,7 +290,7 @@ impl Link {
         let Ok((peer, _)) = self.deliver_request().await else {
             return;
         };
-        let requests = futures::stream::iter([request]).boxed();
+        let requests = stream::iter([request]).boxed();
         if let Ok(replies) = peer.append(requests).await {
             // The answer to a duplicate is ignored.
             let _ = timeout(LOST_AFTER, replies.collect::<Vec<_>>()).await;
@@ -259,9 +301,7 @@ impl Link {
         sleep(Duration::from_millis(self.net.up_to(LATE_MS))).await;
         if let Ok((peer, _)) = self.deliver_request().await {
             // The answer to a duplicate is ignored.
-            let _ = peer
-                .install_snapshot(futures::stream::iter(chunks).boxed())
-                .await;
+            let _ = peer.install_snapshot(stream::iter(chunks).boxed()).await;
         }
     }
 }
@@ -273,9 +313,15 @@ impl Peer for Link {
     ) -> Reply<Replies<wire::AppendReply>> {
         let link = self.clone();
         Box::pin(async move {
-            let (peer, life) = link.deliver_request().await?;
+            // As in gRPC, the first request follows the opening of its stream at once.
             let broken = Arc::new(AtomicBool::new(false));
-            let requests = link.clone().requests(requests, Arc::clone(&broken));
+            let mut requests = link
+                .clone()
+                .requests(requests, Arc::clone(&broken))
+                .peekable();
+            std::pin::Pin::new(&mut requests).peek().now_or_never();
+            let (peer, life) = link.deliver_request().await?;
+            let requests = requests.fuse().boxed();
             let replies = peer.append(requests).await?;
             Ok(link.replies(replies, life, broken))
         })
@@ -309,13 +355,13 @@ impl Peer for Link {
     ) -> Reply<wire::SnapshotReply> {
         let link = self.clone();
         Box::pin(async move {
-            // A snapshot is lost or duplicated as a whole.
+            // The snapshots are so small that they have one chunk.
             let chunks: Vec<_> = chunks.collect().await;
             let probability = link.net.conditions.borrow().duplicates;
             if link.net.chance(probability) {
                 tokio::spawn(link.clone().duplicate_snapshot(chunks.clone()));
             }
-            let chunks = futures::stream::iter(chunks).boxed();
+            let chunks = stream::iter(chunks).boxed();
             let call = link.call(move |peer| peer.install_snapshot(chunks));
             call.await
         })
@@ -328,5 +374,13 @@ impl Peer for Link {
             let replies = peer.fetch_journal(request).await?;
             Ok(link.replies(replies, life, Arc::default()))
         })
+    }
+
+    fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
+        self.call(move |peer| peer.describe(request))
+    }
+
+    fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {
+        self.call(move |peer| peer.repair(request))
     }
 }

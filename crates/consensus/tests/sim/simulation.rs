@@ -1,6 +1,6 @@
-//! The nodes of one schedule, and the steps of the test.
+//! The nodes of one schedule: they start, stop and serve requests.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -8,48 +8,37 @@ use std::time::Duration;
 
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
 use tandem_consensus::{
-    Consensus, ConsensusConfig, ConsensusOwner, Member, NodeId, Retention, Role, Start, Timing,
+    Consensus, ConsensusConfig, ConsensusOwner, DiskId, Member, NodeId, Profile, Retention, Role,
+    Start, Status, Timing,
 };
+use tandem_model::{EventId, Revision};
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
+use crate::change::Change;
 use crate::disk::{self, Disk};
-use crate::history::{self, Outcome, Recorder, RecordingObserver};
-use crate::net::Net;
-use crate::{faults, invariants, load};
+use crate::history::{Recorder, RecordingObserver};
+use crate::net::{Layout, Net};
 
-const CLIENTS: u64 = 3;
-const WATCHERS: usize = 2;
+/// The node that never gets a vote.
+pub(crate) const GATEWAY: NodeId = 99;
 
-/// Probability that a client finds the leader and not any other node.
-const LEADER_PROBABILITY: f64 = 0.8;
-
-/// Time until a write must succeed after the last fault.
+/// Time until a write must succeed once a majority can work, in one region.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Time until all nodes must be equal after the last fault.
-const EQUAL_TIMEOUT: Duration = Duration::from_secs(20);
-
-/// Interval between samples of the leader.
-const SAMPLE_EVERY: Duration = Duration::from_millis(50);
 
 /// Timeout for stopping a node.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Statistics of a schedule.
-#[derive(Debug)]
-#[expect(dead_code, reason = "it is printed")]
-pub(crate) struct Statistics {
-    recorded: u64,
-    acknowledged: usize,
-    never: usize,
-    unknown: usize,
-    terms: usize,
-    starts: u64,
-    /// Snapshots installed from other nodes.
-    pub(crate) snapshots: usize,
+/// How a node ends.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Stop {
+    /// The process ends, and its files keep all that was written.
+    Crash,
+    /// The files lose the writes that were not synced.
+    PowerCut,
+    /// A crash, after which the files are damaged.
+    LosingData,
 }
 
 struct Node {
@@ -58,12 +47,19 @@ struct Node {
     disk: Arc<Disk>,
 }
 
+/// The state that a node with a whole disk must have again after its restart.
+struct Kept {
+    disk: DiskId,
+    revision: Revision,
+}
+
 pub(crate) struct Simulation {
     pub(crate) seed: u64,
+    pub(crate) layout: Layout,
     pub(crate) net: Net,
     pub(crate) recorder: Recorder,
     nodes: Mutex<BTreeMap<NodeId, Node>>,
-    down: Mutex<BTreeSet<NodeId>>,
+    down: Mutex<BTreeMap<NodeId, Option<Kept>>>,
     lives: AtomicU64,
     ids: AtomicU64,
     retention: Retention,
@@ -72,7 +68,7 @@ pub(crate) struct Simulation {
 }
 
 impl Simulation {
-    pub(crate) fn new(seed: u64, retention: Retention) -> Arc<Self> {
+    pub(crate) fn new(seed: u64, layout: Layout, retention: Retention) -> Arc<Self> {
         let memory = Path::new("/dev/shm");
         let dir = if memory.is_dir() {
             TempDir::new_in(memory)
@@ -81,8 +77,9 @@ impl Simulation {
         };
         Arc::new(Self {
             seed,
-            net: Net::new(seed),
-            recorder: Recorder::default(),
+            layout,
+            net: Net::new(seed, layout),
+            recorder: Recorder::new(),
             nodes: Mutex::default(),
             down: Mutex::default(),
             lives: AtomicU64::new(0),
@@ -93,118 +90,24 @@ impl Simulation {
         })
     }
 
-    /// Runs a schedule and checks the invariants.
-    pub(crate) async fn run(seed: u64) -> Statistics {
-        let mut rng = StdRng::seed_from_u64(seed);
-        let simulation = Self::new(seed, retention(&mut rng));
-        simulation.create_cluster(rng.random_range(3..=5)).await;
-        let sampler = tokio::spawn(sample(Arc::clone(&simulation)));
-        let clients =
-            (1..=CLIENTS).map(|client| tokio::spawn(load::client(Arc::clone(&simulation), client)));
-        let watchers = (0..WATCHERS)
-            .map(|watcher| tokio::spawn(load::watcher(Arc::clone(&simulation), watcher)));
-        let load: Vec<_> = clients.chain(watchers).collect();
-        faults::inject_faults(&simulation, &mut rng).await;
-        simulation.await_write(&mut rng).await;
-        simulation.over.store(true, Ordering::Relaxed);
-        for task in load {
-            task.await.expect("load ends");
-        }
-        simulation.await_equal_nodes().await;
-        sampler.abort();
-        let statistics = simulation.check_invariants();
-        for id in simulation.ids() {
-            simulation.kill(id).await;
-        }
-        statistics
-    }
-
     pub(crate) async fn create_cluster(&self, voters: u64) {
         let ids: Vec<NodeId> = (0..voters).map(|_| self.next_id()).collect();
         for id in &ids {
             self.start(*id).await;
         }
-        let members = ids.iter().map(|id| (*id, Member::default())).collect();
+        let members = ids.iter().map(|id| (*id, self.member(*id))).collect();
         let first = self.node(ids[0]).expect("it runs");
         first.initialize(members).await.expect("initialized");
     }
 
-    async fn await_write(&self, rng: &mut StdRng) {
-        let written = timeout(WRITE_TIMEOUT, async {
-            while !matches!(
-                load::write(self, rng, rng_trunk(self.seed)).await,
-                Outcome::Recorded(_)
-            ) {}
-        });
-        let state: Vec<_> = self
-            .ids()
-            .into_iter()
-            .filter_map(|id| self.node(id))
-            .collect();
-        if written.await.is_err() {
-            let status: Vec<_> = state.iter().map(Consensus::status).collect();
-            panic!("no write within {WRITE_TIMEOUT:?} after the last fault: {status:#?}");
+    pub(crate) fn member(&self, id: NodeId) -> Member {
+        Member {
+            region: self.layout.region(id).to_owned(),
+            ..Member::default()
         }
     }
 
-    /// Waits until all members have the same revision and catalog.
-    async fn await_equal_nodes(&self) {
-        let equal = timeout(EQUAL_TIMEOUT, async {
-            while !self.is_equal() {
-                sleep(SAMPLE_EVERY).await;
-            }
-        });
-        if equal.await.is_err() {
-            let nodes: Vec<_> = self
-                .ids()
-                .into_iter()
-                .filter_map(|id| self.node(id))
-                .collect();
-            let status: Vec<_> = nodes.iter().map(Consensus::status).collect();
-            panic!("not equal within {EQUAL_TIMEOUT:?}: {status:#?}");
-        }
-    }
-
-    fn is_equal(&self) -> bool {
-        let Some(leader) = self.leader().and_then(|id| self.node(id)) else {
-            return false;
-        };
-        let wanted = history::digest(&leader.catalog());
-        let members = leader.status().members;
-        members.keys().all(|id| {
-            let node = self.node(*id);
-            node.is_some_and(|node| history::digest(&node.catalog()) == wanted)
-        })
-    }
-
-    fn check_invariants(&self) -> Statistics {
-        let history = self.recorder.0.lock().expect("not poisoned");
-        invariants::check(&history);
-        let count = |wanted: fn(&Outcome) -> bool| {
-            history
-                .operations
-                .iter()
-                .filter(|operation| wanted(&operation.outcome))
-                .count()
-        };
-        let terms: BTreeSet<u64> = history.leads.iter().map(|(term, _)| *term).collect();
-        Statistics {
-            recorded: history
-                .applied
-                .iter()
-                .map(|one| one.revision.0)
-                .max()
-                .unwrap_or(0),
-            acknowledged: count(|outcome| matches!(outcome, Outcome::Recorded(_))),
-            never: count(|outcome| *outcome == Outcome::Never),
-            unknown: count(|outcome| *outcome == Outcome::Unknown),
-            terms: terms.len(),
-            starts: self.lives.load(Ordering::Relaxed),
-            snapshots: history.snapshots(),
-        }
-    }
-
-    fn dir(&self, id: NodeId) -> PathBuf {
+    pub(crate) fn dir(&self, id: NodeId) -> PathBuf {
         self.dir.path().join(id.to_string())
     }
 
@@ -218,7 +121,12 @@ impl Simulation {
             return;
         }
         let life = self.lives.fetch_add(1, Ordering::Relaxed);
-        let disk = Disk::new(self.seed ^ (life << 16));
+        let disk = Disk::new(self.seed ^ (life << 40));
+        let profile = Profile {
+            key_check: 0,
+            routes_calls: id % 2 == 1,
+            prefers_lead: self.seed.is_multiple_of(4) && self.layout.region(id) == "us",
+        };
         let config = ConsensusConfig {
             dir: self.dir(id),
             node_id: id,
@@ -226,6 +134,7 @@ impl Simulation {
             start: Start::Member,
             timing: Timing::default(),
             retention: self.retention,
+            profile,
         };
         let observer = Arc::new(RecordingObserver {
             recorder: self.recorder.clone(),
@@ -233,11 +142,32 @@ impl Simulation {
             life,
         });
         let peers = Arc::new(self.net.clone());
-        let simulated_disk = Arc::clone(&disk);
-        let opened = Consensus::open_simulated(config, observer, peers, Some(simulated_disk)).await;
+        let opened =
+            Consensus::open_simulated(config, observer, peers, Some(Arc::clone(&disk) as _)).await;
         let (consensus, owner) = opened.expect("it opens again");
+        disk.opened(&self.dir(id));
+        let status = consensus.status();
+        self.recorder.trace(format_args!(
+            "node {id} starts with disk {} at {}",
+            status.disk, status.revision
+        ));
+        if let Some(kept) = self
+            .down
+            .lock()
+            .expect("not poisoned")
+            .remove(&id)
+            .flatten()
+        {
+            assert_eq!(
+                status.disk, kept.disk,
+                "node {id} takes a whole disk for a damaged one"
+            );
+            assert!(
+                !profile.routes_calls || status.revision >= kept.revision,
+                "gateway {id} has forgotten a change"
+            );
+        }
         self.net.join(id, consensus.service());
-        self.down.lock().expect("not poisoned").remove(&id);
         let node = Node {
             consensus,
             owner,
@@ -246,17 +176,70 @@ impl Simulation {
         self.nodes().insert(id, node);
     }
 
-    /// Cuts the power of a node: data that the log has not written is lost.
-    pub(crate) async fn kill(&self, id: NodeId) {
+    pub(crate) async fn stop(&self, id: NodeId, how: Stop) {
         let Some(node) = self.nodes().remove(&id) else {
             return;
         };
-        self.down.lock().expect("not poisoned").insert(id);
+        self.recorder
+            .trace(format_args!("node {id} stops: {how:?}"));
+        let status = node.consensus.status();
+        let is_kept = how != Stop::LosingData && status.applied_index.is_some();
+        let kept = is_kept.then_some(Kept {
+            disk: status.disk,
+            revision: status.revision,
+        });
+        self.down.lock().expect("not poisoned").insert(id, kept);
         self.net.leave(id);
         node.disk.set(disk::State::Failed);
+        let power_cut = node.disk.cut_power();
         drop(node.consensus);
         let ended = timeout(STOP_TIMEOUT, node.owner.shutdown()).await;
         ended.unwrap_or_else(|_| panic!("node {id} does not end"));
+        if how == Stop::PowerCut {
+            power_cut.apply(&self.dir(id));
+        }
+    }
+
+    pub(crate) async fn stop_all(&self) {
+        for id in self.ids() {
+            self.stop(id, Stop::Crash).await;
+        }
+    }
+
+    /// Runs a request at a node; `None` if the node is down, or stops meanwhile.
+    pub(crate) async fn at<T, F: Future<Output = T>>(
+        &self,
+        id: NodeId,
+        request: impl FnOnce(Consensus) -> F,
+    ) -> Option<T> {
+        let life = self.net.life(id)?;
+        tokio::select! {
+            biased;
+            () = life.ends() => None,
+            answer = request(self.node(id)?) => Some(answer),
+        }
+    }
+
+    /// Tries a new change until a leader has recorded it, and returns that leader. Panics after `WRITE_TIMEOUT`.
+    pub(crate) async fn write_at_leader(&self, number: u64) -> NodeId {
+        let event_id = EventId::from_random(number.into());
+        let written = async {
+            loop {
+                if let Some(leader) = self.leader()
+                    && let Some(node) = self.node(leader)
+                    && node
+                        .submit_once(event_id.clone(), Change::unique(number).decide())
+                        .await
+                        .is_ok()
+                {
+                    return leader;
+                }
+                sleep(Duration::from_millis(50)).await;
+            }
+        };
+        let time_limit = self.layout.stretch(WRITE_TIMEOUT);
+        let written = timeout(time_limit, written).await;
+        written.unwrap_or_else(|_| panic!("no write within {time_limit:?}: {:#?}", self.statuses()))
     }
 
     pub(crate) fn disk(&self, id: NodeId, state: disk::State) {
@@ -272,20 +255,11 @@ impl Simulation {
             .collect()
     }
 
-    /// Nodes whose disk has failed.
-    pub(crate) fn broken(&self) -> Vec<NodeId> {
-        self.disks()
-            .into_iter()
-            .filter(|(_, disk)| disk.has_failed())
-            .map(|(id, _)| id)
-            .collect()
-    }
-
     pub(crate) fn down(&self) -> Vec<NodeId> {
         self.down
             .lock()
             .expect("not poisoned")
-            .iter()
+            .keys()
             .copied()
             .collect()
     }
@@ -298,25 +272,51 @@ impl Simulation {
         self.nodes().get(&id).map(|node| node.consensus.clone())
     }
 
+    pub(crate) fn any(&self, rng: &mut StdRng) -> Option<NodeId> {
+        self.ids().choose(rng).copied()
+    }
+
+    pub(crate) fn statuses(&self) -> Vec<Status> {
+        self.nodes()
+            .values()
+            .map(|node| node.consensus.status())
+            .collect()
+    }
+
     /// The node that claims to lead the highest term.
     pub(crate) fn leader(&self) -> Option<NodeId> {
-        let nodes = self.nodes();
-        let statuses = nodes.values().map(|node| node.consensus.status());
-        let leaders = statuses.filter(|status| status.state == Role::Leader);
+        let leaders = self
+            .statuses()
+            .into_iter()
+            .filter(|status| status.state == Role::Leader);
         leaders
             .max_by_key(|status| status.term)
             .map(|status| status.node_id)
     }
 
-    pub(crate) fn any(&self, rng: &mut StdRng) -> Option<Consensus> {
-        self.ids().choose(rng).and_then(|id| self.node(*id))
+    /// The leader's members, if all of them run.
+    pub(crate) fn members(&self) -> Option<Vec<Consensus>> {
+        let members = self.node(self.leader()?)?.status().members;
+        members.into_keys().map(|id| self.node(id)).collect()
     }
 
-    pub(crate) fn pick(&self, rng: &mut StdRng) -> Option<Consensus> {
-        match self.leader() {
-            Some(leader) if rng.random_bool(LEADER_PROBABILITY) => self.node(leader),
-            Some(_) | None => self.any(rng),
-        }
+    /// Whether all members run with the disk that they were admitted with, and agree about the votes.
+    pub(crate) fn is_settled(&self) -> bool {
+        let votes = |node: &Consensus| {
+            let members = node.status().members.into_iter();
+            members
+                .map(|(id, member)| (id, member.is_voter))
+                .collect::<Vec<_>>()
+        };
+        self.members().is_some_and(|members| {
+            members
+                .iter()
+                .all(|node| node.has_log() && votes(node) == votes(&members[0]))
+        })
+    }
+
+    pub(crate) fn end_load(&self) {
+        self.over.store(true, Ordering::Relaxed);
     }
 
     pub(crate) fn is_over(&self) -> bool {
@@ -325,35 +325,5 @@ impl Simulation {
 
     fn nodes(&self) -> MutexGuard<'_, BTreeMap<NodeId, Node>> {
         self.nodes.lock().expect("not poisoned")
-    }
-}
-
-/// Small values: a node that is away for a second or two needs a snapshot, and must fetch the journal from another
-/// node.
-fn retention(rng: &mut StdRng) -> Retention {
-    Retention {
-        check_interval: rng.random_range(1..10),
-        snapshot_after: rng.random_range(5..60),
-        kept: rng.random_range(1..10),
-        lag: rng.random_range(10..40),
-    }
-}
-
-/// A trunk that no client creates.
-fn rng_trunk(seed: u64) -> u64 {
-    90_000_000 + seed
-}
-
-async fn sample(simulation: Arc<Simulation>) {
-    loop {
-        sleep(SAMPLE_EVERY).await;
-        let nodes = simulation.nodes();
-        for node in nodes.values() {
-            let status = node.consensus.status();
-            if status.state == Role::Leader {
-                let lead = (status.term, status.node_id);
-                simulation.recorder.note(|history| history.leads.push(lead));
-            }
-        }
     }
 }

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_consensus::rpc::{Channels, server};
 use tandem_consensus::{
-    Consensus, ConsensusConfig, ConsensusOwner, Member, MembershipError, NodeId, Retention, Role,
-    Start, Status, SubmitError,
+    Consensus, ConsensusConfig, ConsensusOwner, Member, MembershipError, NodeId, Profile,
+    Retention, Role, Start, Status, SubmitError,
 };
 use tandem_model::Revision;
 use tempfile::TempDir;
@@ -98,6 +99,10 @@ impl Cluster {
         self.dirs.insert(id, dir);
     }
 
+    pub(crate) fn dir(&self, id: NodeId) -> &Path {
+        self.dirs[&id].path()
+    }
+
     /// Starts a node with the data on its disk.
     pub(crate) async fn start(&mut self, id: NodeId) -> Member {
         let dir = self
@@ -111,6 +116,7 @@ impl Cluster {
             start: Start::Member,
             timing: STEADY,
             retention: Retention::default(),
+            profile: Profile::default(),
         };
         let seen = Arc::new(RecordingObserver::default());
         let observer = Arc::clone(&seen);

@@ -143,4 +143,12 @@ impl Peer for Linked {
         let link = self.clone();
         self.call(move |peer| async move { Ok(link.until_cut(peer.fetch_journal(request).await?)) })
     }
+
+    fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
+        self.call(move |peer| peer.describe(request))
+    }
+
+    fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {
+        self.call(move |peer| peer.repair(request))
+    }
 }

@@ -11,8 +11,8 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use tandem_consensus::{
-    Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NotApplied, Observer, OpenError, Recorded,
-    Retention, Start, SubmitError, Timing, Unknown,
+    Consensus, ConsensusConfig, ConsensusOwner, Distance, NoPeers, NotApplied, Observer, OpenError,
+    Profile, Recorded, Retention, Start, SubmitError, Timing, Unknown,
 };
 use tandem_model::{
     EventId, InboundTrunk, InboundTrunkSpec, PhoneNumber, Revision, Stamps, Timestamp, TrunkId,
@@ -27,6 +27,7 @@ pub(crate) const STEADY: Timing = Timing {
     heartbeat: Duration::from_millis(100),
     election_min: Duration::from_millis(1_000),
     election_max: Duration::from_millis(2_000),
+    distance: Distance::Local,
 };
 
 /// Records the observer's calls.
@@ -77,6 +78,7 @@ pub(crate) async fn open_as(
         start: Start::Alone,
         timing: STEADY,
         retention: Retention::default(),
+        profile: Profile::default(),
     };
     Consensus::open(config, observer, Arc::new(NoPeers)).await
 }

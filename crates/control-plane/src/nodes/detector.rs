@@ -16,13 +16,15 @@ use tandem_wire::internal::nodes_client::NodesClient;
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
-use super::{HEARTBEAT_EXPIRY, Incarnation, Liveness, NodeState, Nodes, Pulse, from_wire};
-use crate::ControlPlane;
+use super::{HEARTBEAT_EXPIRY, Incarnation, Link, Liveness, NodeState, Nodes, Pulse, from_wire};
+use crate::{ControlPlane, clock};
 
 /// The time between two heartbeats of a member.
 pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
 /// Intervals without a heartbeat until a member is silent.
 const MISSED_PULSES: u32 = 4;
+/// The round trips that a far member gets on top of that: TCP needs about two for each packet that is lost.
+const ROUND_TRIPS: u32 = 5;
 /// The pause after a failed request. It doubles up to [`PULSE_INTERVAL`].
 const FIRST_RETRY: Duration = Duration::from_millis(10);
 /// How long [`ControlPlane::fetch_heartbeats`] waits for a member.
@@ -49,7 +51,7 @@ impl ControlPlane {
     pub async fn fetch_heartbeats(&self) {
         let others = other_members(&self.status());
         let fetches = others.iter().map(|(node, address)| async move {
-            let request = self.request_pulse(address, Duration::ZERO);
+            let request = self.request_pulse(*node, address, Duration::ZERO);
             if let Ok(Some(pulse)) = timeout(FETCH_TIMEOUT, request).await {
                 self.accept_pulse(*node, pulse);
             }
@@ -58,7 +60,12 @@ impl ControlPlane {
     }
 
     async fn members_changed(&self, known: &BTreeMap<NodeId, String>) {
-        while other_members(&self.status()) == *known {
+        loop {
+            let status = self.status();
+            if other_members(&status) != *known {
+                return;
+            }
+            self.nodes().links().report_far_voters(&status);
             sleep(PULSE_INTERVAL).await;
         }
     }
@@ -71,7 +78,7 @@ impl ControlPlane {
             let pulse = tokio::select! {
                 biased;
                 pulse = &mut next => pulse,
-                () = missed_pulses() => {
+                () = missed_pulses(self.nodes().links().round_trip(node)) => {
                     self.nodes().set_state(node, NodeState::Silent { since }, None);
                     next.await
                 }
@@ -89,12 +96,13 @@ impl ControlPlane {
     async fn next_pulse(&self, node: NodeId, address: &str, mut hold: Duration) -> Pulse {
         let mut pause = FIRST_RETRY;
         loop {
-            let request = self.request_pulse(address, std::mem::take(&mut hold));
+            let request = self.request_pulse(node, address, std::mem::take(&mut hold));
             if let Ok(Some(pulse)) = timeout(HEARTBEAT_EXPIRY, request).await {
                 return pulse;
             }
             // A broken request proves nothing: the member also closes the connections of a node that was paused.
-            let connected = timeout(PULSE_INTERVAL, TcpStream::connect(address)).await;
+            let time_limit = PULSE_INTERVAL + self.nodes().links().round_trip(node);
+            let connected = timeout(time_limit, TcpStream::connect(address)).await;
             if matches!(connected, Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused) {
                 self.nodes().set_state(node, NodeState::Dead, None);
             }
@@ -103,7 +111,7 @@ impl ControlPlane {
         }
     }
 
-    async fn request_pulse(&self, address: &str, hold: Duration) -> Option<Pulse> {
+    async fn request_pulse(&self, node: NodeId, address: &str, hold: Duration) -> Option<Pulse> {
         let channel = self
             .cluster()?
             .channels
@@ -113,8 +121,20 @@ impl ControlPlane {
             from: self.node_id(),
             hold_ms: u32::try_from(hold.as_millis()).unwrap_or(u32::MAX),
         });
-        let answer = NodesClient::new(channel).pulse(request).await;
-        from_wire::pulse(&answer.ok()?.into_inner())
+        let sent_at = Instant::now();
+        let answer = NodesClient::new(channel)
+            .pulse(request)
+            .await
+            .ok()?
+            .into_inner();
+        // Earlier releases send no time.
+        if answer.time_us != 0 {
+            let held = Duration::from_micros(answer.held_us.into());
+            let round_trip = sent_at.elapsed().saturating_sub(held);
+            let link = Link::measured(round_trip, answer.time_us, clock::now());
+            self.nodes().links().add(node, link);
+        }
+        from_wire::pulse(&answer)
     }
 
     fn accept_pulse(&self, node: NodeId, pulse: Pulse) {
@@ -151,7 +171,8 @@ impl Nodes {
 }
 
 /// Counts intervals and not time, so that a pause of this node, however long, counts as one.
-async fn missed_pulses() {
+async fn missed_pulses(round_trip: Duration) {
+    sleep(ROUND_TRIPS * round_trip).await;
     for _ in 0..MISSED_PULSES {
         sleep(PULSE_INTERVAL).await;
     }

@@ -17,7 +17,7 @@ pub struct Liveness {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NodeState {
     Alive,
-    /// No answer for a second. The node may be paused, cut off or without power, and may return with all its state.
+    /// No answer for a second and five round trips. The node may be paused, cut off or without power, and may return with all its state.
     Silent {
         /// When the missing answer was requested.
         since: Instant,

@@ -2,6 +2,7 @@
 
 mod detector;
 mod from_wire;
+mod links;
 mod liveness;
 mod service;
 mod to_wire;
@@ -19,6 +20,7 @@ use tokio::sync::watch;
 use crate::ControlPlane;
 
 pub use detector::PULSE_INTERVAL;
+pub use links::{Link, Links};
 pub use liveness::{Incarnation, Liveness, NodeState};
 pub use service::NodesService;
 
@@ -51,7 +53,7 @@ pub struct Pulse {
     pub is_draining: bool,
     /// The last revision that the node has applied.
     pub revision: Revision,
-    /// The time since the node last heard from a leader; `None` if it never has.
+    /// The age of the oldest change that the node may lack; `None` if it has never heard a leader.
     pub staleness: Option<Duration>,
     /// The release that the node runs; empty if that release does not report it.
     pub version: String,
@@ -97,6 +99,7 @@ struct Inner {
     /// The last heartbeat of each other member.
     heartbeats: Mutex<HashMap<NodeId, LastHeartbeat>>,
     liveness: watch::Sender<BTreeMap<NodeId, Liveness>>,
+    links: Links,
     process: Process,
     disk: Mutex<Option<DiskUsage>>,
 }
@@ -184,6 +187,12 @@ impl Nodes {
         self.inner.liveness.subscribe()
     }
 
+    /// The round trips to the other members.
+    #[must_use]
+    pub fn links(&self) -> &Links {
+        &self.inner.links
+    }
+
     /// Stores a member's heartbeat.
     fn store_heartbeat(&self, node: NodeId, pulse: Pulse, at: Instant) {
         lock(&self.inner.heartbeats).insert(node, LastHeartbeat { pulse, at });
@@ -191,6 +200,7 @@ impl Nodes {
 
     /// Drops the heartbeats of nodes that are no members any more.
     fn retain_members(&self, is_member: impl Fn(NodeId) -> bool) {
+        self.inner.links.retain(&is_member);
         lock(&self.inner.heartbeats).retain(|node, _| is_member(*node));
         self.inner
             .liveness
@@ -217,7 +227,7 @@ impl ControlPlane {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
             load,
-            is_ready: own.is_ready.load(Ordering::Relaxed),
+            is_ready: own.is_ready.load(Ordering::Relaxed) && self.has_log(),
             is_draining: self.nodes().is_draining(),
             revision: self.revision(),
             staleness: self.staleness(),

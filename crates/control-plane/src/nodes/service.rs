@@ -1,5 +1,5 @@
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{Nodes, NodesServer};
@@ -30,10 +30,14 @@ impl Nodes for NodesService {
         &self,
         request: Request<wire::PulseRequest>,
     ) -> Result<Response<wire::PulseReply>, Status> {
+        let arrived_at = Instant::now();
         let hold = Duration::from_millis(request.get_ref().hold_ms.into());
         tokio::time::sleep(hold.min(HEARTBEAT_EXPIRY)).await;
         let plane = ControlPlane::upgrade(&self.plane);
         let plane = plane.ok_or_else(|| Status::unavailable("this node is shutting down"))?;
-        Ok(Response::new(to_wire::pulse(&plane.pulse())))
+        Ok(Response::new(to_wire::pulse(
+            &plane.pulse(),
+            arrived_at.elapsed(),
+        )))
     }
 }

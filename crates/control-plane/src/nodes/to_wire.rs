@@ -1,10 +1,14 @@
+use std::time::Duration;
+
 use tandem_wire::internal as wire;
 
-use super::Pulse;
+use super::{Pulse, links};
+use crate::clock;
 
-pub(super) fn pulse(pulse: &Pulse) -> wire::PulseReply {
+/// `held` is the time for which the request has waited at this node.
+pub(super) fn pulse(pulse: &Pulse, held: Duration) -> wire::PulseReply {
     let facts = &pulse.facts;
-    let millis = |since: std::time::Duration| u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
+    let millis = |since: Duration| u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
     wire::PulseReply {
         region: facts
             .region
@@ -26,5 +30,7 @@ pub(super) fn pulse(pulse: &Pulse) -> wire::PulseReply {
         uptime_s: pulse.uptime.unwrap_or_default().as_secs(),
         disk_free_bytes: pulse.disk.map_or(0, |disk| disk.free_bytes),
         disk_total_bytes: pulse.disk.map_or(0, |disk| disk.total_bytes),
+        time_us: links::micros(clock::now()),
+        held_us: u32::try_from(held.as_micros()).unwrap_or(u32::MAX),
     }
 }

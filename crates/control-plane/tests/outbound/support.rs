@@ -36,6 +36,7 @@ const STEADY: Timing = Timing {
     heartbeat: Duration::from_millis(100),
     election_min: Duration::from_millis(1_000),
     election_max: Duration::from_millis(2_000),
+    distance: tandem_control_plane::Distance::Local,
 };
 /// The maximum age of a heartbeat at the start of a test, so that it stays valid while the test places a call.
 const JUST_NOW: Duration = Duration::from_secs(1);
@@ -167,6 +168,7 @@ impl Node {
             name: "test".to_owned(),
             own: own.clone(),
             timing: STEADY,
+            leader_region: None,
             channels: Channels::new(None),
         };
         let opened = ControlPlane::join(config, Vault::from_key([7; 32]), cluster).await;

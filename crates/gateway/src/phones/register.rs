@@ -27,6 +27,10 @@ impl Gateway {
         {
             return respond_once(tx, Reply::new(200), &headers, endpoint, now);
         }
+        if !self.services.plane.has_log() {
+            // The account would be unknown, and its right password would count as a guess.
+            return self.refuse_phone(tx, Refusal::UNAVAILABLE, endpoint, now);
+        }
         let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now) else {
             return instruments::phone_registration("challenged");
         };

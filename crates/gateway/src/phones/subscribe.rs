@@ -38,6 +38,8 @@ impl Gateway {
                 .subscriptions
                 .notifier
                 .refresh(request, (tx, flow), endpoint, now)
+        } else if !self.services.plane.has_log() {
+            Err(Refusal::UNAVAILABLE)
         } else if let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now)
         {
             self.subscribe(&account, request, (tx, flow), endpoint, now)

@@ -144,7 +144,7 @@ pub enum ClusterCommand {
     /// Create the certificates that nodes need to trust each other
     #[command(subcommand)]
     Cert(CertCommand),
-    /// Show the members with roles, regions, leader, lag, version, uptime and free disk
+    /// Show the members with roles, regions, leader, lag, round trip, clock skew, version, uptime and free disk
     Status(View),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
@@ -161,6 +161,8 @@ pub enum ClusterCommand {
     Remove(MemberArgs),
     /// Transfer leadership to a voter
     TransferLeader(MemberArgs),
+    /// Keep one of several journals that differ; the other nodes save theirs and replace it at their next start
+    Repair(RepairArgs),
     /// Make a node refuse new calls and rooms, while its current ones continue
     Drain(DrainArgs),
     /// Let a drained node take calls and rooms again
@@ -173,6 +175,17 @@ pub struct DrainArgs {
     /// Id of the node [default: the node at --url]
     #[arg(value_name = "ID")]
     pub id: Option<u64>,
+    /// Connection to any node of the cluster, and output options.
+    #[command(flatten)]
+    pub common: Common,
+}
+
+/// Arguments of `cluster repair`.
+#[derive(Clone, Debug, Args)]
+pub struct RepairArgs {
+    /// Id of the node whose journal is kept
+    #[arg(long, value_name = "ID")]
+    pub keep: u64,
     /// Connection to any node of the cluster, and output options.
     #[command(flatten)]
     pub common: Common,

@@ -7,7 +7,7 @@ use chrono::TimeDelta;
 use serde_json::{Value, json};
 
 use super::age::span;
-use super::args::{ClusterCommand, Common, DrainArgs, JoinArgs, MemberArgs, Output};
+use super::args::{ClusterCommand, Common, DrainArgs, JoinArgs, MemberArgs, Output, RepairArgs};
 use super::progress::Progress;
 use super::table::{Column, record};
 use super::{Client, Fault, cert, show};
@@ -21,6 +21,8 @@ const MEMBERS: &[Column] = &[
     ("LEADER", "is_leader"),
     ("REVISION", "load.revision"),
     ("LAG", "lag"),
+    ("RTT", "round_trip"),
+    ("SKEW", "clock_skew"),
     ("STATE", "load.state"),
     ("CALLS", "load.calls"),
     ("COUNTRIES", "countries"),
@@ -64,6 +66,7 @@ pub(super) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
             drain(&args, "Undrain", "takes calls and rooms again", out)
         }
         ClusterCommand::Join(args) => join(&args, out),
+        ClusterCommand::Repair(args) => repair(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
         ClusterCommand::Promote(args) => change_member(&args, "ClusterPromote", "is a voter", out),
         ClusterCommand::Demote(args) => {
@@ -137,6 +140,9 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
         let member = members
             .into_iter()
             .find(|member| number(&member["node_id"]) == id);
+        if let Some(finding) = member.and_then(finding) {
+            return Err(Fault::Input(finding.trim_end().to_owned()));
+        }
         let lag = member.and_then(|member| member.get("lag")).map(number);
         if lag.is_some_and(|lag| lag <= CAUGHT_UP) {
             return Ok(());
@@ -151,6 +157,35 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
         }
         std::thread::sleep(CATCH_UP_POLL);
     }
+}
+
+fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let ordered = call_admin(
+        &args.common.connection,
+        "ClusterRepair",
+        &json!({ "keep": args.keep }),
+    )?;
+    let ids = |name: &str| {
+        let ids = ordered[name].as_array().into_iter().flatten();
+        ids.map(|id| number(id).to_string())
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let mut text = format!("the journal of node {} is kept\n", args.keep);
+    if !ids("restart").is_empty() {
+        text += &format!(
+            "restart these nodes, in this order: {}\neach saves its former journal in storage.dir/log/set-aside-N; \
+             then give the voters their votes again with `tandem cluster promote`\n",
+            ids("restart")
+        );
+    }
+    if !ids("unreached").is_empty() {
+        text += &format!(
+            "repeat this command when these nodes run: {}\n",
+            ids("unreached")
+        );
+    }
+    show(&args.common.output, &ordered, out, |_| text)
 }
 
 /// Removes the connected node from its cluster.
@@ -185,12 +220,33 @@ fn render(output: &Output, status: &Value) -> String {
         members.iter_mut().for_each(add_readable_figures);
         text.push('\n');
         text.push_str(&output.table(MEMBERS, WIDE, &members));
+        text.extend(members.iter().filter_map(finding));
     }
     text
 }
 
-/// Adds the cells for uptime and disk, if the member reports them.
+/// A line about a member that needs the operator.
+fn finding(member: &Value) -> Option<String> {
+    let id = number(&member["node_id"]);
+    if member["journal_differs"] == true {
+        return Some(format!(
+            "node {id}: its journal differs from the leader's\n"
+        ));
+    }
+    let notice = member["notice"]
+        .as_str()
+        .filter(|notice| !notice.is_empty())?;
+    Some(format!("node {id}: {notice}\n"))
+}
+
+/// Adds the cells for the link, the uptime and the disk, if they are known.
 fn add_readable_figures(member: &mut Value) {
+    if let Some(round_trip) = member["round_trip_ms"].as_f64() {
+        member["round_trip"] = format!("{round_trip:.0}ms").into();
+    }
+    if let Some(skew) = member["clock_skew_ms"].as_f64() {
+        member["clock_skew"] = format!("{:+}ms", skew.round() as i64).into();
+    }
     let [uptime, free, total] = ["uptime_s", "disk_free_bytes", "disk_total_bytes"]
         .map(|name| member["load"].get(name).map(number));
     if let Some(uptime) = uptime.and_then(|seconds| TimeDelta::try_seconds(seconds.cast_signed())) {

@@ -13,7 +13,14 @@ use super::{Client, Fault, show, show_item};
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
 /// Fields that differ in every response, and so are no change.
-const VOLATILE: [&str; 4] = ["listed_at", "heard_ms", "staleness_ms", "cpu_permille"];
+const VOLATILE: [&str; 6] = [
+    "round_trip_ms",
+    "clock_skew_ms",
+    "listed_at",
+    "heard_ms",
+    "staleness_ms",
+    "cpu_permille",
+];
 
 /// Options of the commands that only read.
 #[derive(Clone, Debug, Args)]

@@ -82,15 +82,16 @@ fn read_file(table: &Spanned<DeTable<'_>>, mistakes: &Mistakes<'_>) -> Config {
 fn node(mut section: Section<'_>) -> Node {
     let mut node = Node::default();
     section.set("id", &mut node.id, |value| number(value, 1..=u64::MAX));
-    section.set("region", &mut node.region, |value| {
-        let region = Region::try_new(&text(value)?);
-        let region = region.map_err(|fault| fault.to_string())?;
-        Ok(region.as_str().to_owned())
-    });
+    section.set("region", &mut node.region, region);
     section.set("countries", &mut node.countries, parse_list);
     section.set("roles", &mut node.roles, parse_list);
     section.finish();
     node
+}
+
+fn region(value: &DeValue<'_>) -> Result<String, String> {
+    let region = Region::try_new(&text(value)?).map_err(|fault| fault.to_string())?;
+    Ok(region.as_str().to_owned())
 }
 
 fn cluster(mut section: Section<'_>) -> Cluster {
@@ -107,6 +108,10 @@ fn cluster(mut section: Section<'_>) -> Cluster {
         host_and_port(value).map(Some)
     });
     section.set("insecure", &mut cluster.insecure, boolean);
+    section.set("timing", &mut cluster.timing, parse_text);
+    section.set("leader_region", &mut cluster.leader_region, |value| {
+        region(value).map(Some)
+    });
     cluster.tls = section.optional("tls").map(tls);
     section.finish();
     cluster
@@ -412,6 +417,7 @@ fn secrets(mut section: Section<'_>) -> Secrets {
     section.set("key_env", &mut secrets.key_env, |value| {
         non_empty_text(value).map(Some)
     });
+    section.set("accept_new_key", &mut secrets.accept_new_key, boolean);
     section.finish();
     secrets
 }

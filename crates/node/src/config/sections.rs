@@ -20,8 +20,8 @@ pub use super::sip_transport::{Listener, SipCertificate, SipLimits, SipTls, Tran
 use super::siprec::Siprec;
 use super::strangers::Strangers;
 use super::values::{
-    Answer, Country, LogFormat, PortRange, Role, Secret, serialize_calls_without_trunk,
-    serialize_duration,
+    Answer, ClusterTiming, Country, LogFormat, PortRange, Role, Secret,
+    serialize_calls_without_trunk, serialize_duration,
 };
 use super::webhooks::Webhooks;
 use super::webrtc::WebRtc;
@@ -114,6 +114,11 @@ pub struct Cluster {
     /// Allows `listen` beyond the loopback without certificates. Any program that reaches the port can then read and
     /// change everything.
     pub insecure: bool,
+    /// The timeouts between voters. The leader's setting applies.
+    pub timing: ClusterTiming,
+    /// The region whose voters should lead; by default any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub leader_region: Option<String>,
     /// Certificates for TLS between nodes; required unless `listen` is a loopback address or `insecure` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<Tls>,
@@ -127,6 +132,8 @@ impl Default for Cluster {
             advertised: None,
             advertised_http: None,
             insecure: false,
+            timing: ClusterTiming::Auto,
+            leader_region: None,
             tls: None,
         }
     }
@@ -437,12 +444,14 @@ impl Default for Storage {
 /// The key that encrypts passwords and PINs: 32 bytes, the same on all nodes of a cluster.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize)]
 pub struct Secrets {
-    /// File with the key, created with mode 0600 if missing; by default `vault.key` in the storage directory.
+    /// File with the key, created with mode 0600 at the first start; by default `vault.key` in the storage directory.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_file: Option<PathBuf>,
     /// Environment variable with the key as 64 hexadecimal digits, instead of a file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_env: Option<String>,
+    /// Starts although the key is not the one of the stored data. Stored passwords, PINs and recordings are then lost.
+    pub accept_new_key: bool,
 }
 
 impl Config {
@@ -472,7 +481,7 @@ pub struct Telemetry {
 impl Default for Telemetry {
     fn default() -> Self {
         Self {
-            log: "info,openraft=warn".to_owned(),
+            log: "info".to_owned(),
             log_format: LogFormat::Text,
         }
     }

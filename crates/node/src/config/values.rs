@@ -5,6 +5,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use serde::{Serialize, Serializer};
+use tandem_consensus::Distance;
 use tandem_control_plane::CallsWithoutTrunk;
 use tandem_model::CountryCode;
 
@@ -132,6 +133,44 @@ impl FromStr for Answer {
             "when-heard" => Ok(Self::WhenHeard),
             "at-once" => Ok(Self::AtOnce),
             other => Err(format!("{other:?} is not \"when-heard\" or \"at-once\"")),
+        }
+    }
+}
+
+/// The timeouts between voters; written `auto`, `local` or `regions`.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ClusterTiming {
+    /// `regions` if the voters have different regions, unless they all answer within 25 ms.
+    #[default]
+    Auto,
+    /// For round trips up to 60 ms. A lost leader is replaced within a second.
+    Local,
+    /// For round trips up to 300 ms. A lost leader is replaced in 3 to 6 s.
+    Regions,
+}
+
+impl FromStr for ClusterTiming {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text {
+            "auto" => Ok(Self::Auto),
+            "local" => Ok(Self::Local),
+            "regions" => Ok(Self::Regions),
+            other => Err(format!(
+                "{other:?} is not \"auto\", \"local\" or \"regions\""
+            )),
+        }
+    }
+}
+
+impl From<ClusterTiming> for Distance {
+    fn from(timing: ClusterTiming) -> Self {
+        match timing {
+            ClusterTiming::Auto => Self::Auto,
+            ClusterTiming::Local => Self::Local,
+            ClusterTiming::Regions => Self::Regions,
         }
     }
 }

@@ -20,6 +20,7 @@ pub(super) async fn follow_admission(
     while admission.changed().await.is_ok() {
         let is_draining = plane.nodes().is_draining();
         rooms.set_draining(is_draining);
+        plane.decline_lead(is_draining);
         for thread in gateway.to_each() {
             if thread
                 .post(GatewayCommand::SetDraining(is_draining))

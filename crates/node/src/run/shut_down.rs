@@ -32,6 +32,7 @@ pub(super) async fn shut_down(
     node.api.drain();
     node.rooms.set_draining(true);
     node.plane.nodes().drain();
+    node.plane.decline_lead(true);
     transfer_leadership(&node.plane).await;
     if !post_to_each(&command_sender, || GatewayCommand::Drain) {
         tracing::warn!("the gateway did not receive the request to drain");

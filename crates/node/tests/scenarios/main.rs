@@ -34,6 +34,7 @@ mod recordings;
 mod refused_networks;
 mod registrar;
 mod rejections;
+mod restarts;
 mod ringing;
 mod secure;
 mod silence;

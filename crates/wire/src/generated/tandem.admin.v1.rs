@@ -1598,7 +1598,7 @@ pub struct NodeLoad {
     pub heard_ms: u64,
     #[prost(uint64, tag = "6")]
     pub revision: u64,
-    /// Milliseconds since its last contact with the leader, at the time of the report. Absent before the first contact.
+    /// As in ClusterStatusResponse, at the time of the report.
     #[prost(uint64, optional, tag = "7")]
     pub staleness_ms: ::core::option::Option<u64>,
     /// The release that the node runs. Empty if that release does not report it.
@@ -1710,7 +1710,8 @@ pub struct ClusterStatusResponse {
     /// The last revision that the answering node has applied.
     #[prost(uint64, tag = "6")]
     pub revision: u64,
-    /// Milliseconds since its last contact with the leader. Absent before the first contact.
+    /// The age of the oldest change that the node lacks, in milliseconds; 0 if it has all. After 3 s without a leader,
+    /// the time since the last contact. Absent before the first contact.
     #[prost(uint64, optional, tag = "7")]
     pub staleness_ms: ::core::option::Option<u64>,
     #[prost(uint64, optional, tag = "8")]
@@ -1722,6 +1723,18 @@ pub struct ClusterStatusResponse {
     /// Configuration of the answering node, even if it belongs to no cluster.
     #[prost(message, optional, tag = "11")]
     pub own: ::core::option::Option<ClusterNode>,
+    /// Whether the cluster can record changes, as far as the answering node knows.
+    #[prost(bool, tag = "12")]
+    pub can_write: bool,
+    /// Why it cannot.
+    #[prost(string, tag = "13")]
+    pub write_obstacle: ::prost::alloc::string::String,
+    /// The timeouts in use: "local", or the slower ones of "regions".
+    #[prost(string, tag = "14")]
+    pub timing: ::prost::alloc::string::String,
+    /// The number of revisions that the node lacked at the leader's last report.
+    #[prost(uint64, tag = "15")]
+    pub revision_lag: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterNode {
@@ -1742,7 +1755,7 @@ pub struct ClusterNode {
     #[prost(string, repeated, tag = "6")]
     pub countries: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ClusterMember {
     #[prost(uint64, tag = "1")]
     pub node_id: u64,
@@ -1771,6 +1784,18 @@ pub struct ClusterMember {
     /// Absent if the node has never reported its state.
     #[prost(message, optional, tag = "11")]
     pub load: ::core::option::Option<NodeLoad>,
+    /// Between the answering node and the member: the shortest of the last four seconds.
+    #[prost(float, optional, tag = "12")]
+    pub round_trip_ms: ::core::option::Option<f32>,
+    /// How far the member's clock is ahead of the answering node's.
+    #[prost(float, optional, tag = "13")]
+    pub clock_skew_ms: ::core::option::Option<f32>,
+    /// Whether the member's journal differs from the leader's. No change is recorded then.
+    #[prost(bool, tag = "14")]
+    pub journal_differs: bool,
+    /// A fault that the leader has found, and its remedy.
+    #[prost(string, tag = "15")]
+    pub notice: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterInitRequest {}
@@ -1806,6 +1831,21 @@ pub struct ClusterRemoveRequest {
 pub struct ClusterTransferLeaderRequest {
     #[prost(uint64, tag = "1")]
     pub node_id: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClusterRepairRequest {
+    /// The node whose journal is kept.
+    #[prost(uint64, tag = "1")]
+    pub keep: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClusterRepairResponse {
+    /// The nodes that must be restarted, in this order.
+    #[prost(uint64, repeated, tag = "1")]
+    pub restart: ::prost::alloc::vec::Vec<u64>,
+    /// The nodes that could not be told. Repeat the request when they run.
+    #[prost(uint64, repeated, tag = "2")]
+    pub unreached: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListAgentsRequest {}
@@ -2889,6 +2929,31 @@ pub mod admin_client {
                 .insert(
                     GrpcMethod::new("tandem.admin.v1.Admin", "ClusterTransferLeader"),
                 );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Chooses one of several journals that differ. The other nodes save theirs and replace it at their next start.
+        pub async fn cluster_repair(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ClusterRepairRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClusterRepairResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ClusterRepair",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ClusterRepair"));
             self.inner.unary(req, path, codec).await
         }
         /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue.

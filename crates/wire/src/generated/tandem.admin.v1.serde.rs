@@ -2870,6 +2870,18 @@ impl serde::Serialize for ClusterMember {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterMember", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -2908,6 +2920,18 @@ impl serde::Serialize for ClusterMember {
             struct_ser.serialize_field("countries", &self.countries)?;
         }
         struct_ser.serialize_field("load", &self.load)?;
+        if let Some(v) = self.round_trip_ms.as_ref() {
+            struct_ser.serialize_field("round_trip_ms", v)?;
+        }
+        if let Some(v) = self.clock_skew_ms.as_ref() {
+            struct_ser.serialize_field("clock_skew_ms", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("journal_differs", &self.journal_differs)?;
+        }
+        if true {
+            struct_ser.serialize_field("notice", &self.notice)?;
+        }
         struct_ser.end()
     }
 }
@@ -2933,6 +2957,13 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             "lag",
             "countries",
             "load",
+            "round_trip_ms",
+            "roundTripMs",
+            "clock_skew_ms",
+            "clockSkewMs",
+            "journal_differs",
+            "journalDiffers",
+            "notice",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -2948,6 +2979,10 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             Lag,
             Countries,
             Load,
+            RoundTripMs,
+            ClockSkewMs,
+            JournalDiffers,
+            Notice,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -2981,6 +3016,10 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             "lag" => Ok(GeneratedField::Lag),
                             "countries" => Ok(GeneratedField::Countries),
                             "load" => Ok(GeneratedField::Load),
+                            "roundTripMs" | "round_trip_ms" => Ok(GeneratedField::RoundTripMs),
+                            "clockSkewMs" | "clock_skew_ms" => Ok(GeneratedField::ClockSkewMs),
+                            "journalDiffers" | "journal_differs" => Ok(GeneratedField::JournalDiffers),
+                            "notice" => Ok(GeneratedField::Notice),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3011,6 +3050,10 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                 let mut lag__ = None;
                 let mut countries__ = None;
                 let mut load__ = None;
+                let mut round_trip_ms__ = None;
+                let mut clock_skew_ms__ = None;
+                let mut journal_differs__ = None;
+                let mut notice__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -3085,6 +3128,34 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             }
                             load__ = map_.next_value()?;
                         }
+                        GeneratedField::RoundTripMs => {
+                            if round_trip_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roundTripMs"));
+                            }
+                            round_trip_ms__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::ClockSkewMs => {
+                            if clock_skew_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("clockSkewMs"));
+                            }
+                            clock_skew_ms__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::JournalDiffers => {
+                            if journal_differs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("journalDiffers"));
+                            }
+                            journal_differs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Notice => {
+                            if notice__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("notice"));
+                            }
+                            notice__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3102,6 +3173,10 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                     lag: lag__,
                     countries: countries__.unwrap_or_default(),
                     load: load__,
+                    round_trip_ms: round_trip_ms__,
+                    clock_skew_ms: clock_skew_ms__,
+                    journal_differs: journal_differs__.unwrap_or_default(),
+                    notice: notice__.unwrap_or_default(),
                 })
             }
         }
@@ -3493,6 +3568,223 @@ impl<'de> serde::Deserialize<'de> for ClusterRemoveRequest {
         deserializer.deserialize_struct("tandem.admin.v1.ClusterRemoveRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ClusterRepairRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterRepairRequest", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("keep", ToString::to_string(&self.keep).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ClusterRepairRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "keep",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Keep,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "keep" => Ok(GeneratedField::Keep),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ClusterRepairRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ClusterRepairRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ClusterRepairRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut keep__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Keep => {
+                            if keep__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keep"));
+                            }
+                            keep__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ClusterRepairRequest {
+                    keep: keep__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ClusterRepairRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ClusterRepairResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterRepairResponse", len)?;
+        if true {
+            struct_ser.serialize_field("restart", &self.restart.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            struct_ser.serialize_field("unreached", &self.unreached.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ClusterRepairResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "restart",
+            "unreached",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Restart,
+            Unreached,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "restart" => Ok(GeneratedField::Restart),
+                            "unreached" => Ok(GeneratedField::Unreached),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ClusterRepairResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ClusterRepairResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ClusterRepairResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut restart__ = None;
+                let mut unreached__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Restart => {
+                            if restart__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("restart"));
+                            }
+                            restart__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::Unreached => {
+                            if unreached__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreached"));
+                            }
+                            unreached__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ClusterRepairResponse {
+                    restart: restart__.unwrap_or_default(),
+                    unreached: unreached__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ClusterRepairResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ClusterStatusRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -3606,6 +3898,18 @@ impl serde::Serialize for ClusterStatusResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterStatusResponse", len)?;
         if true {
             struct_ser.serialize_field("cluster", &self.cluster)?;
@@ -3652,6 +3956,20 @@ impl serde::Serialize for ClusterStatusResponse {
             struct_ser.serialize_field("members", &self.members)?;
         }
         struct_ser.serialize_field("own", &self.own)?;
+        if true {
+            struct_ser.serialize_field("can_write", &self.can_write)?;
+        }
+        if true {
+            struct_ser.serialize_field("write_obstacle", &self.write_obstacle)?;
+        }
+        if true {
+            struct_ser.serialize_field("timing", &self.timing)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision_lag", ToString::to_string(&self.revision_lag).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -3678,6 +3996,13 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             "appliedIndex",
             "members",
             "own",
+            "can_write",
+            "canWrite",
+            "write_obstacle",
+            "writeObstacle",
+            "timing",
+            "revision_lag",
+            "revisionLag",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3693,6 +4018,10 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             AppliedIndex,
             Members,
             Own,
+            CanWrite,
+            WriteObstacle,
+            Timing,
+            RevisionLag,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3726,6 +4055,10 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             "appliedIndex" | "applied_index" => Ok(GeneratedField::AppliedIndex),
                             "members" => Ok(GeneratedField::Members),
                             "own" => Ok(GeneratedField::Own),
+                            "canWrite" | "can_write" => Ok(GeneratedField::CanWrite),
+                            "writeObstacle" | "write_obstacle" => Ok(GeneratedField::WriteObstacle),
+                            "timing" => Ok(GeneratedField::Timing),
+                            "revisionLag" | "revision_lag" => Ok(GeneratedField::RevisionLag),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3756,6 +4089,10 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                 let mut applied_index__ = None;
                 let mut members__ = None;
                 let mut own__ = None;
+                let mut can_write__ = None;
+                let mut write_obstacle__ = None;
+                let mut timing__ = None;
+                let mut revision_lag__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Cluster => {
@@ -3838,6 +4175,32 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             }
                             own__ = map_.next_value()?;
                         }
+                        GeneratedField::CanWrite => {
+                            if can_write__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("canWrite"));
+                            }
+                            can_write__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::WriteObstacle => {
+                            if write_obstacle__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("writeObstacle"));
+                            }
+                            write_obstacle__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Timing => {
+                            if timing__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("timing"));
+                            }
+                            timing__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RevisionLag => {
+                            if revision_lag__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revisionLag"));
+                            }
+                            revision_lag__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3855,6 +4218,10 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                     applied_index: applied_index__,
                     members: members__.unwrap_or_default(),
                     own: own__,
+                    can_write: can_write__.unwrap_or_default(),
+                    write_obstacle: write_obstacle__.unwrap_or_default(),
+                    timing: timing__.unwrap_or_default(),
+                    revision_lag: revision_lag__.unwrap_or_default(),
                 })
             }
         }

@@ -4498,7 +4498,7 @@ pub struct PulseReply {
     pub is_draining: bool,
     #[prost(uint64, tag = "9")]
     pub revision: u64,
-    /// Milliseconds since its last contact with a leader. Absent before the first contact.
+    /// The age of the oldest change that the node may lack. Absent before the first contact with a leader.
     #[prost(uint64, optional, tag = "10")]
     pub staleness_ms: ::core::option::Option<u64>,
     /// The release that the node runs.
@@ -4517,6 +4517,12 @@ pub struct PulseReply {
     pub disk_free_bytes: u64,
     #[prost(uint64, tag = "16")]
     pub disk_total_bytes: u64,
+    /// The node's wall clock, in microseconds since 1970.
+    #[prost(int64, tag = "17")]
+    pub time_us: i64,
+    /// How long the node has held the request.
+    #[prost(uint32, tag = "18")]
+    pub held_us: u32,
 }
 /// Generated client implementations.
 pub mod nodes_client {

@@ -58,7 +58,7 @@ impl VideoSdk {
     pub(super) async fn update_webhook(&self, request: &RestRequest<'_>) -> Outcome {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = webhook_id(request.id)?;
-        let stored = self.api.plane.catalog().webhook(&id).cloned();
+        let stored = self.base_of(request).await?.webhook(&id).cloned();
         let stored = Some(stored.ok_or_else(no_webhook)?);
         let command =
             Command::ReplaceWebhook(id, Box::new(spec(self.api.plane.vault(), request.body)?));

@@ -371,6 +371,25 @@ async fn rule_idempotency() {
     servers.stop().await;
 }
 
+/// A node also repeats a write when the leader's answer is lost.
+#[tokio::test]
+async fn repeated_write_is_not_refused_for_its_own_effect() {
+    let servers = Servers::start().await;
+    let twice = async |method: Method, path: &str, body: &Value| {
+        let key = [("idempotency-key", path)];
+        let first = servers.v2_with(method.clone(), path, &key, body).await;
+        let again = servers.v2_with(method, path, &key, body).await;
+        assert!(first.status.is_success(), "{}", first.text());
+        assert_eq!((again.status, again.json()), (first.status, first.json()));
+        first.json()
+    };
+    let path = "sip/inbound-gateways";
+    let made = twice(Method::POST, path, &json!({"name": "in", "numbers": [ONE]})).await;
+    let path = format!("{path}/{}", made["id"].as_str().expect("an id"));
+    twice(Method::DELETE, &path, &json!({})).await;
+    servers.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn concurrent_rule_changes() {
     let servers = Servers::start().await;

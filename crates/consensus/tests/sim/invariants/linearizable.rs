@@ -1,32 +1,29 @@
-//! The clients' histories are linearizable.
+//! Every answer is linearizable: it is the right one for the committed catalog at some moment of its request.
 //!
-//! Every recorded operation is a fetch-and-add on one counter, the revision. Each returns a different value, and these
-//! values allow only one sequential history. The history is therefore linearizable if and only if this order agrees
-//! with time: if one operation ends before another begins, its revision is lower. An operation with an unknown result
-//! has no end, and so constrains nothing; a refused one does not change the counter.
+//! The log gives the only possible order of the changes, so no search is needed. A change must be right for the
+//! revision before its own. An answer without events must be right for one of the revisions during the request.
+
+use tandem_model::Revision;
 
 use crate::history::{History, Outcome};
 
 pub(crate) fn check(history: &History) {
-    let mut recorded: Vec<_> = history
-        .operations
-        .iter()
-        .filter_map(|operation| match operation.outcome {
-            Outcome::Recorded(revision) => Some((revision, operation)),
-            Outcome::Never | Outcome::Unknown => None,
-        })
-        .collect();
-    recorded.sort_by_key(|(revision, _)| *revision);
-    let mut latest_begin = None;
-    for (revision, operation) in recorded {
-        if let Some((before, began)) = latest_begin {
-            assert!(
-                began <= operation.ended,
-                "{revision} ended before {before} began"
-            );
-        }
-        if latest_begin.is_none_or(|(_, began)| began < operation.began) {
-            latest_begin = Some((revision, operation.began));
-        }
+    let catalogs = history.catalogs();
+    for operation in &history.operations {
+        let answer_at = |revision: u64| operation.change.events(&catalogs[revision as usize]);
+        let mut during = operation.began.0..=operation.ended.0;
+        let is_right = match operation.outcome {
+            Outcome::Recorded(Revision(revision)) => {
+                revision > operation.began.0
+                    && during.contains(&revision)
+                    && answer_at(revision - 1).is_ok_and(|events| !events.is_empty())
+            }
+            Outcome::Unchanged(Revision(revision)) => {
+                during.contains(&revision) && answer_at(revision) == Ok(Vec::new())
+            }
+            Outcome::Refused(reason) => during.any(|revision| answer_at(revision) == Err(reason)),
+            Outcome::Never | Outcome::Unknown => true,
+        };
+        assert!(is_right, "the answer is not linearizable: {operation:?}");
     }
 }

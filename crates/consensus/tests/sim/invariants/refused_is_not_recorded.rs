@@ -1,4 +1,4 @@
-//! Refused and unapplied changes are not recorded on any node.
+//! Refused, unchanged and unapplied changes are not recorded on any node.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ pub(crate) fn check(history: &History) {
     for operation in &history.operations {
         let there = recorded.contains(&operation.event_id.to_string());
         assert!(
-            operation.outcome != Outcome::Never || !there,
+            !there || matches!(operation.outcome, Outcome::Recorded(_) | Outcome::Unknown),
             "{} was reported as not applied",
             operation.event_id
         );

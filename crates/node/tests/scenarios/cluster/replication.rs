@@ -178,12 +178,13 @@ fn foreign_nodes_rejected() {
     cluster.certificates("others", &["n3"]);
     cluster.add(3, "test", "others");
     cluster.add(4, "elsewhere", "certs");
-    for stranger in [3, 4] {
+    // The first looks like a node that is down, and is added. The second says that it is the wrong one.
+    for (stranger, expected) in [(3, 200), (4, 412)] {
         let own = until("it answers", || cluster.status(stranger))["own"].clone();
         let path = "/twirp/tandem.admin.v1.Admin/ClusterAddLearner";
-        until("it is added", || {
+        until("the leader decides", || {
             let (status, _) = post(cluster.http(0), path, &own).ok()?;
-            (status == 200).then_some(())
+            (status == expected).then_some(())
         });
     }
     let revision = cluster.revision(0).expect("a revision");

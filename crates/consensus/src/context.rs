@@ -1,0 +1,100 @@
+//! The parts of an open log that its handle, its tasks and its peers share.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::async_runtime::watch::WatchReceiver;
+
+use crate::config::{Profile, Timing};
+use crate::decider::Raft;
+use crate::describe::OwnState;
+use crate::findings::Findings;
+use crate::freshness::Freshness;
+use crate::hashes::JournalHashes;
+use crate::lead::Lead;
+use crate::network::Network;
+use crate::pace::Pace;
+use crate::runtime::Scope;
+use crate::schema::MemberLevels;
+use crate::snapshot::SnapshotDir;
+use crate::state_machine::Published;
+use crate::status;
+use crate::store::{DiskSpace, Journal};
+use crate::submit::NotApplied;
+use crate::types::{RaftId, StoredMembership};
+
+/// How long a submitter waits for a majority. Longer than an election takes, so that a lost lead is reported as such.
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A leader without contact to a majority refuses writes after this many times `election_max`, as another leader may
+/// have been elected by then.
+const QUORUM_TIMEOUT_ELECTIONS: u32 = 3;
+
+pub(crate) struct NodeContext {
+    pub(crate) id: RaftId,
+    pub(crate) cluster: Arc<str>,
+    pub(crate) profile: Profile,
+    pub(crate) timing: Timing,
+    pub(crate) raft: Raft,
+    pub(crate) network: Network,
+    pub(crate) scope: Arc<Scope>,
+    pub(crate) pace: Arc<Pace>,
+    pub(crate) published: Arc<Published>,
+    pub(crate) journal: Arc<Journal>,
+    pub(crate) hashes: Arc<JournalHashes>,
+    pub(crate) snapshots: SnapshotDir,
+    pub(crate) space: Arc<DiskSpace>,
+    pub(crate) levels: Arc<MemberLevels>,
+    pub(crate) freshness: Freshness,
+    pub(crate) findings: Findings,
+    pub(crate) own: OwnState,
+}
+
+impl NodeContext {
+    /// The newest membership in the log, committed or not.
+    pub(crate) fn membership(&self) -> Arc<StoredMembership> {
+        Arc::clone(&self.raft.metrics().borrow_watched().membership_config)
+    }
+
+    pub(crate) fn leader(&self) -> Option<RaftId> {
+        status::leader(&self.raft.metrics().borrow_watched())
+    }
+
+    pub(crate) fn confirm_timeout(&self) -> Duration {
+        self.pace.stretch(CONFIRM_TIMEOUT)
+    }
+
+    pub(crate) async fn lead(&self) -> Result<Lead, NotApplied> {
+        self.check_quorum()?;
+        Lead::establish(&self.raft, self.confirm_timeout()).await
+    }
+
+    /// Fails on a leader that no majority has answered recently: it must refuse submissions, not queue them.
+    pub(crate) fn check_quorum(&self) -> Result<(), NotApplied> {
+        let acked = self
+            .raft
+            .as_leader()
+            .ok()
+            .and_then(|leader| leader.last_quorum_acked());
+        let timeout = self
+            .pace
+            .stretch(QUORUM_TIMEOUT_ELECTIONS * self.timing.election_max);
+        if acked.is_some_and(|acked| acked.age() > timeout)
+            && self.membership().voter_ids().count() > 1
+        {
+            return Err(NotApplied::NoQuorum);
+        }
+        Ok(())
+    }
+
+    /// Fails while this node knows a reason to record no change, whoever leads.
+    pub(crate) fn check_writable(&self) -> Result<(), NotApplied> {
+        if let Some(node) = self.findings.differing().first() {
+            return Err(NotApplied::JournalsDiffer { node: *node });
+        }
+        if self.space.is_full() {
+            return Err(NotApplied::DiskFull);
+        }
+        Ok(())
+    }
+}

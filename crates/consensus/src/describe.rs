@@ -1,0 +1,198 @@
+//! A node's description of itself, and the leader's judgement of it.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use openraft::async_runtime::watch::WatchReceiver;
+
+use crate::context::NodeContext;
+use crate::generated::raft::{DescribeRequest, Description, LeaderReport};
+use crate::member::Member;
+use crate::network::{OPEN_TIMEOUT, within};
+use crate::peers::{PeerError, Purpose};
+use crate::repair::Repair;
+use crate::schema::SchemaLevel;
+use crate::store::blocking;
+use crate::store::entry::membership_to_wire;
+use crate::transfer;
+use crate::types::{DiskId, NodeId, RaftId};
+
+/// Why a node with a new disk cannot become a member.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum NotAdmitted {
+    /// The node could not open the cluster's passwords and PINs.
+    #[error("it has another vault key than the leader: give it the cluster's key, and restart it")]
+    OtherKey,
+    /// The node's log does not come from this cluster.
+    #[error("its storage.dir holds the log of another cluster: empty it, and restart the node")]
+    OtherLog,
+    /// A member would drop the disk id.
+    #[error(
+        "node {0} runs an earlier release, or has not reported its release: upgrade and start that node first"
+    )]
+    UpgradeNeeded(NodeId),
+    /// The node belongs to another cluster, has another id, or runs an earlier release.
+    #[error("it does not accept this cluster ({0}): check its cluster.name, node.id and release")]
+    Refuses(String),
+}
+
+/// The facts about this node that only its description shows.
+pub(crate) struct OwnState {
+    dir: PathBuf,
+    is_drained: AtomicBool,
+    /// Whether the leader's log lacks an entry that this node has applied.
+    has_conflict: AtomicBool,
+    /// Whether a repair waits for the next start. Changes that were recorded meanwhile could be lost by it.
+    has_repair: AtomicBool,
+}
+
+impl OwnState {
+    pub(crate) fn new(dir: PathBuf) -> Self {
+        Self {
+            dir,
+            is_drained: AtomicBool::new(false),
+            has_conflict: AtomicBool::new(false),
+            has_repair: AtomicBool::new(false),
+        }
+    }
+
+    pub(crate) fn set_drained(&self, is_drained: bool) {
+        self.is_drained.store(is_drained, Ordering::Relaxed);
+    }
+
+    /// Returns whether the value has changed.
+    pub(crate) fn set_conflict(&self, has_conflict: bool) -> bool {
+        self.has_conflict.swap(has_conflict, Ordering::Relaxed) != has_conflict
+    }
+
+    pub(crate) fn has_repair(&self) -> bool {
+        self.has_repair.load(Ordering::Relaxed)
+    }
+}
+
+/// Answers a request for this node's description, and keeps the leader's report.
+pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> Description {
+    let own = &context.own;
+    let leader_journal = request.report.as_ref().and_then(|report| report.journal);
+    let agrees = leader_journal.and_then(|journal| context.hashes.agrees_with(journal));
+    if let Some(report) = request.report {
+        accept_report(context, report);
+    }
+    let is_fit = !own.is_drained.load(Ordering::Relaxed) && !context.space.is_full();
+    let has_snapshot = !request.snapshot.is_empty();
+    let received =
+        has_snapshot.then(|| transfer::received_bytes(&context.snapshots, &request.snapshot));
+    Description {
+        disk: context.id.disk.0,
+        key_check: context.profile.key_check,
+        journal: Some(context.hashes.newest()),
+        journal_differs: agrees == Some(false)
+            || context.hashes.is_unreadable()
+            || own.has_conflict.load(Ordering::Relaxed)
+            || own.has_repair(),
+        membership: Some(membership_to_wire(context.membership().membership())),
+        wants_lead: context.profile.prefers_lead && is_fit,
+        snapshot_bytes: received.unwrap_or_default(),
+    }
+}
+
+/// A deposed leader goes on reporting until it hears of the new term.
+fn accept_report(context: &NodeContext, report: LeaderReport) {
+    let term = context.raft.metrics().borrow_watched().current_term;
+    if report.term < term || context.leader() == Some(context.id) {
+        return;
+    }
+    let is_new = context.findings.leader_key_check() != Some(report.key_check);
+    if is_new && report.key_check != context.profile.key_check {
+        tracing::error!(
+            "the cluster has another vault key: give this node the cluster's key, and restart it"
+        );
+    }
+    context.findings.set(report);
+}
+
+/// Asks another node for its description.
+pub(crate) async fn describe(
+    context: &NodeContext,
+    node: NodeId,
+    member: &Member,
+    report: Option<LeaderReport>,
+) -> Result<Description, PeerError> {
+    let any_disk = RaftId {
+        node,
+        disk: DiskId::LEGACY,
+    };
+    let peer = context.network.peer(any_disk, member, Purpose::Heartbeat);
+    let request = DescribeRequest {
+        report,
+        ..DescribeRequest::default()
+    };
+    within(OPEN_TIMEOUT, peer.describe(request)).await
+}
+
+/// Checks that a node which is not yet a member with its present disk may become one.
+pub(crate) fn check_admissible(
+    context: &NodeContext,
+    node: NodeId,
+    description: &Description,
+) -> Result<(), NotAdmitted> {
+    if description.key_check != context.profile.key_check {
+        return Err(NotAdmitted::OtherKey);
+    }
+    let membership = context.membership();
+    let others = || {
+        membership
+            .nodes()
+            .map(|(id, _)| *id)
+            .filter(|id| id.node != node)
+    };
+    // Two clusters both begin with term 1, so Raft would take the entries of one for those of the other.
+    let known = description
+        .membership
+        .as_ref()
+        .map_or(&[][..], |known| &known.nodes);
+    let is_known = |id: RaftId| {
+        known
+            .iter()
+            .any(|one| one.id == id.node && one.disk == id.disk.0)
+    };
+    if !known.is_empty() && !others().any(is_known) {
+        return Err(NotAdmitted::OtherLog);
+    }
+    match others().find(|id| is_earlier_release(context, *id)) {
+        Some(id) => Err(NotAdmitted::UpgradeNeeded(id.node)),
+        None => Ok(()),
+    }
+}
+
+/// Whether a member may run a release without disk ids and descriptions.
+pub(crate) fn is_earlier_release(context: &NodeContext, id: RaftId) -> bool {
+    id.disk == DiskId::LEGACY && context.levels.of(id.node) < SchemaLevel::DISKS
+}
+
+/// Notes a repair for this node's next start, or cancels it.
+pub(crate) async fn schedule_repair(
+    context: &Arc<NodeContext>,
+    repair: Option<Repair>,
+) -> Result<(), PeerError> {
+    let is_whole =
+        context.journal.gaps().borrow().first().is_none() && !context.hashes.is_unreadable();
+    if matches!(repair, Some(Repair::Found(_))) && !is_whole {
+        return Err(PeerError::Failed("its journal is incomplete".to_owned()));
+    }
+    let has_repair = repair.is_some();
+    let dir = context.own.dir.clone();
+    let stored = blocking(move || match repair {
+        Some(repair) => repair.schedule(&dir),
+        None => Repair::cancel(&dir),
+    });
+    stored
+        .await
+        .map_err(|error| PeerError::Failed(error.to_string()))?;
+    context.own.has_repair.store(has_repair, Ordering::Relaxed);
+    if has_repair {
+        tracing::warn!("a repair was ordered: restart this node");
+    }
+    Ok(())
+}

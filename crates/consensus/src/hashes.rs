@@ -1,0 +1,162 @@
+//! A running hash of the journal. Two nodes with the same hash at a revision have the same history up to it.
+//!
+//! The hash is computed from the files at each start, and is not taken from snapshots. It therefore also shows a
+//! journal that has rotted, or that differs from the snapshot which replaced its catalog.
+
+use std::collections::VecDeque;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use sha2::{Digest as _, Sha256};
+use tandem_model::Revision;
+use tokio::time::sleep;
+
+use crate::generated::raft::JournalHash;
+use crate::store::{Cursor, Journal, blocking, lacks_room};
+
+/// The number of revisions whose hashes are kept. Nodes that are further apart are compared when they have caught up.
+const WINDOW: usize = 65_536;
+
+/// The interval in which new envelopes are hashed.
+const INTERVAL: Duration = Duration::from_millis(250);
+
+/// Bytes of envelopes that are read in one step; the last envelope may exceed the limit.
+const STEP_BYTES: usize = 1 << 20;
+
+/// The hashes of the newest revisions.
+pub(crate) struct JournalHashes(Mutex<State>);
+
+struct State {
+    /// The hash at each revision up to `last`. Never empty: that of revision 0 is 0.
+    window: VecDeque<u64>,
+    last: u64,
+    is_unreadable: bool,
+}
+
+impl JournalHashes {
+    pub(crate) fn new() -> Self {
+        Self(Mutex::new(State {
+            window: VecDeque::from([0]),
+            last: 0,
+            is_unreadable: false,
+        }))
+    }
+
+    /// The hash of all revisions that were read so far.
+    pub(crate) fn newest(&self) -> JournalHash {
+        let state = self.state();
+        JournalHash {
+            revision: state.last,
+            hash: state.window.back().copied().unwrap_or_default(),
+        }
+    }
+
+    /// Whether another journal is the same up to its revision; `None` if this node has no hash for that revision.
+    pub(crate) fn agrees_with(&self, other: JournalHash) -> Option<bool> {
+        let state = self.state();
+        let age = usize::try_from(state.last.checked_sub(other.revision)?).ok()?;
+        let own = state.window.iter().nth_back(age)?;
+        Some(*own == other.hash)
+    }
+
+    /// Whether a file of the journal is corrupt or missing.
+    pub(crate) fn is_unreadable(&self) -> bool {
+        self.state().is_unreadable
+    }
+
+    /// Hashes the journal as it grows, until it is aborted.
+    pub(crate) async fn follow(self: Arc<Self>, journal: Arc<Journal>) {
+        let mut cursor = Cursor::at(Revision(1));
+        loop {
+            let next = self.newest().revision + 1;
+            let is_missing = journal.gaps().borrow().at(next).is_some();
+            if next > journal.last().0 || is_missing {
+                sleep(INTERVAL).await;
+                continue;
+            }
+            let hashes = Arc::clone(&self);
+            let files = Arc::clone(&journal);
+            let stepped = blocking(move || hashes.step(&files, cursor)).await;
+            let has_failed = stepped.as_ref().is_err_and(|error| !lacks_room(error));
+            let had_failed = std::mem::replace(&mut self.state().is_unreadable, has_failed);
+            if let (Err(error), true, false) = (&stepped, has_failed, had_failed) {
+                tracing::error!(%error, revision = next, "the journal cannot be read");
+            }
+            if stepped.is_err() || self.newest().revision + 1 >= journal.last().0 {
+                sleep(INTERVAL).await;
+            }
+            cursor = stepped.unwrap_or_else(|_| Cursor::at(Revision(next)));
+        }
+    }
+
+    fn step(&self, journal: &Journal, mut cursor: Cursor) -> io::Result<Cursor> {
+        let JournalHash { revision, mut hash } = self.newest();
+        // Later records may be in the middle of being written.
+        let limit = usize::try_from(journal.last().0 - revision).unwrap_or(usize::MAX);
+        let envelopes = cursor.read(journal, limit, STEP_BYTES)?;
+        if envelopes.is_empty() {
+            return Err(io::Error::other("a file of the journal is missing"));
+        }
+        for (_, envelope) in envelopes {
+            hash = chained(hash, &envelope);
+            self.push(hash);
+        }
+        Ok(cursor)
+    }
+
+    fn push(&self, hash: u64) {
+        let mut state = self.state();
+        if state.window.len() == WINDOW {
+            state.window.pop_front();
+        }
+        state.window.push_back(hash);
+        state.last += 1;
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        // Poisoning can be ignored: no change of the state can panic.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// 64 bits suffice, because the hash guards against accidents, and members trust each other.
+fn chained(before: u64, envelope: &[u8]) -> u64 {
+    let digest = Sha256::new()
+        .chain_update(before.to_le_bytes())
+        .chain_update(envelope)
+        .finalize();
+    u64::from_le_bytes(std::array::from_fn(|index| digest[index]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn hashes_of(envelopes: &[&str]) -> JournalHashes {
+        let hashes = JournalHashes::new();
+        for envelope in envelopes {
+            hashes.push(chained(hashes.newest().hash, envelope.as_bytes()));
+        }
+        hashes
+    }
+
+    #[test]
+    fn longer_journal_compares_at_the_shorter_ones_end() {
+        let own = hashes_of(&["a", "b", "c"]);
+        for (other, agrees) in [
+            (&[][..], Some(true)),
+            (&["a", "b"], Some(true)),
+            (&["a", "b", "c"], Some(true)),
+            (&["x", "b", "c"], Some(false)),
+            (&["a", "x"], Some(false)),
+            (&["a", "b", "c", "d"], None),
+        ] {
+            assert_eq!(
+                own.agrees_with(hashes_of(other).newest()),
+                agrees,
+                "{other:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! The proof that a node may answer from its own catalog.
+
+use std::time::Duration;
+
+use openraft::ReadPolicy;
+use openraft::error::{ForwardReason, ForwardToLeader, LinearizableReadError, RaftError};
+use tokio::time::timeout;
+
+use crate::decider::Raft;
+use crate::submit::NotApplied;
+use crate::types::{TypeConfig, log_id, term_of};
+
+/// One term in which this node leads, and has applied the entries of all earlier terms.
+#[derive(Clone)]
+pub struct Lead {
+    raft: Raft,
+    term: u64,
+}
+
+impl Lead {
+    /// Waits until this node has applied the first entry of its term, and all that is committed now. Followers may apply
+    /// an entry before the leader does. Later in the term, this needs no message.
+    pub(crate) async fn establish(raft: &Raft, time_limit: Duration) -> Result<Self, NotApplied> {
+        let term = raft
+            .as_leader()
+            .map_err(|forward| not_leader(&forward))?
+            .term();
+        let mut applied = raft.watch_apply_progress();
+        let needed = raft
+            .watch_commit_progress()
+            .get()
+            .max(Some(log_id(term, 0)));
+        match timeout(time_limit, applied.wait_until_ge(&needed)).await {
+            Ok(Ok(_)) => Ok(Self {
+                raft: raft.clone(),
+                term,
+            }),
+            Ok(Err(_)) => Err(NotApplied::Stopped),
+            Err(_) => Err(NotApplied::NoQuorum),
+        }
+    }
+
+    pub(crate) fn term(&self) -> u64 {
+        self.term
+    }
+
+    /// Whether this node still leads this term, as far as it knows.
+    pub(crate) fn is_current(&self) -> bool {
+        self.raft
+            .as_leader()
+            .is_ok_and(|leader| leader.term() == self.term)
+    }
+
+    /// Asks a majority whether this term still lasts (Raft's ReadIndex, section 8 of the paper). If so, no other node
+    /// has recorded anything since the term began, and every catalog that was read meanwhile was the cluster's.
+    ///
+    /// # Errors
+    /// [`NotApplied`] if another node leads, or no majority answers.
+    pub async fn confirm(self) -> Result<(), NotApplied> {
+        match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
+            Ok(read) if term_of(*read.read_log_id().log_id()) == self.term => Ok(()),
+            Ok(_) => Err(NotApplied::NotLeader { leader: None }),
+            Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
+                Err(not_leader(&forward))
+            }
+            Err(RaftError::APIError(LinearizableReadError::QuorumNotEnough(_))) => {
+                Err(NotApplied::NoQuorum)
+            }
+            Err(RaftError::Fatal(_)) => Err(NotApplied::Stopped),
+        }
+    }
+}
+
+pub(crate) fn not_leader(forward: &ForwardToLeader<TypeConfig>) -> NotApplied {
+    if forward.reason == ForwardReason::LeaseExpired {
+        return NotApplied::NoQuorum;
+    }
+    let leader = forward.leader_id.map(|leader| leader.node);
+    NotApplied::NotLeader { leader }
+}

@@ -1,0 +1,220 @@
+//! Opens the files of a node, and finds damage in them before Raft relies on them.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind};
+use std::sync::Arc;
+
+use tandem_model::Revision;
+
+use crate::config::{ConsensusConfig, OpenError, Start};
+use crate::open::disk;
+use crate::repair::{self, Repair};
+use crate::snapshot::SnapshotDir;
+use crate::store::{
+    DiskSpace, Identity, Journal, Log, OpenGuard, SimulatedDisk, Watermark, WriterHandle,
+    await_close, lacks_room,
+};
+use crate::types::{DiskId, LogId, RaftId};
+
+const JOURNAL: &str = "the journal";
+
+/// The open files of a node, all of them whole.
+pub(crate) struct Storage {
+    pub(crate) id: RaftId,
+    pub(crate) log: Log,
+    pub(crate) writer: WriterHandle,
+    pub(crate) watermark: Arc<Watermark>,
+    pub(crate) journal: Arc<Journal>,
+    pub(crate) snapshots: SnapshotDir,
+}
+
+impl Storage {
+    /// Makes a pending repair, and opens the files. A member of a cluster sets damaged files aside, and gets a new disk
+    /// id with an empty log.
+    pub(crate) async fn open(
+        config: &ConsensusConfig,
+        open: &OpenGuard,
+        simulated_disk: Option<&Arc<dyn SimulatedDisk>>,
+    ) -> Result<Self, OpenError> {
+        let dir = &config.dir;
+        fs::create_dir_all(dir).map_err(disk("the directory"))?;
+        // The files of a running node would look damaged, and must not be moved. Such a node holds the lock of its
+        // database, or of the directory until it has that.
+        let starting = File::open(dir).map_err(disk("the directory"))?;
+        starting.lock().map_err(disk("the directory"))?;
+        await_close(&dir.join("log")).map_err(disk("the log"))?;
+        repair::make_pending(config)
+            .await
+            .map_err(disk("the repair"))?;
+        let (part, cause) = match Self::open_whole(config, open, simulated_disk).await {
+            Err(OpenError::Damaged { part, cause, .. }) => (part, cause),
+            opened => return opened,
+        };
+        // sled hides a full disk behind other errors.
+        if let Some(full) = DiskSpace::new(dir).probe().err().filter(lacks_room) {
+            return Err(disk(part)(full));
+        }
+        if config.start == Start::Alone {
+            let saved = (part != JOURNAL).then(|| repair::save_journal(dir, &config.cluster));
+            let saved = saved.and_then(Result::ok);
+            return Err(OpenError::Damaged { part, cause, saved });
+        }
+        tracing::error!(%cause, "{part} is damaged: this node starts with an empty log, and without a vote");
+        Repair::Discard.schedule(dir).map_err(disk("the repair"))?;
+        repair::make_pending(config)
+            .await
+            .map_err(disk("the repair"))?;
+        Self::open_whole(config, open, simulated_disk).await
+    }
+
+    async fn open_whole(
+        config: &ConsensusConfig,
+        open: &OpenGuard,
+        simulated_disk: Option<&Arc<dyn SimulatedDisk>>,
+    ) -> Result<Self, OpenError> {
+        let dir = &config.dir;
+        let simulated_disk = simulated_disk.cloned();
+        let snapshots = SnapshotDir::open(dir.join("snapshot")).map_err(disk("the snapshot"))?;
+        let (in_snapshot, revision) = snapshots.verify().map_err(classify("the snapshot"))?;
+        Journal::check(&dir.join("journal"), revision).map_err(classify(JOURNAL))?;
+        let watermark = Watermark::open(dir, simulated_disk.clone());
+        let watermark = watermark.map_err(disk("the watermark"))?;
+        let journal = Journal::open(&dir.join("journal"), open.clone());
+        let journal = journal.map_err(classify(JOURNAL))?;
+        let journal = Arc::new(journal.on(simulated_disk.clone()));
+        let log = Log::open(
+            &dir.join("log"),
+            Arc::clone(&watermark),
+            open.clone(),
+            simulated_disk,
+        );
+        let (log, writer) = log.map_err(classify("the log"))?;
+        let id = check_snapshot(&log, in_snapshot)
+            .and_then(|()| match watermark.found() {
+                Some(_) => Ok(()),
+                None => check_against_journal(&log, in_snapshot, revision, &journal),
+            })
+            .and_then(|()| identify(config, &log, &watermark));
+        match id {
+            Ok(id) => Ok(Self {
+                id,
+                log: log.with_journal(&journal),
+                writer,
+                watermark,
+                journal,
+                snapshots,
+            }),
+            Err(error) => {
+                // The writer must have closed the files before they are moved.
+                drop(log);
+                writer.join().await;
+                Err(error)
+            }
+        }
+    }
+}
+
+fn check_snapshot(log: &Log, in_snapshot: Option<LogId>) -> Result<(), OpenError> {
+    if log.purged() > in_snapshot {
+        return Err(damaged(
+            "the snapshot",
+            "it lacks entries that the log has purged",
+        ));
+    }
+    Ok(())
+}
+
+/// Without a watermark, as after an upgrade, only the journal can show that the log has lost entries. It is the weaker
+/// evidence: a follower may apply an entry just before it has stored it.
+fn check_against_journal(
+    log: &Log,
+    in_snapshot: Option<LogId>,
+    snapshot: Revision,
+    journal: &Journal,
+) -> Result<(), OpenError> {
+    let in_log = log
+        .count_envelopes_after(in_snapshot)
+        .map_err(classify("the log"))?;
+    if journal.last().0 > snapshot.0 + in_log {
+        return Err(damaged("the log", "it lacks changes that the journal has"));
+    }
+    Ok(())
+}
+
+/// Returns the id of the directory. A directory that has never voted has promised nothing, and gets a new one.
+fn identify(
+    config: &ConsensusConfig,
+    log: &Log,
+    watermark: &Watermark,
+) -> Result<RaftId, OpenError> {
+    let identity = Identity::read(&config.dir).map_err(classify("the identity"))?;
+    let (id, is_stored) = match (identity, log.vote()) {
+        // The loss of entries could not be noticed. A single node goes on, as no other has a better copy.
+        (Some(identity), Some(_))
+            if config.start == Start::Member && watermark.is_lost(identity.id.disk) =>
+        {
+            return Err(damaged("the watermark", "it is corrupt or missing"));
+        }
+        (Some(identity), Some(_)) => (check_owner(identity, config)?, true),
+        // The first start has ended between the first entry, which names this id, and the first vote.
+        (Some(identity), None) if log.has_entries() => (check_owner(identity, config)?, true),
+        // Earlier releases have no watermark, and wrote the identity with the first vote.
+        (Some(_), None) if watermark.found().is_none() => {
+            return Err(damaged("the log", "it is empty"));
+        }
+        // A single node has only ever voted for itself.
+        (None, Some(vote)) if config.start == Start::Alone => (vote.leader_id.voted_for, false),
+        (None, Some(_)) => return Err(damaged("the identity", "the file is missing")),
+        (Some(_) | None, None) => {
+            let node = config.node_id;
+            let disk = DiskId::random();
+            (RaftId { node, disk }, false)
+        }
+    };
+    log.renew_watermark().map_err(disk("the watermark"))?;
+    if !is_stored {
+        Identity::write(&config.dir, id, &config.cluster).map_err(disk("the identity"))?;
+    }
+    Ok(id)
+}
+
+fn check_owner(identity: Identity, config: &ConsensusConfig) -> Result<RaftId, OpenError> {
+    if identity.id.node != config.node_id {
+        return Err(OpenError::OtherNode {
+            found: identity.id.node,
+            expected: config.node_id,
+        });
+    }
+    match identity.cluster.filter(|found| *found != config.cluster) {
+        Some(found) => Err(OpenError::OtherCluster {
+            found,
+            expected: config.cluster.clone(),
+        }),
+        None => Ok(identity.id),
+    }
+}
+
+/// Tells damaged content from errors that an operator can mend, such as missing permissions or a later release's data.
+fn classify(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {
+    // sled reports a corrupt file of settings as invalid input, and its panics become `Other`.
+    const DAMAGE: [ErrorKind; 4] = [
+        ErrorKind::InvalidData,
+        ErrorKind::InvalidInput,
+        ErrorKind::UnexpectedEof,
+        ErrorKind::Other,
+    ];
+    move |source| {
+        if !DAMAGE.contains(&source.kind()) {
+            return OpenError::Disk { part, source };
+        }
+        OpenError::Damaged {
+            part,
+            cause: source,
+            saved: None,
+        }
+    }
+}
+
+fn damaged(part: &'static str, cause: &'static str) -> OpenError {
+    classify(part)(io::Error::new(ErrorKind::InvalidData, cause))
+}

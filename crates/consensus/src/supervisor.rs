@@ -1,0 +1,247 @@
+//! The leader's watch over the members: it compares their journals with its own, admits those with a new disk as
+//! learners, and hands over to the region that should lead.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use openraft::async_runtime::watch::WatchReceiver;
+use tokio::time::{Instant, sleep_until};
+
+use crate::consensus::Consensus;
+use crate::context::NodeContext;
+use crate::describe::{NotAdmitted, check_admissible, describe, is_earlier_release};
+use crate::generated::raft::{Description, Finding, LeaderReport};
+use crate::member::Member;
+use crate::peers::PeerError;
+use crate::status::Role;
+use crate::types::{DiskId, NodeId, RaftId};
+
+/// The time between two rounds. A round takes longer while a member does not answer.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// The rounds in a row in which a voter must want the lead. A node that keeps crashing must not get it each time.
+const STEADY_ROUNDS: u32 = 5;
+
+/// The entries that a voter may lack when it gets the lead. No change is recorded until it has them.
+const MAX_HANDOVER_LAG: u64 = 100;
+
+pub(crate) struct Supervisor {
+    consensus: Consensus,
+    /// For each voter that wants the lead, the number of rounds since when.
+    wanting_lead: BTreeMap<NodeId, u32>,
+}
+
+/// A member's answer in one round.
+struct Answer {
+    id: RaftId,
+    member: Member,
+    description: Result<Description, PeerError>,
+}
+
+impl Supervisor {
+    pub(crate) fn new(consensus: Consensus) -> Self {
+        Self {
+            consensus,
+            wanting_lead: BTreeMap::new(),
+        }
+    }
+
+    /// Runs a round each second while this node leads, until it is aborted.
+    pub(crate) async fn run(mut self) {
+        let mut changes = self.context().raft.server_metrics();
+        loop {
+            if self.context().leader() == Some(self.context().id) {
+                let next = Instant::now() + INTERVAL;
+                self.round().await;
+                sleep_until(next).await;
+                continue;
+            }
+            self.wanting_lead.clear();
+            if changes.changed().await.is_err() {
+                return;
+            }
+        }
+    }
+
+    fn context(&self) -> &NodeContext {
+        self.consensus.context()
+    }
+
+    async fn round(&mut self) {
+        let answers = self.ask_members().await;
+        let context = self.context();
+        if context.leader() != Some(context.id) {
+            return;
+        }
+        let findings = answers.iter().map(|answer| answer.finding(context));
+        let findings = findings.chain((!answers.is_empty()).then(|| own_finding(context)));
+        let findings =
+            findings.inspect(|finding| log_change(&context.findings.of(finding.node_id), finding));
+        let findings =
+            findings.filter(|finding| finding.journal_differs || !finding.notice.is_empty());
+        context.findings.set(self.report(findings.collect()));
+        for answer in &answers {
+            self.admit_new_disk(answer).await;
+        }
+        self.hand_over(&answers).await;
+    }
+
+    async fn ask_members(&self) -> Vec<Answer> {
+        let context = self.context();
+        let report = &self.report(context.findings.all());
+        let membership = context.membership();
+        let others = membership.nodes().filter(|(id, _)| **id != context.id);
+        let answers = others.map(|(id, member)| async move {
+            Answer {
+                id: *id,
+                member: member.clone(),
+                description: describe(context, id.node, member, Some(report.clone())).await,
+            }
+        });
+        join_all(answers).await
+    }
+
+    fn report(&self, findings: Vec<Finding>) -> LeaderReport {
+        let context = self.context();
+        let status = self.consensus.status();
+        LeaderReport {
+            term: status.term,
+            revision: status.revision.0,
+            journal: Some(context.hashes.newest()),
+            key_check: context.profile.key_check,
+            obstacle: status.write_obstacle.unwrap_or_default(),
+            findings,
+        }
+    }
+
+    /// Replaces a member whose disk is gone. A voter loses its vote by that, until an operator promotes it.
+    async fn admit_new_disk(&self, answer: &Answer) {
+        let Ok(description) = &answer.description else {
+            return;
+        };
+        let context = self.context();
+        let node = answer.id.node;
+        let disk = DiskId(description.disk);
+        if disk == answer.id.disk
+            || context.findings.journal_differs(node)
+            || check_admissible(context, node, description).is_err()
+        {
+            return;
+        }
+        let id = RaftId { node, disk };
+        match self
+            .consensus
+            .replace_member(answer.id, id, answer.member.clone())
+            .await
+        {
+            Ok(()) if answer.member.roles.voter => tracing::warn!(
+                node,
+                "a member has a new disk, and is a learner now: give it its vote with `tandem cluster promote {node}`"
+            ),
+            Ok(()) => tracing::info!(node, "a member has a new disk, and receives the log again"),
+            Err(error) => tracing::debug!(node, %error, "a member's new disk is not admitted yet"),
+        }
+    }
+
+    /// A leader that is in the preferred region itself stays, so that different settings cannot make the lead circle.
+    async fn hand_over(&mut self, answers: &[Answer]) {
+        let status = self.consensus.status();
+        if self.context().profile.prefers_lead || status.state != Role::Leader {
+            return;
+        }
+        let is_ready = |node: &NodeId| {
+            status
+                .members
+                .get(node)
+                .is_some_and(|member| member.is_voter)
+                && status
+                    .lag_of(*node)
+                    .is_some_and(|lag| lag <= MAX_HANDOVER_LAG)
+        };
+        let wanting = answers.iter().filter(|answer| answer.wants_lead());
+        let rounds = |node| {
+            (
+                node,
+                self.wanting_lead.get(&node).map_or(1, |rounds| rounds + 1),
+            )
+        };
+        self.wanting_lead = wanting
+            .map(|answer| answer.id.node)
+            .filter(is_ready)
+            .map(rounds)
+            .collect();
+        let steady = self
+            .wanting_lead
+            .iter()
+            .find(|(_, rounds)| **rounds >= STEADY_ROUNDS);
+        let Some((&node, _)) = steady else {
+            return;
+        };
+        self.wanting_lead.clear();
+        match self.consensus.transfer_leader(node).await {
+            Ok(()) => tracing::info!(node, "the lead has moved to cluster.leader_region"),
+            Err(error) => tracing::debug!(node, %error, "the lead has not moved"),
+        }
+    }
+}
+
+impl Answer {
+    fn wants_lead(&self) -> bool {
+        self.description.as_ref().is_ok_and(|description| {
+            description.wants_lead
+                && description.disk == self.id.disk.0
+                && !description.journal_differs
+        })
+    }
+
+    fn finding(&self, context: &NodeContext) -> Finding {
+        let node = self.id.node;
+        let known = context.findings.of(node);
+        let description = match &self.description {
+            Ok(description) => description,
+            Err(PeerError::Refused(text)) if !is_earlier_release(context, self.id) => {
+                let notice = NotAdmitted::Refuses(text.clone()).to_string();
+                return Finding { notice, ..known };
+            }
+            // Silence mends nothing. The node's failure detector reports it.
+            Err(_) => return known,
+        };
+        let agrees = description
+            .journal
+            .and_then(|journal| context.hashes.agrees_with(journal));
+        let fault = if description.disk != self.id.disk.0 {
+            check_admissible(context, node, description).err()
+        } else {
+            (description.key_check != context.profile.key_check).then_some(NotAdmitted::OtherKey)
+        };
+        Finding {
+            node_id: node,
+            journal_differs: description.journal_differs || agrees == Some(false),
+            notice: fault.map(|fault| fault.to_string()).unwrap_or_default(),
+        }
+    }
+}
+
+fn own_finding(context: &NodeContext) -> Finding {
+    Finding {
+        node_id: context.id.node,
+        journal_differs: context.hashes.is_unreadable() || context.own.has_repair(),
+        notice: String::new(),
+    }
+}
+
+fn log_change(before: &Finding, now: &Finding) {
+    let node = now.node_id;
+    match (before.journal_differs, now.journal_differs) {
+        (false, true) => tracing::error!(
+            node,
+            "a member's journal differs: changes are refused until `tandem cluster repair`, and calls continue"
+        ),
+        (true, false) => tracing::info!(node, "a member's journal no longer differs"),
+        (false, false) | (true, true) => {}
+    }
+    if now.notice != before.notice && !now.notice.is_empty() {
+        tracing::warn!(node, "a member needs an operator: {}", now.notice);
+    }
+}

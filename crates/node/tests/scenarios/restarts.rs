@@ -1,0 +1,79 @@
+//! Signals and vault keys: a node goes on when it can, and refuses to start when it would do harm.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::json;
+
+use crate::support::{Node, TANDEM, write_node_config};
+
+fn stop(node: Node) {
+    node.signal("INT");
+    assert_eq!(node.wait(), Some(0));
+}
+
+/// Returns the message of a start that fails.
+fn refusal(config: &Path) -> String {
+    let mut command = Command::new("timeout");
+    command
+        .args(["60", TANDEM, "serve", "--config"])
+        .arg(config);
+    let output = command.output().expect("it runs");
+    assert_eq!(output.status.code(), Some(1));
+    String::from_utf8_lossy(&output.stderr).into_owned()
+}
+
+fn write_key(file: &Path, key: &str) {
+    fs::write(file, key).expect("written");
+    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).expect("set");
+}
+
+#[test]
+fn sighup_does_not_end_serve() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::serve(&write_node_config(folder.path(), "60100-60109", "", ""));
+    node.signal("HUP");
+    // A process that SIGHUP has ended has no exit code.
+    stop(node);
+}
+
+#[test]
+fn start_needs_the_vault_key_of_the_data() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let config = write_node_config(folder.path(), "60110-60119", "", "");
+    let key_file = folder.path().join("data/vault.key");
+    stop(Node::serve(&config));
+    let key = fs::read_to_string(&key_file).expect("created");
+
+    fs::remove_file(&key_file).expect("removed");
+    assert!(refusal(&config).contains("vault.key is missing"));
+    assert!(!key_file.exists());
+    write_key(&key_file, &"ab".repeat(32));
+    assert!(refusal(&config).contains("is not the one of the data"));
+
+    write_key(&key_file, &key);
+    let node = Node::serve(&config);
+    let trunk = json!({"numbers": ["+4930111"], "auth_username": "ann", "auth_password": "long-enough-password"});
+    node.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
+    stop(node);
+    // As after a restore, only the stored password tells the right key.
+    fs::remove_file(folder.path().join("data/log/vault-key-check")).expect("removed");
+    write_key(&key_file, &"ab".repeat(32));
+    assert!(refusal(&config).contains("is not the one of the data"));
+
+    let accepting = "[secrets]\naccept_new_key = true\n";
+    stop(Node::serve(&write_node_config(
+        folder.path(),
+        "60110-60119",
+        "",
+        accepting,
+    )));
+    stop(Node::serve(&write_node_config(
+        folder.path(),
+        "60110-60119",
+        "",
+        "",
+    )));
+}
