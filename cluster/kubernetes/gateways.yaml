@@ -110,7 +110,8 @@ spec:
             - {name: config, mountPath: /etc/tandem/config, readOnly: true}
             - {name: secret, mountPath: /etc/tandem/secret, readOnly: true}
       volumes:
-        # Kept on the host, so that a restarted pod is the same node.
+        # Kept on the host, so that a restarted pod routes calls even without a leader. With an empty directory, the
+        # gateway first receives the log again.
         - {name: data, hostPath: {path: /var/lib/tandem, type: DirectoryOrCreate}}
         - {name: config, configMap: {name: tandem-gateway-eu}}
         - {name: secret, secret: {secretName: tandem}}

@@ -1,17 +1,20 @@
-# For `promtool test rules`: a cluster is healthy for 30 minutes, and then has every fault.
+# For `promtool test rules`.
 rule_files: [alerts.yaml]
 tests:
+  # A cluster is healthy for 30 minutes, and then has every fault but a missing voter.
   - interval: 1m
     input_series:
       - {series: 'up{job="tandem",instance="a"}', values: 1x30 0x30}
       - {series: 'tandem_is_leader{job="tandem",instance="a"}', values: 1x30 0x30}
+      - {series: 'tandem_cluster_writable{job="tandem",instance="a"}', values: 1x30 0x30}
+      - {series: 'tandem_journals_differing{job="tandem",instance="a"}', values: 0x30 1x30}
       - {series: 'tandem_log_stopped{job="tandem",instance="a"}', values: 0x30 1x30}
-      - {series: 'tandem_staleness_seconds{job="tandem",instance="a"}', values: 0.05x30 60+60x30}
+      - {series: 'tandem_staleness_seconds{job="tandem",instance="a"}', values: 0x30 60+60x30}
       - {series: 'tandem_revision{job="tandem",instance="a"}', values: 0+1x30 30x30}
       - {series: 'tandem_revision{job="tandem",instance="b"}', values: 0+1x61}
       - {series: 'tandem_term{job="tandem",instance="a"}', values: 1x30 2+1x30}
-      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.05"}', values: 0+10x30 300x30}
-      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.5"}', values: 0+10x61}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.5"}', values: 0+10x30 300x30}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="1"}', values: 0+10x61}
       - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="+Inf"}', values: 0+10x61}
       - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="caller-hangup"}', values: 0+100x61}
       - {series: 'tandem_calls_ended_total{job="tandem",instance="a",reason="no-rule"}', values: 0+1x30 30+50x30}
@@ -37,6 +40,8 @@ tests:
         exp_samples:
           - {labels: '{alertname="TandemNodeDown"}', value: 1}
           - {labels: '{alertname="TandemNoLeader"}', value: 1}
+          - {labels: '{alertname="TandemNotWritable"}', value: 1}
+          - {labels: '{alertname="TandemJournalsDiffer"}', value: 1}
           - {labels: '{alertname="TandemLogStopped"}', value: 1}
           - {labels: '{alertname="TandemNodeCutOff"}', value: 1}
           - {labels: '{alertname="TandemNodeBehind"}', value: 1}
@@ -57,3 +62,30 @@ tests:
           - {labels: '{alertname="TandemWebhookStorageFailed"}', value: 1}
           - {labels: '{alertname="TandemRecordingsFail"}', value: 1}
           - {labels: '{alertname="TandemHomerDropsMessages"}', value: 1}
+  # A voter returns with a new disk after 30 minutes. Node b still counts three voters.
+  - interval: 1m
+    input_series:
+      - {series: 'tandem_is_leader{job="tandem",instance="a"}', values: 1x60}
+      - {series: 'tandem_is_leader{job="tandem",instance="b"}', values: 0x60}
+      - {series: 'tandem_voters{job="tandem",instance="a"}', values: 3x30 2x30}
+      - {series: 'tandem_voters{job="tandem",instance="b"}', values: 3x60}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 40m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="TandemVoterMissing"}', value: 1}
+  # Commits between regions take 100 to 500 ms, and node b has not joined yet. Neither raises an alert of the cluster.
+  - interval: 1m
+    input_series:
+      - {series: 'tandem_is_leader{job="tandem",instance="a"}', values: 1x60}
+      - {series: 'tandem_is_leader{job="tandem",instance="b"}', values: 0x60}
+      - {series: 'tandem_voters{job="tandem",instance="a"}', values: 3x60}
+      - {series: 'tandem_voters{job="tandem",instance="b"}', values: 0x60}
+      - {series: 'tandem_cluster_writable{job="tandem",instance="a"}', values: 1x60}
+      - {series: 'tandem_cluster_writable{job="tandem",instance="b"}', values: 0x60}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.1"}', values: 0x60}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="0.5"}', values: 0+10x60}
+      - {series: 'tandem_commit_seconds_bucket{job="tandem",instance="a",le="+Inf"}', values: 0+10x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}

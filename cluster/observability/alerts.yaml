@@ -19,19 +19,48 @@ groups:
         annotations:
           summary: Cluster {{ $labels.job }} has no leader.
           description: Calls continue, and changes are refused. Start or reconnect a majority of the voters.
+      # A leader is not enough: it may have lost its majority, or its disk may be full.
+      - alert: TandemNotWritable
+        expr: max by (job) (tandem_cluster_writable) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Cluster {{ $labels.job }} refuses changes.
+          description: Calls continue. `GET /writez` on any node names the obstacle.
+      - alert: TandemJournalsDiffer
+        expr: max by (job) (tandem_journals_differing) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The nodes of {{ $labels.job }} have journals that differ.
+          description: >-
+            Calls continue, and changes are refused. `tandem cluster status` names the nodes. Compare them with
+            `tandem history`, then run `tandem cluster repair --keep ID`. See "Repair journals that differ" in
+            docs/replicated-log.md.
+      # Only the leader's count is used, because a node that is cut off still counts the former voters.
+      - alert: TandemVoterMissing
+        expr: max by (job) (tandem_voters and tandem_is_leader == 1) % 2 == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Cluster {{ $labels.job }} has an even number of voters.
+          description: >-
+            A voter with a new disk returns as a learner. Find it with `tandem cluster status`, then run
+            `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
       - alert: TandemLogStopped
         expr: tandem_log_stopped == 1
         labels: {severity: critical}
         annotations:
           summary: The disk of {{ $labels.instance }} is full or has failed.
-          description: Free space, and changes resume. After another fault, replace the disk and restart the node.
+          description: >-
+            Free space, and changes resume. After another fault, replace the disk and restart the node. A voter then
+            needs `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
       - alert: TandemNodeCutOff
         expr: tandem_staleness_seconds > 5
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Node {{ $labels.instance }} has no contact with the leader.
-          description: The node routes calls by an old revision. Check its connection to the voters.
+          summary: Node {{ $labels.instance }} hears no leader, or receives its changes late.
+          description: The node may route calls by an old revision. Check its connection to the voters, and its disk.
       - alert: TandemNodeBehind
         expr: tandem_revision < on (job) group_left () max by (job) (tandem_revision offset 2m)
         for: 2m
@@ -45,13 +74,17 @@ groups:
         annotations:
           summary: Cluster {{ $labels.job }} keeps electing leaders.
           description: Check the disks of the voters and the network between them.
+      # A commit takes a round trip between voters, which is up to 300 ms between regions. The threshold must be the
+      # bound of a bucket: 0.05 suits voters in one data centre.
       - alert: TandemSlowCommits
-        expr: histogram_quantile(0.99, sum by (job, le) (rate(tandem_commit_seconds_bucket[5m]))) > 0.05
+        expr: histogram_quantile(0.99, sum by (job, le) (rate(tandem_commit_seconds_bucket[5m]))) > 0.5
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Changes in {{ $labels.job }} take longer than 50 ms.
-          description: Check the disks of the voters. Raise the threshold if the voters are far apart.
+          summary: Changes in {{ $labels.job }} take longer than 500 ms.
+          description: >-
+            Check the disks of the voters, and their round trips in `tandem cluster status`. See "Run voters in several
+            regions" in docs/replicated-log.md.
   - name: tandem-calls
     rules:
       - alert: TandemCallsUnmatched

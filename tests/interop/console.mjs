@@ -234,6 +234,29 @@ async function drain() {
   await button("Undrain").waitFor({state: "detached"});
 }
 
+/** Adds the faults to real responses, because the other parts need a cluster that accepts changes. */
+async function faults() {
+  await follow("Cluster");
+  await see("Accepts changes");
+  await see(/ ms from node \d/);
+  await page.route("**/ClusterStatus", async (route) => {
+    const status = await api("ClusterStatus");
+    status.can_write = false;
+    status.write_obstacle = "the journal of node 1 differs: run `tandem cluster repair --keep NODE`";
+    Object.assign(status.members[0], {journal_differs: true, clock_skew_ms: -1500});
+    status.members[2].notice = "it has another vault key than the leader";
+    await route.fulfill({json: status});
+  });
+  await see("Refuses changes");
+  await see("The journal of node 1 differs: run tandem cluster repair --keep NODE.");
+  await see(/^Differs$/);
+  await see("1,500 ms behind node");
+  await see("It has another vault key than the leader.");
+  await inspect("cluster-faults");
+  await page.unrouteAll({behavior: "wait"});
+  await see("Accepts changes");
+}
+
 async function tokens() {
   await button("Sign out").click();
   await signInWithToken({video: {roomList: true}});
@@ -284,8 +307,9 @@ async function lostNode() {
 }
 
 await startCalls(await provision());
+const parts = [signIn, calls, lists, editing, history, accounts, nestedSettings, drain, faults, tokens, lostNode];
 try {
-  for (const part of [signIn, calls, lists, editing, history, accounts, nestedSettings, drain, tokens, lostNode]) {
+  for (const part of parts) {
     await part();
     console.log(part.name);
   }

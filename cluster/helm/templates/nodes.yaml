@@ -17,7 +17,7 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
-  # No node is ready before a majority runs.
+  # New nodes are ready only in a cluster, and the job forms it only when all of them run.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{ include "tandem.selector" . }}

@@ -170,6 +170,13 @@ export interface Member {
   is_leader: boolean;
   lag?: Uint64;
   load?: NodeLoad;
+  /** Measured by the answering node, and so absent for that node itself. */
+  round_trip_ms?: number;
+  /** Positive if the member's clock is ahead of the answering node's. */
+  clock_skew_ms?: number;
+  journal_differs: boolean;
+  /** A fault that the leader has found, and its remedy. */
+  notice: string;
 }
 
 export interface ClusterStatus {
@@ -178,8 +185,9 @@ export interface ClusterStatus {
   leader_id?: Uint64;
   term: Uint64;
   revision: Uint64;
-  staleness_ms?: Uint64;
   members: Member[];
+  can_write: boolean;
+  write_obstacle: string;
 }
 
 export interface TrunkHealth {

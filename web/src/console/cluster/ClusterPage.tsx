@@ -12,14 +12,25 @@ export const liveCalls = (members: Member[]) =>
 export const readyNodes = (members: Member[]) =>
   `${members.filter((member) => stateOf(member) === "ready").length} of ${members.length}`;
 
-function NodeCard({member}: {member: Member}) {
-  const {load, lag, node_id} = member;
+const milliseconds = (value: number) => `${number(value.toFixed(value < 10 ? 1 : 0))} ms`;
+
+function describeSkew(skewMs: number, ownId: string) {
+  if (Math.abs(skewMs) < 1) return "Less than 1 ms";
+  return `${milliseconds(Math.abs(skewMs))} ${skewMs > 0 ? "ahead of" : "behind"} node ${ownId}`;
+}
+
+/** `ownId` is the answering node, which measures the round trips and compares the clocks with its own. */
+function NodeCard({member, ownId}: {member: Member; ownId: string}) {
+  const {load, lag, node_id, round_trip_ms, clock_skew_ms} = member;
   const current = !isLost(member) && load;
   const facts = {
     Region: member.region,
     Roles: member.roles.join(", "),
     Revision: load?.revision,
+    Journal: member.journal_differs && <Badge tone="danger">Differs</Badge>,
     Lag: lag == null ? "Unknown" : count(Number(lag), "log entry", "log entries"),
+    "Round trip": current && round_trip_ms != null && `${milliseconds(round_trip_ms)} from node ${ownId}`,
+    "Clock skew": current && clock_skew_ms != null && describeSkew(clock_skew_ms, ownId),
     Calls: current && (
       <>
         <a href={link("calls", {node_id, which: "live"})}>
@@ -92,7 +103,7 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
       </div>
       <div class="tiles">
         {members.map((member) => (
-          <NodeCard key={member.node_id} member={member} />
+          <NodeCard key={member.node_id} member={member} ownId={node_id} />
         ))}
       </div>
       <Card title="Regions" flush>
@@ -107,9 +118,16 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
   );
 }
 
+const WriteState = ({canWrite}: {canWrite: boolean}) =>
+  canWrite ? <Badge tone="success">Accepts changes</Badge> : <Badge tone="danger">Refuses changes</Badge>;
+
 export function ClusterPage() {
   return (
-    <Page title="Cluster" summary="Nodes, regions and the progress of replication.">
+    <Page
+      title="Cluster"
+      summary="Nodes, regions and the progress of replication."
+      actions={cluster.value && <WriteState canWrite={cluster.value.can_write} />}
+    >
       <Loaded query={{data: cluster.value}}>{(status) => <Cluster status={status} />}</Loaded>
     </Page>
   );

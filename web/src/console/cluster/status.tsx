@@ -4,12 +4,10 @@ import {Alert, Badge, type Tone} from "../../shared/components";
 import {admin, isDisconnected, noteApplied, now} from "../api/client";
 import type {ClusterStatus, Member} from "../api/messages";
 import {useQuery} from "../api/query";
-import {capitalized} from "../ui/format";
+import {Prose, capitalized} from "../ui/format";
 
 /** Shorter than other requests, because this one detects a connection that drops packets silently. */
 const STATUS_TIMEOUT_MS = 6000;
-/** A node without contact to a leader for this long is cut off, even if it still names one. */
-const MAX_STALENESS_MS = 5000;
 const MAX_NODE_EVENTS = 100;
 
 export const cluster = signal<ClusterStatus | undefined>(undefined);
@@ -52,16 +50,19 @@ async function loadStatus() {
   return status;
 }
 
-/** Keeps `cluster` current, and warns of lost nodes and of a missing leader. */
+/** The node words its faults as clauses, without a capital or a full stop. */
+const Sentence = ({clause}: {clause: string}) => <Prose text={`${capitalized(clause)}.`} />;
+
+/** Keeps `cluster` current, and warns of refused changes, lost nodes and the faults that the leader has found. */
 export function ClusterAlerts() {
   const status = useQuery("always", loadStatus).data;
   if (!status || isDisconnected.value) return null;
-  const hasLeader = status.leader_id && Number(status.staleness_ms ?? 0) < MAX_STALENESS_MS;
   return (
     <>
-      {!hasLeader && (
-        <Alert tone="danger" title="This node has no leader" announce>
-          Calls are routed by revision {status.revision}. Changes need a majority of the voters.
+      {!status.can_write && (
+        <Alert tone="danger" title="Changes are refused" announce>
+          <Sentence clause={status.write_obstacle} /> {!status.leader_id && "Changes need a majority of the voters. "}
+          Calls are routed by revision {status.revision}.
         </Alert>
       )}
       {status.members.filter(isLost).map((member) => (
@@ -69,6 +70,13 @@ export function ClusterAlerts() {
           Check its process and its network.
         </Alert>
       ))}
+      {status.members
+        .filter((member) => member.notice)
+        .map((member) => (
+          <Alert key={member.node_id} tone="warning" title={`${nameOf(member)} needs attention`} announce>
+            <Sentence clause={member.notice} />
+          </Alert>
+        ))}
     </>
   );
 }
