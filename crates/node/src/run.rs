@@ -59,6 +59,14 @@ pub(crate) enum Mode {
     Serve,
 }
 
+/// The signals to which a running node reacts.
+struct Signals {
+    terminate: Signal,
+    interrupt: Signal,
+    /// Without a handler, SIGHUP ends the process.
+    hangup: Option<Signal>,
+}
+
 /// All parts of a node, in the order of their shutdown.
 struct Node {
     api: Running,
@@ -111,7 +119,7 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
     };
     raise_descriptor_limit();
     let ended = runtime.block_on(async {
-        // The handlers come first, because the signals may arrive during the start.
+        // These handlers come first, because their signals may arrive during the start.
         let handles_hangup = mode == Mode::Serve || config.sip.tls.is_some();
         let hangup = handles_hangup
             .then(|| signal(SignalKind::hangup()))
@@ -119,9 +127,15 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
         // With a handler, a file size limit fails the write like a full disk, and does not end the process.
         let _file_too_large = signal(SignalKind::from_raw(nix::libc::SIGXFSZ))?;
         let node = build(config).await?;
+        // A script may stop the node as soon as it has read the banner.
+        let signals = Signals {
+            terminate: signal(SignalKind::terminate())?,
+            interrupt: signal(SignalKind::interrupt())?,
+            hangup,
+        };
         sip_servers::publish(&config.sip, &node);
         banner::print(config, &node);
-        let (reason, log_stopped) = wait_for_stop(&node, hangup).await?;
+        let (reason, log_stopped) = wait_for_stop(&node, signals).await;
         let lost = match &reason {
             StopReason::Drain | StopReason::Now => None,
             StopReason::ThreadLost(thread) => Some(format!("the {thread} thread panicked")),
@@ -514,12 +528,12 @@ impl Metrics for NodeMetrics {
     }
 }
 
-async fn wait_for_stop(
-    node: &Node,
-    mut hangup: Option<Signal>,
-) -> Result<(StopReason, Option<String>)> {
-    let mut terminate = signal(SignalKind::terminate())?;
-    let mut interrupt = signal(SignalKind::interrupt())?;
+async fn wait_for_stop(node: &Node, signals: Signals) -> (StopReason, Option<String>) {
+    let Signals {
+        mut terminate,
+        mut interrupt,
+        mut hangup,
+    } = signals;
     let drains = drain::follow_admission(&node.plane, &node.rooms, node.sip.command_sender());
     tokio::pin!(drains);
     let mut log_stopped = None;
@@ -527,11 +541,11 @@ async fn wait_for_stop(
         tokio::select! {
             () = &mut drains => unreachable!("the control plane outlives this loop"),
             () = next_signal(&mut hangup) => node.tls.iter().for_each(reload),
-            _ = terminate.recv() => return Ok((StopReason::Drain, log_stopped)),
-            _ = interrupt.recv() => return Ok((StopReason::Now, log_stopped)),
+            _ = terminate.recv() => return (StopReason::Drain, log_stopped),
+            _ = interrupt.recv() => return (StopReason::Now, log_stopped),
             thread = lost_thread(node) => {
                 tracing::error!(thread, "a thread that carries calls has panicked: this node is shutting down");
-                return Ok((StopReason::ThreadLost(thread), log_stopped));
+                return (StopReason::ThreadLost(thread), log_stopped);
             }
             // The API refuses changes from now on. Calls do not need the log, and continue.
             cause = node.plane_owner.stopped(), if log_stopped.is_none() => {
