@@ -7,6 +7,7 @@ import urllib.request
 
 import numpy
 from livekit import api, rtc
+from livekit.protocol import egress as protocol
 
 from livekit_client import run
 from tones import tones
@@ -55,6 +56,13 @@ async def check(lk):
         return lk.egress.start_room_composite_egress(api.RoomCompositeEgressRequest(
             room_name=room, audio_only=True, audio_mixing=mixing, file_outputs=[api.EncodedFileOutput(**file)]))
 
+    def start(filepath, storage=None, **source):
+        output = protocol.Output(file=protocol.FileOutput(filepath=filepath))
+        return lk.egress.start_egress(protocol.StartEgressRequest(room_name=ROOM, outputs=[output], storage=storage, **source))
+
+    def media(filepath, *routes, capture_all=False):
+        return start(filepath, media=protocol.MediaSource(audio=protocol.AudioConfig(routes=routes, capture_all=capture_all)))
+
     egress = api.RoomEgress(tracks=api.AutoTrackEgress(filepath="tracks/{publisher_identity}.wav"))
     await lk.room.create_room(api.CreateRoomRequest(name=ROOM, egress=egress, max_participants=1))
     s3 = api.S3Upload(endpoint=os.environ["S3_ENDPOINT"], bucket="calls", access_key="key", secret="right", force_path_style=True)
@@ -70,6 +78,12 @@ async def check(lk):
         room_name=ROOM, track_id=track, file=api.DirectFileOutput(filepath="studio.wav")))
     await lk.egress.start_participant_egress(api.ParticipantEgressRequest(
         room_name=ROOM, identity="agent", file_outputs=[api.EncodedFileOutput(filepath="agent.ogg")]))
+    route = protocol.AudioRoute
+    await start("template.ogg", protocol.StorageConfig(s3=s3), template=protocol.TemplateSource(audio_only=True))
+    await media("one-track.wav", route(track_id=track))
+    await media("one-kind.wav", route(participant_kind="AGENT"))
+    await media("agent-right.wav", route(participant_identity="agent", channel="AUDIO_CHANNEL_RIGHT"), capture_all=True)
+    await refused(media("a.wav", route(participant_identity="nobody")), "not_found", "participant")
     await asyncio.gather(speak(person, PERSON), speak(agent, AGENT))
 
     stopped = await lk.egress.stop_egress(api.StopEgressRequest(egress_id=mix.egress_id))
@@ -85,6 +99,10 @@ async def check(lk):
         f"studio-{single.egress_id}.wav": [(PERSON,)],
         "dual.ogg": [(AGENT,), (PERSON,)],
         "agent.ogg": [(AGENT,)],
+        "template.ogg": [(PERSON, AGENT)],
+        "one-track.wav": [(PERSON,)],
+        "one-kind.wav": [(AGENT,)],
+        "agent-right.wav": [(PERSON,), (PERSON, AGENT)],
         "tracks/standard.wav": [(PERSON,)],
         "tracks/agent.wav": [(AGENT,)],
     }, files

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use prost::Message;
 use tandem_wire::google_rpc::{ErrorInfo, Status};
-use tandem_wire::livekit::SipStatus;
+use tandem_wire::livekit::{SipStatus, SipTransferError, SipTransferReason};
 use tandem_wire::well_known::Any;
 use tonic::metadata::{AsciiMetadataKey, MetadataMap};
 
@@ -14,6 +14,8 @@ use crate::ApiError;
 const ERROR_INFO: &str = "type.googleapis.com/google.rpc.ErrorInfo";
 
 const SIP_STATUS: &str = "type.googleapis.com/livekit.SIPStatus";
+
+const TRANSFER_ERROR: &str = "type.googleapis.com/livekit.SIPTransferError";
 
 /// The domain in which the reasons are defined.
 const DOMAIN: &str = "tandem";
@@ -54,27 +56,46 @@ fn encode(code: tonic::Code, error: &ApiError) -> Bytes {
     let status = Status {
         code: code.into(),
         message: error.message.clone(),
-        details: sip_status(error).into_iter().chain([info]).collect(),
+        details: sip_details(error).chain([info]).collect(),
     };
     status.encode_to_vec().into()
 }
 
-/// The SIP status of an error, as LiveKit's libraries read it.
-fn sip_status(error: &ApiError) -> Option<Any> {
-    let code = error.meta.get("sip_status_code")?.parse().ok()?;
-    let status = error.meta.get("sip_status").cloned().unwrap_or_default();
-    Some(Any {
+/// The details that LiveKit's libraries read. The status of a failed transfer appears twice, because older libraries do
+/// not know `SIPTransferError`.
+fn sip_details(error: &ApiError) -> impl Iterator<Item = Any> {
+    let transfer = transfer_error(error).map(|detail| Any {
+        type_url: TRANSFER_ERROR.to_owned(),
+        value: detail.encode_to_vec(),
+    });
+    let status = sip_status(error).map(|detail| Any {
         type_url: SIP_STATUS.to_owned(),
-        value: SipStatus { code, status }.encode_to_vec(),
+        value: detail.encode_to_vec(),
+    });
+    transfer.into_iter().chain(status)
+}
+
+fn transfer_error(error: &ApiError) -> Option<SipTransferError> {
+    let reason = SipTransferReason::from_str_name(error.meta.get("sip_transfer_reason")?)?;
+    Some(SipTransferError {
+        transfer_id: error.meta.get("sip_transfer_id")?.clone(),
+        reason: reason.into(),
+        sip_status: sip_status(error),
     })
 }
 
-/// The details of a Twirp error: a `google.rpc.Status` with only the SIP status, in base64.
+fn sip_status(error: &ApiError) -> Option<SipStatus> {
+    let code = error.meta.get("sip_status_code")?.parse().ok()?;
+    let status = error.meta.get("sip_status").cloned().unwrap_or_default();
+    Some(SipStatus { code, status })
+}
+
+/// The details of a Twirp error: a `google.rpc.Status` with only the details about SIP, in base64.
 pub(crate) fn error_details(code: tonic::Code, error: &ApiError) -> String {
     let status = Status {
         code: code.into(),
         message: error.message.clone(),
-        details: sip_status(error).into_iter().collect(),
+        details: sip_details(error).collect(),
     };
     STANDARD.encode(status.encode_to_vec())
 }

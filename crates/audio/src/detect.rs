@@ -73,7 +73,7 @@ fn loudest(samples: &[i16], tones: &[f32; 4], rate: u32) -> Option<(usize, f32)>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Prompt, Signal, SignalTone};
+    use crate::{Prompt, Ringback, Signal, SignalTone};
 
     fn keys(samples: &[i16], rate: u32) -> String {
         let mut detector = DtmfDetector::default();
@@ -110,7 +110,7 @@ mod tests {
             assert_eq!(keys(prompt.samples(), Prompt::RATE), "", "{prompt:?}");
         }
         let mut samples = vec![0; 48_000];
-        SignalTone::new(Signal::Ringback, 8_000).fill(&mut samples);
+        SignalTone::new(Signal::Ringback(Ringback::Etsi), 8_000).fill(&mut samples);
         assert_eq!(keys(&samples, 8_000), "");
         let mut burst = vec![0; 800];
         SignalTone::new(Signal::Key('5'), 8_000).fill(&mut burst[..170]);

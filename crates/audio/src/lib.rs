@@ -28,7 +28,7 @@ pub use noise::NoiseSuppressor;
 pub use opus::{encoder_rate, is_same_encoding};
 pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
-pub use signal::{Signal, SignalTone};
+pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::Sound;
 pub use wav::WavError;
 

@@ -14,27 +14,78 @@ pub(crate) const KEYS: [[char; 4]; 4] = [
     ['*', '0', '#', 'D'],
 ];
 
-/// A tone for the caller. Call progress tones are the European ones of ETSI TR 101 041-2, at 425 Hz.
+/// A tone for the caller. Dial and busy tone are the European ones of ETSI TR 101 041-2, at 425 Hz.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Signal {
     /// Dial tone: continuous.
     Dial,
-    /// Ringback tone: 1 s on, 4 s off.
-    Ringback,
+    /// Ringback tone.
+    Ringback(Ringback),
     /// Busy tone: 0.5 s on, 0.5 s off.
     Busy,
     /// DTMF tone, continuous: `0` to `9`, `*`, `#`, `A` to `D`. Any other character is silent.
     Key(char),
 }
 
+/// National ringback tones (ITU-T E.180, Supplement 2).
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Ringback {
+    /// Europe: 425 Hz, 1 s on, 4 s off.
+    Etsi,
+    /// North America: 440 and 480 Hz, 2 s on, 4 s off.
+    Us,
+    /// United Kingdom: 400 and 450 Hz, a double ring every 3 s.
+    Uk,
+    /// Japan: 400 Hz modulated by 16 Hz, 1 s on, 2 s off.
+    Jp,
+    /// Australia: 425 Hz modulated by 25 Hz, a double ring every 3 s.
+    Au,
+}
+
+impl Signal {
+    /// The milliseconds of one cycle, on and off in turn.
+    fn cadence(self) -> &'static [usize] {
+        match self {
+            Self::Dial | Self::Key(_) => &[1_000],
+            Self::Busy => &[500, 500],
+            Self::Ringback(Ringback::Etsi) => &[1_000, 4_000],
+            Self::Ringback(Ringback::Us) => &[2_000, 4_000],
+            Self::Ringback(Ringback::Uk | Ringback::Au) => &[400, 200, 400, 2_000],
+            Self::Ringback(Ringback::Jp) => &[1_000, 2_000],
+        }
+    }
+
+    /// The sines of the tone. Their amplitudes add up to [`AMPLITUDE`].
+    fn sines(self, rate: u32) -> Vec<Sine> {
+        let sine = |hertz, divisor: i16| Sine::new(hertz, rate, AMPLITUDE / divisor);
+        let pair = |both: [f32; 2]| both.map(|hertz| sine(hertz, 2)).into();
+        // Amplitude modulation gives a sideband of half the amplitude on each side of the carrier.
+        let modulated = |carrier: f32, by: f32| {
+            vec![
+                sine(carrier - by, 4),
+                sine(carrier, 2),
+                sine(carrier + by, 4),
+            ]
+        };
+        match self {
+            Self::Dial | Self::Busy | Self::Ringback(Ringback::Etsi) => vec![sine(425.0, 1)],
+            Self::Key(key) => pair(key_hertz(key)),
+            Self::Ringback(Ringback::Us) => pair([440.0, 480.0]),
+            Self::Ringback(Ringback::Uk) => pair([400.0, 450.0]),
+            Self::Ringback(Ringback::Jp) => modulated(400.0, 16.0),
+            Self::Ringback(Ringback::Au) => modulated(425.0, 25.0),
+        }
+    }
+}
+
 /// Generates the samples of a [`Signal`].
 pub struct SignalTone {
     signal: Signal,
-    sines: [Sine; 2],
-    /// The tone is on for the first `on_samples` of each cycle.
-    on_samples: usize,
-    cycle_samples: usize,
-    cycle_position: usize,
+    sines: Vec<Sine>,
+    /// The samples of each step of the cadence. The tone is on in the steps with an even index.
+    steps: Vec<usize>,
+    step: usize,
+    step_position: usize,
 }
 
 impl SignalTone {
@@ -42,21 +93,13 @@ impl SignalTone {
     #[must_use]
     pub fn new(signal: Signal, rate: u32) -> Self {
         let second = usize::try_from(rate).unwrap_or(8_000);
-        let (on_samples, cycle_samples) = match signal {
-            Signal::Dial | Signal::Key(_) => (second, second),
-            Signal::Ringback => (second, 5 * second),
-            Signal::Busy => (second / 2, second),
-        };
-        let (hertz, amplitude) = match signal {
-            Signal::Key(key) => (key_hertz(key), AMPLITUDE / 2),
-            Signal::Dial | Signal::Ringback | Signal::Busy => ([425.0, 0.0], AMPLITUDE),
-        };
+        let cadence = signal.cadence().iter();
         Self {
             signal,
-            sines: hertz.map(|hertz| Sine::new(hertz, rate, amplitude)),
-            on_samples,
-            cycle_samples,
-            cycle_position: 0,
+            sines: signal.sines(rate),
+            steps: cadence.map(|millis| millis * second / 1_000).collect(),
+            step: 0,
+            step_position: 0,
         }
     }
 
@@ -67,23 +110,33 @@ impl SignalTone {
 
     /// The tone and the pause after it.
     pub(crate) fn into_cycle(mut self) -> Vec<i16> {
-        let mut samples = vec![0; self.cycle_samples];
+        let mut samples = vec![0; self.steps.iter().sum()];
         self.fill(&mut samples);
         samples
     }
 
     /// Writes the next samples.
     pub fn fill(&mut self, samples: &mut [i16]) {
-        let [one, other] = &mut self.sines;
         for sample in samples {
-            let mut both = [[0; 1]; 2];
-            if self.cycle_position < self.on_samples {
-                one.fill(&mut both[0]);
-                other.fill(&mut both[1]);
-            }
-            *sample = both[0][0] + both[1][0];
-            self.cycle_position = (self.cycle_position + 1) % self.cycle_samples;
+            *sample = self.next_sample();
         }
+    }
+
+    fn next_sample(&mut self) -> i16 {
+        let mut sum = 0;
+        if self.step.is_multiple_of(2) {
+            for sine in &mut self.sines {
+                let mut sample = [0];
+                sine.fill(&mut sample);
+                sum += sample[0];
+            }
+        }
+        self.step_position += 1;
+        if self.step_position >= self.steps[self.step] {
+            self.step = (self.step + 1) % self.steps.len();
+            self.step_position = 0;
+        }
+        sum
     }
 }
 
@@ -113,12 +166,41 @@ mod tests {
     #[test]
     fn ringback_rings_one_second_of_five_at_each_rate() {
         for rate in [8_000_u16, 16_000, 48_000] {
-            let mut tone = SignalTone::new(Signal::Ringback, rate.into());
+            let mut tone = SignalTone::new(Signal::Ringback(Ringback::Etsi), rate.into());
             for number in 0..11 {
                 let heard = power(&second(&mut tone, rate.into()), 425.0, rate.into());
                 let is_ringing = number % 5 == 0;
                 assert_eq!(heard > 1e7, is_ringing, "second {number}: {heard}");
                 assert!(is_ringing || heard < 1.0, "second {number}: {heard}");
+            }
+        }
+    }
+
+    #[test]
+    fn national_ringback_tones() {
+        // Each character of a cadence stands for 200 ms.
+        for (ringback, frequencies, cadence) in [
+            (
+                Ringback::Us,
+                &[440.0, 480.0][..],
+                "##########....................",
+            ),
+            (Ringback::Uk, &[400.0, 450.0], "##.##.........."),
+            (Ringback::Jp, &[384.0, 400.0, 416.0], "#####.........."),
+            (Ringback::Au, &[400.0, 425.0, 450.0], "##.##.........."),
+        ] {
+            let mut tone = SignalTone::new(Signal::Ringback(ringback), 8_000);
+            for (step, mark) in cadence.repeat(2).chars().enumerate() {
+                let mut samples = [0; 1_600];
+                tone.fill(&mut samples);
+                for hertz in frequencies {
+                    let is_heard = power(&samples, *hertz, 8_000) > 2e6;
+                    assert_eq!(
+                        is_heard,
+                        mark == '#',
+                        "{ringback:?}, step {step}, {hertz} Hz"
+                    );
+                }
             }
         }
     }

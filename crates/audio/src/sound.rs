@@ -2,7 +2,7 @@ use std::fmt;
 use std::sync::{Arc, LazyLock};
 
 use crate::prompt::decoded;
-use crate::{Prompt, Signal, SignalTone, WavError, wav};
+use crate::{Prompt, Ringback, Signal, SignalTone, WavError, wav};
 
 /// Audio in memory that can be played to callers. Clones share the samples.
 #[derive(Clone, PartialEq, Eq)]
@@ -42,11 +42,11 @@ impl Sound {
         SOUND.clone()
     }
 
-    /// One cycle of [`Signal::Ringback`].
+    /// One cycle of [`Ringback::Etsi`].
     #[must_use]
     pub fn ringback() -> Self {
         static SOUND: LazyLock<Sound> = LazyLock::new(|| {
-            SignalTone::new(Signal::Ringback, Sound::RATE)
+            SignalTone::new(Signal::Ringback(Ringback::Etsi), Sound::RATE)
                 .into_cycle()
                 .into()
         });

@@ -47,6 +47,8 @@ pub struct CallConfig {
     pub ring_interval: Duration,
     /// How long to wait for another participant; 3 minutes by default.
     pub ringing_timeout: Duration,
+    /// The status after that time; 480 by default.
+    pub ringing_timeout_status: u16,
     /// How long the call may last, ringing included; 24 hours by default.
     pub max_duration: Duration,
     /// How long to wait for the next digit of a PIN after the prompt; 10 seconds by default.
@@ -202,7 +204,10 @@ impl InboundCall {
         self.handle_wait_timeout(now);
         match &mut self.state {
             State::Ringing { gives_up_at, .. } if now >= *gives_up_at => {
-                self.end(480, ReasonCode::RingingTimeout);
+                self.end(
+                    self.config.ringing_timeout_status,
+                    ReasonCode::RingingTimeout,
+                );
             }
             State::Ringing { ring_again_at, .. } if now >= *ring_again_at => {
                 *ring_again_at = now + self.config.ring_interval;

@@ -81,7 +81,7 @@ fn write_fixture() {
 }
 
 /// The fixtures and their content: the events of the first release, then later additions.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 10] {
+fn fixtures() -> [(&'static str, Vec<Envelope>); 11] {
     [
         ("events_v1.bin", samples()),
         ("events_v1_clean_numbers.bin", samples()),
@@ -93,6 +93,7 @@ fn fixtures() -> [(&'static str, Vec<Envelope>); 10] {
         ("events_v1_sealed_urls.bin", sealed_url_samples()),
         ("events_v1_addresses.bin", address_samples()),
         ("events_v1_accounts.bin", account_samples()),
+        ("events_v1_ringing_status.bin", ringing_status_samples()),
     ]
 }
 
@@ -169,6 +170,17 @@ fn key_samples() -> Vec<Envelope> {
     let mut trunk = inbound_trunk();
     trunk.spec.media = Some(MediaConfig {
         inband_dtmf: Some(true),
+        ..media()
+    });
+    vec![envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))])]
+}
+
+/// The status of a call that rings out, and keys without audio.
+fn ringing_status_samples() -> Vec<Envelope> {
+    let mut trunk = inbound_trunk();
+    trunk.spec.limits.ringing_timeout_status = Some(503);
+    trunk.spec.media = Some(MediaConfig {
+        drop_audio_during_dtmf: true,
         ..media()
     });
     vec![envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))])]
@@ -364,6 +376,7 @@ fn inbound_trunk() -> InboundTrunk {
             headers: header_rules(),
             limits: CallLimits {
                 ringing_timeout: Some(Duration::from_secs(30)),
+                ringing_timeout_status: None,
                 max_call_duration: Some(Duration::new(3_600, 500_000_000)),
             },
             krisp_enabled: true,
@@ -508,6 +521,7 @@ fn media() -> MediaConfig {
         encryption: Some(MediaEncryption::Disable),
         media_timeout: Some(Duration::from_millis(1_500)),
         inband_dtmf: None,
+        drop_audio_during_dtmf: false,
     }
 }
 

@@ -204,6 +204,7 @@ impl Gateway {
             signalling: call.signalling(),
             media_timeout: options.media_timeout,
             detects_dtmf: options.inband_dtmf.unwrap_or_default(),
+            drops_audio_during_dtmf: options.drop_audio_during_dtmf,
             cookie: media_cookie(slot, &self.command_sender),
         };
         call.media.leg = Some(self.services.media.open(reservation, config));

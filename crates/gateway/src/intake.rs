@@ -410,6 +410,7 @@ impl Gateway {
                 LONGEST_RING_INTERVAL
             },
             ringing_timeout: or(limits.ringing_timeout, self.config.ringing_timeout),
+            ringing_timeout_status: limits.ringing_timeout_status.unwrap_or(480),
             max_duration: or(limits.max_call_duration, self.config.max_duration)
                 .min(self.config.max_duration),
             digit_timeout: self.config.digit_timeout,

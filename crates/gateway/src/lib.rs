@@ -38,6 +38,7 @@ mod record;
 mod redirect;
 mod refer;
 mod relocate;
+mod ringback;
 mod ringing;
 mod room_events;
 mod room_suffix;

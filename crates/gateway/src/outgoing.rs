@@ -7,7 +7,6 @@ mod resumed;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use tandem_audio::Signal;
 use tandem_call::{Call, Input, Liveness, OutboundCall, OutboundConfig};
 use tandem_control_plane::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
@@ -34,6 +33,7 @@ use crate::originate::{CallOrder, Placed, Requester};
 use crate::outcome::failed;
 use crate::redirect::Redirects;
 use crate::refer::ReferTarget;
+use crate::ringback::ringback;
 use crate::session::Session;
 use crate::{headers, record};
 
@@ -388,12 +388,10 @@ impl Gateway {
             outbound.stage = stage;
             return;
         };
-        if let Some(leg) = call
-            .media
-            .leg
-            .filter(|_| outbound.request.participant.play_dialtone)
+        if let Some(leg) = call.media.leg
+            && let Some(tone) = outbound.request.participant.dialtone
         {
-            let ringback = Some(Signal::Ringback);
+            let ringback = Some(ringback(tone));
             self.services.media.signal(leg, Toward::Room, ringback);
         }
         uac.place(owner(slot), targets, endpoint, now);

@@ -12,7 +12,7 @@ use tandem_control_plane::outbound::{
 use tandem_dispatch::hashed;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
-    Attributes, BRIDGE_ATTRIBUTE, CallId, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE,
+    Attributes, BRIDGE_ATTRIBUTE, CallId, Dialtone, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE,
     ReasonCode, Revision, RoomName, TrunkId, international_prefix,
 };
 use tandem_provisioning::Catalog;
@@ -522,7 +522,7 @@ fn participant(room: RoomName, number: &PhoneNumber, hides_number: bool) -> Outb
         metadata: "".into(),
         attributes: Attributes::new(),
         hide_phone_number: hides_number,
-        play_dialtone: true,
+        dialtone: Some(Dialtone::Etsi),
         krisp_enabled: false,
     }
 }

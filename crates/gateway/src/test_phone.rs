@@ -67,6 +67,7 @@ impl TestPhone {
             },
             media_timeout: None,
             detects_dtmf: false,
+            drops_audio_during_dtmf: false,
             // No call of the gateway has this slot, so it ignores the leg's events.
             cookie: Slot::default().number(),
         };

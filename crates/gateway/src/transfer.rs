@@ -2,7 +2,6 @@
 
 use std::time::Instant;
 
-use tandem_audio::Signal;
 use tandem_call::{Input, Transfer, TransferInput, TransferOutcome, TransferStep};
 use tandem_control_plane::calls::{CallEvent, TransferStep as Step};
 use tandem_control_plane::outbound::{TransferError, TransferRequest, Transferred};
@@ -19,6 +18,7 @@ use crate::headers;
 use crate::live::{LiveCall, Slot};
 use crate::originate::TransferOrder;
 use crate::outgoing::slot_of;
+use crate::ringback::ringback;
 
 /// Maximum number of requesters that wait for one transfer.
 const MAX_REQUESTERS: usize = 8;
@@ -338,8 +338,8 @@ impl Gateway {
     fn set_ringback(&mut self, slot: Slot, rings: bool) {
         let call = self.calls.get_mut(slot);
         let transfer = call.and_then(|call| call.transfer.as_ref());
-        if transfer.is_some_and(|transfer| transfer.request.play_dialtone) {
-            let signal = rings.then_some(Signal::Ringback);
+        if let Some(tone) = transfer.and_then(|transfer| transfer.request.dialtone) {
+            let signal = rings.then_some(ringback(tone));
             self.with_leg(slot, |media, leg| media.signal(leg, Toward::Peer, signal));
         }
     }

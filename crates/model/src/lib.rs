@@ -6,6 +6,7 @@
 mod account;
 mod address;
 mod call_status;
+mod dialtone;
 mod id;
 mod number;
 mod numbering;
@@ -30,6 +31,7 @@ mod webhook;
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use call_status::CallStatus;
+pub use dialtone::Dialtone;
 pub use id::{
     AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
     ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,

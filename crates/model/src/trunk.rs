@@ -135,6 +135,8 @@ pub enum IncludeHeaders {
 pub struct CallLimits {
     /// Maximum ringing time; 3 minutes by default.
     pub ringing_timeout: Option<Duration>,
+    /// The SIP status for a call that rings until its timeout, 400 to 699; 480 by default.
+    pub ringing_timeout_status: Option<u16>,
     /// Maximum duration of a call; 24 hours by default and at most.
     pub max_call_duration: Option<Duration>,
 }
@@ -192,6 +194,9 @@ pub struct MediaConfig {
     /// Also detects DTMF as tones in the audio, for peers that send no telephone-events (RFC 4733). `None` inherits;
     /// off by default.
     pub inband_dtmf: Option<bool>,
+    /// Sends no audio from the first to the last packet of a telephone event. Without it, audio resumes beside the
+    /// packets that repeat the end of the event.
+    pub drop_audio_during_dtmf: bool,
 }
 
 impl MediaConfig {
@@ -224,6 +229,7 @@ impl MediaConfig {
         }
         self.media_timeout = over.media_timeout.or(self.media_timeout);
         self.inband_dtmf = over.inband_dtmf.or(self.inband_dtmf);
+        self.drop_audio_during_dtmf |= over.drop_audio_during_dtmf;
         if !over.codecs.is_empty() {
             self.codecs = over.codecs;
             self.only_listed_codecs = over.only_listed_codecs;

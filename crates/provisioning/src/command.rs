@@ -107,6 +107,8 @@ pub struct InboundTrunkUpdate {
     pub auth_password: Option<Option<Sealed>>,
     /// Digest realm.
     pub auth_realm: Option<Box<str>>,
+    /// The status for a call that rings until its timeout; `Some(None)` restores the default.
+    pub ringing_timeout_status: Option<Option<u16>>,
     /// A label for people.
     pub name: Option<Box<str>>,
     /// Free text for programs.

@@ -21,6 +21,7 @@ mod index;
 mod participant;
 mod recorder;
 mod recording;
+mod route;
 mod session;
 mod timeline;
 
@@ -35,3 +36,4 @@ pub use index::Filter;
 pub use participant::Layout;
 pub use recorder::{Recorder, RecorderOwner};
 pub use recording::{Labels, Recording, RecordingEvent, RecordingEvents, Request, Status};
+pub use route::{Channels, Route, Voices};

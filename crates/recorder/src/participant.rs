@@ -9,6 +9,7 @@ use tandem_rooms::{
 use tokio::sync::Notify;
 
 use crate::PauseKeys;
+use crate::route::{Channels, Route};
 use crate::timeline::Timeline;
 
 /// The voices in the channels of a file.
@@ -28,6 +29,9 @@ pub enum Layout {
     KindLeft(ParticipantKind),
     /// Stereo: tracks take the left and the right channel in turn.
     Alternate,
+    /// The first route that contains a voice decides; a voice without a route is not recorded. Stereo if a route names
+    /// a side.
+    Routed(Vec<Route>),
 }
 
 impl Layout {
@@ -35,17 +39,26 @@ impl Layout {
         match self {
             Self::Mix | Self::Participant(_) | Self::Track(_) => 1,
             Self::ParticipantLeft(_) | Self::OnlyLeft(_) | Self::KindLeft(_) | Self::Alternate => 2,
+            Self::Routed(routes) if routes.iter().any(|route| route.channels.needs_stereo()) => 2,
+            Self::Routed(_) => 1,
         }
     }
 
-    fn channel(&self, source: &VoiceSource) -> Option<usize> {
+    fn channels_of(&self, source: &VoiceSource) -> Channels {
+        use Channels::{Both, Left, Neither, Right};
         match self {
-            Self::Mix => Some(0),
-            Self::Participant(sid) | Self::OnlyLeft(sid) => (source.publisher == *sid).then_some(0),
-            Self::Track(track) => (source.track == *track).then_some(0),
-            Self::ParticipantLeft(sid) => Some(usize::from(source.publisher != *sid)),
-            Self::KindLeft(kind) => Some(usize::from(source.kind != *kind)),
-            Self::Alternate => Some(source.number % 2),
+            Self::Mix => Both,
+            Self::Participant(sid) | Self::OnlyLeft(sid) if source.publisher == *sid => Left,
+            Self::Track(track) if source.track == *track => Left,
+            Self::Participant(_) | Self::OnlyLeft(_) | Self::Track(_) => Neither,
+            Self::ParticipantLeft(sid) if source.publisher == *sid => Left,
+            Self::KindLeft(kind) if source.kind == *kind => Left,
+            Self::Alternate if source.number.is_multiple_of(2) => Left,
+            Self::ParticipantLeft(_) | Self::KindLeft(_) | Self::Alternate => Right,
+            Self::Routed(routes) => {
+                let route = routes.iter().find(|route| route.voices.contains(source));
+                route.map_or(Neither, |route| route.channels)
+            }
         }
     }
 }
@@ -143,12 +156,15 @@ impl ParticipantSink for Participant {
 
 impl RecorderSink for Participant {
     fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16; ROOM_FRAME]) {
-        let Some(channel) = self.layout.channel(source) else {
+        let channels = self.layout.channels_of(source);
+        if channels == Channels::Neither {
             return;
-        };
+        }
         let mut state = self.state();
         if !state.is_paused && state.ended_at.is_none() {
-            state.timeline.add(channel, at, samples);
+            for channel in channels.indexes(self.layout.channels()) {
+                state.timeline.add(channel, at, samples);
+            }
         }
     }
 

@@ -123,6 +123,7 @@ fn leg(media: &Media, index: u16, codec: Codec, is_secure: bool) -> Stream {
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
         detects_dtmf: false,
+        drops_audio_during_dtmf: false,
         cookie: index.into(),
     };
     let leg = media.open(reservation, config);

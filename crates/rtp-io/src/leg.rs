@@ -93,8 +93,10 @@ pub(crate) struct Leg {
     awaited: u8,
     /// DTMF keys that are being sent.
     dialling: Option<Box<DtmfSender>>,
-    /// A key is sounding in the current 20 ms.
+    /// A key replaces the audio of the current 20 ms.
     is_sounding: bool,
+    /// See [`LegConfig::drops_audio_during_dtmf`].
+    drops_audio_during_dtmf: bool,
     /// Detects DTMF tones in the peer's audio.
     inband_dtmf: Option<Box<InbandDtmf>>,
     /// The leg may send and receive audio.
@@ -167,6 +169,7 @@ impl Leg {
             awaited: 0,
             dialling: None,
             is_sounding: false,
+            drops_audio_during_dtmf: config.drops_audio_during_dtmf,
             inband_dtmf: config
                 .detects_dtmf
                 .then(|| Box::new(InbandDtmf::new(stream.codec))),
@@ -208,6 +211,7 @@ impl Leg {
             awaited: 0,
             dialling: None,
             is_sounding: false,
+            drops_audio_during_dtmf: false,
             inband_dtmf: None,
             is_open: true,
             is_muted: false,
@@ -247,8 +251,9 @@ impl Leg {
         let Some(tick) = dialling.and_then(|dialling| dialling.tick()) else {
             return false;
         };
-        self.is_sounding = tick.is_sounding;
-        if tick.is_sounding {
+        let sends_event = tick.event.is_some() && self.stream.sends.dtmf.is_some();
+        self.is_sounding = tick.is_sounding || (sends_event && self.drops_audio_during_dtmf);
+        if self.is_sounding {
             self.skip_awaited();
         }
         match (tick.event, self.stream.sends.dtmf, &self.sockets) {
@@ -256,7 +261,7 @@ impl Leg {
                 if self.stream.direction.sends() {
                     self.send(|sender, to| sender.event(to, payload_type, &event));
                 }
-                if tick.is_sounding {
+                if self.is_sounding {
                     self.sender.skip();
                     self.has_prompted = true;
                 }

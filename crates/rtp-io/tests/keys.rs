@@ -58,6 +58,38 @@ fn keys_are_sent_as_telephone_events() {
 }
 
 #[test]
+fn audio_can_pause_until_the_last_packet_of_a_key() {
+    let (media, owner, _events) = engine(24_580..=24_599, |_| {});
+    for (drops_audio_during_dtmf, expected_audio) in [(false, 1), (true, 0)] {
+        let (mut peer, reservation) = Peer::new(&media);
+        let config = LegConfig {
+            stream: Some(stream(Codec::Pcmu, peer.address())),
+            signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
+            media_timeout: None,
+            detects_dtmf: false,
+            drops_audio_during_dtmf,
+            cookie: 0,
+        };
+        let leg = media.open(reservation, config);
+        media.dial(leg, DialString::parse("1").expect("keys"));
+        media.start(leg);
+        let mut event_packets = 0;
+        let mut audio_between = 0;
+        while event_packets < 15 {
+            if peer.receive().0.payload_type == 101 {
+                event_packets += 1;
+            } else if event_packets > 0 {
+                audio_between += 1;
+            }
+        }
+        assert_eq!(audio_between, expected_audio);
+        assert_eq!(peer.receive().0.payload_type, 0, "audio resumes");
+        media.close(leg);
+    }
+    owner.shutdown();
+}
+
+#[test]
 fn peer_without_telephone_events_hears_tones() {
     let (media, owner, events) = engine(24_600..=24_679, |_| {});
     for (cookie, codec) in (0..).zip(Codec::ALL) {
@@ -90,6 +122,7 @@ fn inband_dtmf_is_reported() {
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
         detects_dtmf: true,
+        drops_audio_during_dtmf: false,
         cookie: 0,
     };
     let leg = media.open(reservation, config);

@@ -291,6 +291,7 @@ fn gateway_detects_dtmf_of_a_relayed_caller() {
         signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
         media_timeout: None,
         detects_dtmf: true,
+        drops_audio_during_dtmf: false,
         cookie: 3,
     };
     let leg = gateway.media.open(reservation, config);

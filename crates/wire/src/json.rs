@@ -48,8 +48,8 @@ mod tests {
             "auth_username": "", "auth_password": "", "auth_realm": "", "headers": {}, "headers_to_attributes": {},
             "attributes_to_headers": {}, "include_headers": "SIP_NO_HEADERS", "ringing_timeout": null,
             "max_call_duration": null, "krisp_enabled": false, "media_encryption": "SIP_MEDIA_ENCRYPT_DISABLE",
-            "created_at": "1970-01-01T00:00:01.500Z", "updated_at": null,
-            "media": {"only_listed_codecs": false, "codecs": []},
+            "created_at": "1970-01-01T00:00:01.500Z", "updated_at": null, "ringing_timeout_status": "SIP_STATUS_UNKNOWN",
+            "media": {"only_listed_codecs": false, "codecs": [], "drop_audio_during_dtmf": false},
         });
         assert_eq!(written, expected);
         let read: SipInboundTrunkInfo = serde_json::from_value(written).expect("its own form");

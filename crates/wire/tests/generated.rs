@@ -8,8 +8,9 @@ use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use tempfile::tempdir;
 
-const PROTOS: [&str; 5] = [
+const PROTOS: [&str; 6] = [
     "google/rpc/error_details.proto",
+    "livekit/livekit_egress_service.proto",
     "livekit/livekit_models.proto",
     "livekit/livekit_room.proto",
     "livekit/livekit_sip.proto",
@@ -110,8 +111,8 @@ fn generate_signalling(proto: &Path, dir: &Path) {
     fs::copy(all.join(name), dir.join(name)).expect("copied");
 }
 
-/// Patches two things that the generator has no option for: an unset message is written as `null`, and an unknown name
-/// leaves an optional enum unset.
+/// Patches three things that the generator has no option for: an unset message is written as `null`, an unknown name
+/// leaves an optional enum unset, and some enums keep unknown numbers.
 fn as_livekit_writes_json(code: &str, descriptors: &FileDescriptorSet) -> String {
     const IMPL: &str = "impl serde::Serialize for ";
     let mut blocks = code.split(IMPL);
@@ -126,7 +127,7 @@ fn as_livekit_writes_json(code: &str, descriptors: &FileDescriptorSet) -> String
             }
         }
         patched.push_str(IMPL);
-        patched.push_str(&known_words(&block));
+        patched.push_str(&open_numbers(known_words(&block)));
     }
     patched
 }
@@ -184,4 +185,17 @@ fn known_words(block: &str) -> String {
         }
     }
     patched
+}
+
+/// Keeps unknown numbers of the enums whose readers handle them. As zero, a wrong status would pass for the default,
+/// and a newer tone for silence.
+fn open_numbers(mut block: String) -> String {
+    for kind in ["SipDialtone", "SipStatusCode"] {
+        let closed = format!("map_.next_value::<{kind}>()? as i32");
+        let open = format!(
+            "map_.next_value::<crate::json::Word>()?.number(|name| {kind}::from_str_name(name).map(|x| x as i32)).unwrap_or_default()"
+        );
+        block = block.replace(&closed, &open);
+    }
+    block
 }

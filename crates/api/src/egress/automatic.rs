@@ -8,6 +8,8 @@ use tandem_rooms::{
 };
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
+use wire::auto_participant_egress::Options as AutoOptions;
+use wire::participant_egress_request::Options as ParticipantOptions;
 
 use super::from_wire::Plan;
 use super::recordings::{CallLayout, RecordingsConfig};
@@ -77,9 +79,10 @@ impl Automatic {
                 let wire::AutoParticipantEgress {
                     file_outputs,
                     segment_outputs,
-                    ..
+                    options,
                 } = egress.participant.clone()?;
                 let request = wire::ParticipantEgressRequest {
+                    options: options.map(participant_options),
                     file_outputs,
                     segment_outputs,
                     ..Default::default()
@@ -122,6 +125,13 @@ impl Automatic {
         plan.request.format = self.config.format;
         plan.request.sample_rate = self.config.sample_rate;
         plan
+    }
+}
+
+fn participant_options(options: AutoOptions) -> ParticipantOptions {
+    match options {
+        AutoOptions::Preset(preset) => ParticipantOptions::Preset(preset),
+        AutoOptions::Advanced(advanced) => ParticipantOptions::Advanced(advanced),
     }
 }
 

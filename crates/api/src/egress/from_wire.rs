@@ -12,6 +12,8 @@ use crate::ApiError;
 
 /// The value of `layout` that puts callers on the left channel and all others on the right.
 const CALLERS_LEFT: &str = "callers-left";
+/// The default name of the file of a room.
+pub(super) const ROOM_FILE_NAME: &str = "{room_name}-{time}";
 /// Extensions of formats that LiveKit writes and Tandem does not.
 const OTHER_EXTENSIONS: [&str; 3] = ["mp4", "mp3", "webm"];
 
@@ -62,7 +64,7 @@ impl Plan {
             wire::AudioMixing::DualChannelAgent => Layout::KindLeft(ParticipantKind::Agent),
             wire::AudioMixing::DualChannelAlternate => Layout::Alternate,
         };
-        let mut plan = Self::new(room, Subject::Room, layout, "{room_name}-{time}");
+        let mut plan = Self::new(room, Subject::Room, layout, ROOM_FILE_NAME);
         if request.video_only {
             plan.mark_unsupported("video_only", "only audio is recorded: set audio_only");
         } else if !request.audio_only {
@@ -79,11 +81,7 @@ impl Plan {
             Some(other) => plan.refuse_outputs("output", &[other]),
         }
         if let Some(composite::Options::Advanced(options)) = &request.options {
-            match SampleRate::new(options.audio_frequency.into()) {
-                Some(rate) => plan.request.sample_rate = rate,
-                None if options.audio_frequency == 0 => {}
-                None => plan.notice("audio_frequency is not 8000, 16000 or 48000: 48000 is used"),
-            }
+            plan.read_encoding(options);
         }
         plan.note_webhooks(&request.webhooks);
         plan
@@ -104,7 +102,12 @@ impl Plan {
         .about(participant);
         plan.refuse_outputs("stream_outputs", &request.stream_outputs);
         plan.refuse_outputs("segment_outputs", &request.segment_outputs);
+        plan.refuse_outputs("image_outputs", &request.image_outputs);
         plan.read_files(&request.file_outputs);
+        if let Some(wire::participant_egress_request::Options::Advanced(options)) = &request.options
+        {
+            plan.read_encoding(options);
+        }
         plan.note_webhooks(&request.webhooks);
         plan
     }
@@ -130,7 +133,7 @@ impl Plan {
                 plan.read_path(&file.filepath);
                 match &file.output {
                     Some(wire::auto_track_egress::Output::S3(s3)) => plan.read_bucket(s3),
-                    Some(_) => plan.refuse_store(),
+                    Some(_) => plan.refuse_store("output"),
                     None => {}
                 }
             }
@@ -180,6 +183,22 @@ impl Plan {
         request
     }
 
+    pub(super) fn read_encoding(&mut self, options: &wire::EncodingOptions) {
+        match SampleRate::new(options.audio_frequency.into()) {
+            Some(rate) => self.request.sample_rate = rate,
+            None if options.audio_frequency == 0 => {}
+            None => self.notice("audio_frequency is not 8000, 16000 or 48000: 48000 is used"),
+        }
+        let codec = options.audio_codec();
+        if !matches!(codec, wire::AudioCodec::DefaultAc | wire::AudioCodec::Opus) {
+            let text = format!(
+                "{} is not written: use OPUS, or leave it out",
+                codec.as_str_name()
+            );
+            self.mark_unsupported("audio_codec", &text);
+        }
+    }
+
     fn read_files(&mut self, files: &[wire::EncodedFileOutput]) {
         if files.len() > 1 {
             self.mark_unsupported(
@@ -192,12 +211,14 @@ impl Plan {
         }
     }
 
-    fn read_file(&mut self, file: &wire::EncodedFileOutput) {
+    pub(super) fn read_file(&mut self, file: &wire::EncodedFileOutput) {
         self.read_path(&file.filepath);
         match file.file_type() {
             wire::EncodedFileType::DefaultFiletype => {}
             wire::EncodedFileType::Ogg => self.request.format = Format::Ogg,
-            other @ (wire::EncodedFileType::Mp4 | wire::EncodedFileType::Mp3) => {
+            other @ (wire::EncodedFileType::Mp4
+            | wire::EncodedFileType::Mp3
+            | wire::EncodedFileType::Mcap) => {
                 self.mark_unsupported(
                     "file_type",
                     &format!(
@@ -209,7 +230,7 @@ impl Plan {
         }
         match &file.output {
             Some(wire::encoded_file_output::Output::S3(s3)) => self.read_bucket(s3),
-            Some(_) => self.refuse_store(),
+            Some(_) => self.refuse_store("output"),
             None => {}
         }
     }
@@ -242,7 +263,7 @@ impl Plan {
         }
     }
 
-    fn read_bucket(&mut self, s3: &wire::S3Upload) {
+    pub(super) fn read_bucket(&mut self, s3: &wire::S3Upload) {
         let bucket = Bucket {
             name: s3.bucket.clone(),
             endpoint: s3.endpoint.clone(),
@@ -270,15 +291,15 @@ impl Plan {
         }
     }
 
-    fn note_webhooks(&mut self, webhooks: &[wire::WebhookConfig]) {
+    pub(super) fn note_webhooks(&mut self, webhooks: &[wire::WebhookConfig]) {
         if !webhooks.is_empty() {
             self.notice("webhooks has no effect: events go to the webhooks of the node");
         }
     }
 
-    fn refuse_store(&mut self) {
+    pub(super) fn refuse_store(&mut self, field: &'static str) {
         self.mark_unsupported(
-            "output",
+            field,
             "gcp, azure and aliOSS are not supported: use s3 with the endpoint of the store",
         );
     }

@@ -6,7 +6,10 @@ mod file_name;
 mod from_wire;
 pub(crate) mod links;
 mod recordings;
+mod refused_methods;
 mod service;
+mod start_request;
+mod subjects;
 mod to_wire;
 
 pub(crate) use recordings::Recordings;

@@ -2,10 +2,12 @@
 
 use prost::Message;
 use tandem_recorder::{Filter, Recording, RecordingError, RecordingId, Status};
-use tandem_rooms::{RoomSnapshot, TrackKind, UnknownParticipant, UnknownTrack};
+use tandem_rooms::RoomSnapshot;
 use tandem_wire::livekit as wire;
 
 use super::from_wire::Plan;
+use super::start_request;
+use super::subjects::{find_audio_track, find_participant};
 use super::to_wire::egress_info;
 use crate::auth::Grant;
 use crate::call::Call;
@@ -20,13 +22,23 @@ const PAGE_LENGTH: usize = 500;
 type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
 
 impl Api {
+    pub(crate) async fn start_egress(
+        &self,
+        context: &Context,
+        request: wire::StartEgressRequest,
+    ) -> Outcome {
+        let plan = |room: &RoomSnapshot| start_request::plan(room, &request);
+        self.start_recording(context, "StartEgress", &request, &request.room_name, plan)
+            .await
+    }
+
     pub(crate) async fn start_room_composite_egress(
         &self,
         context: &Context,
         request: wire::RoomCompositeEgressRequest,
     ) -> Outcome {
         let plan = |room: &RoomSnapshot| Ok(Plan::of_room(&room.info, &request));
-        self.start_egress(
+        self.start_recording(
             context,
             "StartRoomCompositeEgress",
             &request,
@@ -42,15 +54,10 @@ impl Api {
         request: wire::ParticipantEgressRequest,
     ) -> Outcome {
         let plan = |room: &RoomSnapshot| {
-            let found = room
-                .participants
-                .iter()
-                .find(|one| *one.identity == request.identity);
-            let found = found
-                .ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))?;
+            let found = find_participant(room, &request.identity)?;
             Ok(Plan::of_participant(&room.info, found, &request))
         };
-        self.start_egress(
+        self.start_recording(
             context,
             "StartParticipantEgress",
             &request,
@@ -66,23 +73,15 @@ impl Api {
         request: wire::TrackEgressRequest,
     ) -> Outcome {
         let plan = |room: &RoomSnapshot| {
-            let mut tracks = room
-                .participants
-                .iter()
-                .flat_map(|one| one.tracks.iter().map(move |track| (one, track)));
-            let found = tracks.find(|(_, track)| track.id.as_str() == request.track_id);
-            let (publisher, track) =
-                found.ok_or_else(|| ApiError::new(Code::NotFound, UnknownTrack.to_string()))?;
-            if track.kind != TrackKind::Audio || track.features.encryption != 0 {
-                let text = format!(
-                    "track_id: {} is video or encrypted end to end: name a plain audio track",
-                    track.id
-                );
-                return Err(ApiError::invalid(text).with("field", "track_id"));
-            }
-            Ok(Plan::of_track(&room.info, publisher, &track.id, &request))
+            let track = find_audio_track(room, &request.track_id)?;
+            Ok(Plan::of_track(
+                &room.info,
+                track.publisher,
+                track.id,
+                &request,
+            ))
         };
-        self.start_egress(
+        self.start_recording(
             context,
             "StartTrackEgress",
             &request,
@@ -218,7 +217,7 @@ impl Api {
     }
 
     /// Starts a recording on the node of its room. The answer waits until the file exists.
-    async fn start_egress(
+    async fn start_recording(
         &self,
         context: &Context,
         method: &str,

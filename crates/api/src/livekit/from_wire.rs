@@ -49,6 +49,7 @@ impl Reader<'_> {
             },
             limits: CallLimits {
                 ringing_timeout: duration("trunk.ringing_timeout", info.ringing_timeout)?,
+                ringing_timeout_status: ringing_timeout_status(info.ringing_timeout_status)?,
                 max_call_duration: duration("trunk.max_call_duration", info.max_call_duration)?,
             },
             krisp_enabled: info.krisp_enabled,
@@ -79,6 +80,10 @@ impl Reader<'_> {
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             auth_realm: update.auth_realm.map(Into::into),
+            ringing_timeout_status: update
+                .ringing_timeout_status
+                .map(ringing_timeout_status)
+                .transpose()?,
             name: update.name.map(Into::into),
             metadata: update.metadata.map(Into::into),
             media_encryption: update.media_encryption.map(encryption),
@@ -287,6 +292,20 @@ pub(crate) fn address(text: &str) -> Result<AllowedAddress, ApiError> {
     })
 }
 
+/// `None` stands for the default. Numbers without a name are refused, because a response in JSON could not show them.
+fn ringing_timeout_status(number: i32) -> Result<Option<u16>, ApiError> {
+    match wire::SipStatusCode::try_from(number) {
+        Ok(wire::SipStatusCode::SipStatusUnknown) => Ok(None),
+        Ok(_) => Ok(u16::try_from(number).ok()),
+        Err(_) => {
+            let text = format!(
+                "ringing_timeout_status is {number}, which is not a SIP status: write a status such as 486 or 503"
+            );
+            Err(ApiError::invalid(text).with("field", "trunk.ringing_timeout_status"))
+        }
+    }
+}
+
 fn country(text: &str) -> Result<Option<CountryCode>, ApiError> {
     if text.is_empty() {
         return Ok(None);
@@ -348,6 +367,7 @@ pub(crate) fn media(media: wire::SipMediaConfig) -> Result<MediaConfig, ApiError
         encryption: media.encryption.map(encryption),
         media_timeout: duration("media.media_timeout", media.media_timeout)?,
         inband_dtmf: media.inband_dtmf,
+        drop_audio_during_dtmf: media.drop_audio_during_dtmf,
     })
 }
 

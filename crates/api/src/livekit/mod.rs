@@ -1,6 +1,7 @@
 //! LiveKit's SIP and room services over the stored trunks and rules, and the rooms of the cluster.
 
 mod addresses;
+mod dialtone;
 mod duration;
 pub(crate) mod from_wire;
 pub(crate) mod json;
@@ -13,6 +14,7 @@ mod participants;
 pub(crate) mod room_service;
 mod sip_failure;
 mod sip_service;
+mod source_call;
 mod sponsor;
 pub(crate) mod terms;
 pub(crate) mod to_wire;

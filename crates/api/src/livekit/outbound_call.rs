@@ -17,6 +17,7 @@ use tandem_provisioning::{check_call, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
 
 use super::addresses::{check_display_name, check_to_user, own_addresses};
+use super::dialtone::WantedDialtone;
 use super::duration::duration;
 use super::from_wire::{encryption, include, map, media, room_name};
 use crate::auth::Grant;
@@ -36,8 +37,9 @@ impl Api {
     pub(crate) async fn create_sip_participant(
         &self,
         context: &Context,
-        request: wire::CreateSipParticipantRequest,
+        mut request: wire::CreateSipParticipantRequest,
     ) -> Result<Answer<wire::SipParticipantInfo>, ApiError> {
+        self.apply_source_call(context, &mut request).await?;
         self.place_by(context, request, None).await
     }
 
@@ -296,6 +298,11 @@ fn outbound_request(
         (identity, _) => identity.to_owned(),
     };
     let own = own_addresses(&request, trunk.transport)?;
+    let wanted = WantedDialtone {
+        dialtone: request.dialtone,
+        play_dialtone: request.play_dialtone || request.play_ringtone,
+    };
+    let dialtone = wanted.choose(&called, trunk.home_country());
     Ok(OutboundRequest {
         call: call_id(context),
         rule: None,
@@ -319,7 +326,7 @@ fn outbound_request(
             metadata: request.participant_metadata.into(),
             attributes: map(request.participant_attributes),
             hide_phone_number: request.hide_phone_number,
-            play_dialtone: request.play_dialtone || request.play_ringtone,
+            dialtone,
             krisp_enabled: request.krisp_enabled,
         },
         wait_until_answered: request.wait_until_answered,

@@ -26,6 +26,10 @@ impl Api {
             let text = "unknown room configuration in create room request: leave out room_preset";
             return Err(ApiError::invalid(text).with("argument", "room_preset"));
         }
+        if request.replay_enabled {
+            let text = "replay_enabled is true, but rooms cannot be replayed: leave it out, and record the room with egress";
+            return Err(ApiError::invalid(text).with("field", "replay_enabled"));
+        }
         let config = self.reader().room_config(wire::RoomConfiguration {
             empty_timeout: request.empty_timeout,
             departure_timeout: request.departure_timeout,
@@ -107,6 +111,14 @@ impl Api {
     ) -> Outcome<wire::RemoveParticipantResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
+        if request.revoke_token_ts != 0 {
+            // The client must not believe that the participant is locked out.
+            let text = format!(
+                "revoke_token_ts is {}, but tokens cannot be revoked: leave it out, and issue tokens that expire soon",
+                request.revoke_token_ts
+            );
+            return Err(ApiError::invalid(text).with("field", "revoke_token_ts"));
+        }
         let removed = self.rooms.remove_participant(&name, &request.identity);
         let removed = removed.await.map_err(room_unreachable)?;
         removed.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;

@@ -58,6 +58,11 @@ impl Writer<'_> {
             headers: map(&spec.headers.literal),
             headers_to_attributes: map(&spec.headers.to_attributes),
             ringing_timeout: spec.limits.ringing_timeout.map(wire_duration),
+            ringing_timeout_status: spec
+                .limits
+                .ringing_timeout_status
+                .unwrap_or_default()
+                .into(),
             max_call_duration: spec.limits.max_call_duration.map(wire_duration),
             krisp_enabled: spec.krisp_enabled,
             attributes_to_headers: map(&spec.headers.from_attributes),
@@ -400,6 +405,7 @@ pub(crate) fn media(media: &MediaConfig) -> wire::SipMediaConfig {
         encryption: media.encryption.map(encryption),
         media_timeout: media.media_timeout.map(wire_duration),
         inband_dtmf: media.inband_dtmf,
+        drop_audio_during_dtmf: media.drop_audio_during_dtmf,
     }
 }
 

@@ -9,10 +9,11 @@ use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_provisioning::check_call;
 use tandem_wire::livekit as wire;
 
+use super::dialtone::WantedDialtone;
 use super::duration::duration;
 use super::from_wire::{map, room_name};
 use super::participants::call_of;
-use super::sip_failure::{PREFIX, code_of_status, not_placed, with_status};
+use super::sip_failure::{PREFIX, code_of_status, not_placed, with_details, with_status};
 use crate::auth::Grant;
 use crate::call::Call;
 use crate::context::Context;
@@ -56,6 +57,11 @@ impl Api {
         };
         let headers = map(request.headers.clone());
         check_call(&headers, None)?;
+        let wanted = WantedDialtone {
+            dialtone: request.dialtone,
+            play_dialtone: request.play_dialtone,
+        };
+        let dialtone = wanted.choose(&number_of(&to), None);
         let transfer = TransferRequest {
             call: call_of(
                 &self
@@ -68,7 +74,7 @@ impl Api {
                 context,
                 duration("ringing_timeout", request.ringing_timeout)?,
             ),
-            play_dialtone: request.play_dialtone,
+            dialtone,
             sponsor: self.sponsor(&context.caller, request.headers.keys())?,
         };
         match self.plane.transfer_call(transfer).await {
@@ -130,6 +136,12 @@ fn target(given: &str) -> Result<String, ApiError> {
     refused("transfer_to must be a valid SIP(s) or TEL URI (sip:, sips: or tel:)")
 }
 
+/// The number or user in a value of [`target`].
+fn number_of(target: &str) -> PhoneNumber {
+    let (_scheme, rest) = target.split_once(':').unwrap_or_default();
+    PhoneNumber::new(rest.split(['@', ';', '>']).next().unwrap_or_default())
+}
+
 /// Removes the separators from the phone number in a URI.
 fn with_plain_number(uri: &str) -> Result<Cow<'_, str>, ApiError> {
     let Some((scheme, rest)) = uri.split_once(':') else {
@@ -174,7 +186,7 @@ fn transfer_id() -> String {
     format!("STR{}", IdSuffix::from_random(rand::random()).as_str())
 }
 
-/// SDKs read `sip_transfer_reason` and the SIP status, if any, from the metadata.
+/// SDKs read `sip_transfer_reason` and the SIP status, if any, from the metadata or from `SIPTransferError`.
 fn failed(error: &TransferError) -> ApiError {
     let (code, reason) = match error {
         TransferError::UnknownCall => return unknown_call(format!("{PREFIX}unknown call")),
@@ -190,22 +202,80 @@ fn failed(error: &TransferError) -> ApiError {
         TransferError::Unsubscribed => (Code::FailedPrecondition, "STR_SUBSCRIPTION_TERMINATED"),
         TransferError::TimedOut => (Code::Canceled, "STR_RINGING_TIMEOUT"),
     };
-    let mut failure = ApiError::new(code, format!("{PREFIX}{error}"));
-    if !reason.is_empty() {
-        failure = failure
-            .with("sip_transfer_reason", reason)
-            .with("sip_transfer_id", transfer_id())
-            .after_calling();
+    let failure = ApiError::new(code, format!("{PREFIX}{error}"));
+    if reason.is_empty() {
+        return failure;
     }
+    let failure = failure
+        .with("sip_transfer_reason", reason)
+        .with("sip_transfer_id", transfer_id())
+        .after_calling();
     if let TransferError::Status { status, phrase, .. } = error {
         return with_status(failure, *status, phrase);
     }
-    failure
+    with_details(failure)
 }
 
 #[cfg(test)]
 mod tests {
+    use base64::Engine as _;
+    use base64::engine::general_purpose::STANDARD;
+    use prost::Message as _;
+    use tandem_wire::google_rpc::Status;
+
     use super::*;
+
+    /// Checks that Twirp and gRPC have the same detail, and returns it.
+    fn transfer_detail(error: ApiError) -> wire::SipTransferError {
+        let twirp = STANDARD
+            .decode(&error.meta["error_details"])
+            .expect("base64");
+        let twirp = Status::decode(&*twirp).expect("a status");
+        let grpc = Status::decode(tonic::Status::from(error).details()).expect("a status");
+        let detail = &twirp.details[0];
+        assert_eq!(detail, &grpc.details[0]);
+        assert_eq!(
+            detail.type_url,
+            "type.googleapis.com/livekit.SIPTransferError"
+        );
+        wire::SipTransferError::decode(&*detail.value).expect("a transfer error")
+    }
+
+    #[test]
+    fn refused_transfer_has_details() {
+        let error = failed(&TransferError::Status {
+            status: 486,
+            phrase: "Busy Here".into(),
+            was_accepted: true,
+        });
+        let expected = wire::SipTransferError {
+            transfer_id: error.meta["sip_transfer_id"].clone(),
+            reason: wire::SipTransferReason::StrRejected.into(),
+            sip_status: Some(wire::SipStatus {
+                code: 486,
+                status: "Busy Here".to_owned(),
+            }),
+        };
+        assert_eq!(transfer_detail(error), expected);
+    }
+
+    #[test]
+    fn timeout_has_details_without_status() {
+        let detail = transfer_detail(failed(&TransferError::TimedOut));
+        assert_eq!(detail.reason(), wire::SipTransferReason::StrRingingTimeout);
+        assert_eq!(detail.sip_status, None);
+    }
+
+    #[test]
+    fn numbers_of_targets() {
+        for target in [
+            "tel:+4930333",
+            "tel:+4930333;ext=1",
+            "<sip:+4930333@b;user=phone>",
+        ] {
+            assert_eq!(number_of(target).as_str(), "+4930333");
+        }
+    }
 
     #[test]
     fn transfer_targets() {

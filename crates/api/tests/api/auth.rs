@@ -109,6 +109,7 @@ async fn read_grant_allows_no_writes_and_no_secrets() {
         "tandem.admin.v1.Admin/Apply",
         "tandem.admin.v1.Admin/Rollback",
         "tandem.admin.v1.Admin/HangUpCall",
+        "tandem.admin.v1.Admin/GetCallerNumber",
         "tandem.admin.v1.Admin/Explain",
     ] {
         let reply = ask(&servers, method, Some(&bearer), &json!({"pin": "1"})).await;

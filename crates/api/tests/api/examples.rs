@@ -107,7 +107,7 @@ async fn rule_fields() {
         "trunk_ids": [], "hide_phone_number": false, "name": "My rule", "metadata": "", "inbound_numbers": [],
         "numbers": [], "attributes": {}, "room_preset": "", "krisp_enabled": false,
         "media_encryption": "SIP_MEDIA_ENCRYPT_DISABLE",
-        "media": {"only_listed_codecs": false, "codecs": []},
+        "media": {"only_listed_codecs": false, "codecs": [], "drop_audio_during_dtmf": false},
         "room_config": {
             "name": "", "empty_timeout": 0, "departure_timeout": 0, "max_participants": 0, "egress": null,
             "min_playout_delay": 0, "max_playout_delay": 0, "sync_streams": false, "metadata": "", "tags": {},

@@ -8,6 +8,7 @@ mod conditions;
 mod examples;
 mod grpc;
 mod outbound;
+mod refusals;
 mod regions;
 mod rooms;
 mod support;

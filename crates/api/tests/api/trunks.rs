@@ -14,7 +14,8 @@ async fn inbound_trunk_fields() {
         "includeHeaders": "SIP_X_HEADERS", "ringingTimeout": "1.500s", "maxCallDuration": "3600s",
         "krispEnabled": true, "mediaEncryption": "SIP_MEDIA_ENCRYPT_ALLOW", "unknown": [1],
         "media": {"onlyListedCodecs": true, "codecs": [{"name": "PCMU", "rate": "8000"}], "mediaTimeout": "20s",
-            "encryption": 1},
+            "encryption": 1, "dropAudioDuringDtmf": true},
+        "ringingTimeoutStatus": 503,
     });
     let created = servers
         .sip("CreateSIPInboundTrunk", &json!({ "trunk": trunk }))
@@ -27,7 +28,8 @@ async fn inbound_trunk_fields() {
         "include_headers": "SIP_X_HEADERS", "ringing_timeout": "1.500s", "max_call_duration": "3600s",
         "krisp_enabled": true, "media_encryption": "SIP_MEDIA_ENCRYPT_ALLOW",
         "media": {"only_listed_codecs": true, "codecs": [{"name": "PCMU", "rate": 8000}], "media_timeout": "20s",
-            "encryption": "SIP_MEDIA_ENCRYPT_ALLOW"},
+            "encryption": "SIP_MEDIA_ENCRYPT_ALLOW", "drop_audio_during_dtmf": true},
+        "ringing_timeout_status": "SIP_STATUS_SERVICE_UNAVAILABLE",
         "created_at": created["created_at"], "updated_at": created["created_at"],
     });
     assert_eq!(created, expected);
@@ -316,6 +318,21 @@ async fn invalid_trunk_fields() {
             "trunk.ringing_timeout",
             "negative",
         ),
+        (
+            json!({"numbers": ["+1"], "ringing_timeout_status": "SIP_STATUS_OK"}),
+            "trunk.ringing_timeout_status",
+            "200, which is not a failure",
+        ),
+        (
+            json!({"numbers": ["+1"], "ringing_timeout_status": 407}),
+            "trunk.ringing_timeout_status",
+            "asks for credentials",
+        ),
+        (
+            json!({"numbers": ["+1"], "ringing_timeout_status": 499}),
+            "trunk.ringing_timeout_status",
+            "499, which is not a SIP status",
+        ),
     ];
     for (trunk, field, word) in cases {
         let reply = servers
@@ -431,5 +448,28 @@ async fn replace_keeps_tandem_fields() {
         (&renamed["name"], &renamed["refer_trunk_id"]),
         (&json!("m"), &json!("ST_abcdef"))
     );
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn ringing_timeout_status_in_updates() {
+    let servers = Servers::start().await;
+    let trunk = json!({"trunk": {"name": "n", "numbers": ["+15105550100"]}});
+    let created = servers.sip("CreateSIPInboundTrunk", &trunk).await;
+    let request = |update| json!({"sip_trunk_id": created["sip_trunk_id"], "update": update});
+    for (update, expected) in [
+        (
+            json!({"ringing_timeout_status": 486}),
+            "SIP_STATUS_BUSY_HERE",
+        ),
+        (json!({"name": "other"}), "SIP_STATUS_BUSY_HERE"),
+        (json!({"ringing_timeout_status": 0}), "SIP_STATUS_UNKNOWN"),
+    ] {
+        let updated = servers.sip("UpdateSIPInboundTrunk", &request(update)).await;
+        assert_eq!(updated["ringing_timeout_status"], expected);
+    }
+    let success = request(json!({"ringing_timeout_status": 200}));
+    let (_, code, _) = servers.sip_error("UpdateSIPInboundTrunk", &success).await;
+    assert_eq!(code, "invalid_argument");
     servers.stop().await;
 }

@@ -5,6 +5,7 @@ const CONFIG: CallConfig = CallConfig {
     asks_pin: false,
     ring_interval: Duration::from_secs(1),
     ringing_timeout: Duration::from_secs(180),
+    ringing_timeout_status: 480,
     max_duration: Duration::from_secs(3600),
     digit_timeout: Duration::from_secs(10),
 };

@@ -84,6 +84,7 @@ fn inbound_trunk(trunk: wire::InboundTrunk) -> Parsed<Arc<InboundTrunk>> {
         headers: header_rules(required(trunk.headers, "headers")?)?,
         limits: CallLimits {
             ringing_timeout: trunk.ringing_timeout.map(span).transpose()?,
+            ringing_timeout_status: ringing_timeout_status(trunk.ringing_timeout_status)?,
             max_call_duration: trunk.max_call_duration.map(span).transpose()?,
         },
         krisp_enabled: trunk.krisp_enabled,
@@ -262,6 +263,11 @@ fn trunk_terms(terms: wire::TrunkTerms) -> Parsed<Box<TrunkTerms>> {
     }))
 }
 
+fn ringing_timeout_status(number: u32) -> Parsed<Option<u16>> {
+    let status = u16::try_from(number).map_err(|_| invalid("ringing_timeout_status"))?;
+    Ok(Some(status).filter(|status| *status != 0))
+}
+
 fn registration(registration: wire::Registration) -> Parsed<Registration> {
     Ok(Registration {
         registrar: registration.registrar.into(),
@@ -349,6 +355,7 @@ pub(super) fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
         encryption: media.encryption.map(encryption).transpose()?,
         media_timeout: media.media_timeout.map(span).transpose()?,
         inband_dtmf: media.inband_dtmf,
+        drop_audio_during_dtmf: media.drop_audio_during_dtmf,
     })
 }
 

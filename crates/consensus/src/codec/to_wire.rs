@@ -75,6 +75,11 @@ fn inbound_trunk(trunk: &InboundTrunk) -> wire::InboundTrunk {
         auth: Some(auth(&spec.auth)),
         headers: Some(header_rules(&spec.headers)),
         ringing_timeout: spec.limits.ringing_timeout.map(span),
+        ringing_timeout_status: spec
+            .limits
+            .ringing_timeout_status
+            .unwrap_or_default()
+            .into(),
         max_call_duration: spec.limits.max_call_duration.map(span),
         krisp_enabled: spec.krisp_enabled,
         media_encryption: encryption(spec.media_encryption).into(),
@@ -324,6 +329,7 @@ pub(super) fn media(media: &MediaConfig) -> wire::MediaConfig {
         encryption: media.encryption.map(|wanted| encryption(wanted).into()),
         media_timeout: media.media_timeout.map(span),
         inband_dtmf: media.inband_dtmf,
+        drop_audio_during_dtmf: media.drop_audio_during_dtmf,
     }
 }
 

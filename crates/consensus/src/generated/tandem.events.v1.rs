@@ -32,6 +32,9 @@ pub struct InboundTrunk {
     pub media: ::core::option::Option<MediaConfig>,
     #[prost(message, optional, tag = "15")]
     pub terms: ::core::option::Option<TrunkTerms>,
+    /// 0 is the default status.
+    #[prost(uint32, tag = "16")]
+    pub ringing_timeout_status: u32,
 }
 /// A trunk that places outbound calls.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -341,6 +344,8 @@ pub struct MediaConfig {
     pub media_timeout: ::core::option::Option<Span>,
     #[prost(bool, optional, tag = "5")]
     pub inband_dtmf: ::core::option::Option<bool>,
+    #[prost(bool, tag = "6")]
+    pub drop_audio_during_dtmf: bool,
 }
 /// A codec, as named in the client's request.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use tandem_consensus::decode_trunk;
 use tandem_model::{
-    AccountId, AllowedDestinations, BranchRole, CallId, DispatchRuleId, ParticipantSid,
+    AccountId, AllowedDestinations, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid,
     PhoneNumber, Quota, ReasonCode, Revision, RoomName, TrunkId, UsageLimits,
 };
 use tandem_wire::internal as wire;
@@ -18,6 +18,7 @@ use super::{
 /// The name of the field that cannot be read, as from a node of another release.
 pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'static str> {
     let role = role(request.role());
+    let dialtone = dialtone(request.dialtone());
     let trunk_id = match request.trunk_id.as_str() {
         "" => None,
         id => Some(TrunkId::try_new(id).map_err(|_| "trunk_id")?),
@@ -59,7 +60,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
             metadata: request.metadata.into(),
             attributes: attributes.collect(),
             hide_phone_number: request.hide_phone_number,
-            play_dialtone: request.play_dialtone,
+            dialtone: request.play_dialtone.then_some(dialtone),
             krisp_enabled: request.krisp_enabled,
         },
         // The sending node has chosen the gateway already.
@@ -94,6 +95,16 @@ fn sponsor(sponsor: wire::Sponsor) -> Option<Sponsor> {
             },
         },
     })
+}
+
+fn dialtone(tone: wire::Dialtone) -> Dialtone {
+    match tone {
+        wire::Dialtone::Etsi => Dialtone::Etsi,
+        wire::Dialtone::Us => Dialtone::Us,
+        wire::Dialtone::Uk => Dialtone::Uk,
+        wire::Dialtone::Jp => Dialtone::Jp,
+        wire::Dialtone::Au => Dialtone::Au,
+    }
 }
 
 fn role(role: wire::BranchRole) -> Option<BranchRole> {

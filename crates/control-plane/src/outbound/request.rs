@@ -1,9 +1,9 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AccountId, AllowedDestinations, Attributes, BranchRole, CallId, CountryCode, DispatchRuleId,
-    OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Revision, RoomName,
-    TrunkId, UsageLimits,
+    AccountId, AllowedDestinations, Attributes, BranchRole, CallId, CountryCode, Dialtone,
+    DispatchRuleId, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Revision,
+    RoomName, TrunkId, UsageLimits,
 };
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
@@ -109,8 +109,8 @@ pub struct OutboundParticipant {
     pub attributes: Attributes,
     /// Keeps the number out of attributes and names.
     pub hide_phone_number: bool,
-    /// Plays a dial tone into the room until the answer.
-    pub play_dialtone: bool,
+    /// The ringback tone that the room hears until the answer.
+    pub dialtone: Option<Dialtone>,
     /// Requests noise suppression.
     pub krisp_enabled: bool,
 }

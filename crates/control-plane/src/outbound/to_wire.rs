@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use tandem_consensus::{NodeId, encode_trunk};
-use tandem_model::BranchRole;
+use tandem_model::{BranchRole, Dialtone};
 use tandem_wire::internal as wire;
 
 use super::{CallFailed, NotTaken, OutboundRequest, PlacedCall, Sponsor};
@@ -38,7 +38,12 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         metadata: participant.metadata.to_string(),
         attributes: attributes.collect(),
         hide_phone_number: participant.hide_phone_number,
-        play_dialtone: participant.play_dialtone,
+        play_dialtone: participant.dialtone.is_some(),
+        dialtone: participant
+            .dialtone
+            .map(dialtone)
+            .unwrap_or_default()
+            .into(),
         krisp_enabled: participant.krisp_enabled,
         ringing_timeout_ms: limits.ringing_timeout.map(millis),
         max_call_duration_ms: limits.max_call_duration.map(millis),
@@ -77,6 +82,16 @@ fn sponsor(sponsor: &Sponsor) -> wire::Sponsor {
         minutes_per_day: quota.minutes_per_day,
         calls_at_once: quota.calls_at_once,
         calls_per_second: quota.calls_per_second,
+    }
+}
+
+fn dialtone(tone: Dialtone) -> wire::Dialtone {
+    match tone {
+        Dialtone::Etsi => wire::Dialtone::Etsi,
+        Dialtone::Us => wire::Dialtone::Us,
+        Dialtone::Uk => wire::Dialtone::Uk,
+        Dialtone::Jp => wire::Dialtone::Jp,
+        Dialtone::Au => wire::Dialtone::Au,
     }
 }
 

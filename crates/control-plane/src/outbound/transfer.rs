@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use tandem_model::CallId;
+use tandem_model::{CallId, Dialtone};
 
 use super::Sponsor;
 use crate::ControlPlane;
@@ -17,8 +17,8 @@ pub struct TransferRequest {
     pub headers: Vec<(Box<str>, Box<str>)>,
     /// The timeout until the transfer target answers.
     pub timeout: Duration,
-    /// Plays a ringback tone to the peer in the meantime.
-    pub play_dialtone: bool,
+    /// The ringback tone that the peer hears in the meantime.
+    pub dialtone: Option<Dialtone>,
     /// The requester's limits.
     pub sponsor: Sponsor,
 }

@@ -348,7 +348,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             metadata: "{}".into(),
             attributes: [("a".into(), "1".into())].into(),
             hide_phone_number: true,
-            play_dialtone: true,
+            dialtone: Some(tandem_model::Dialtone::Uk),
             krisp_enabled: true,
         },
         region: None,

@@ -173,7 +173,7 @@ impl Callees<'_> {
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.facts.hops_left;
         request.ends_with_asker = true;
-        request.participant.play_dialtone = false;
+        request.participant.dialtone = None;
         let bridge = self
             .bridge
             .clone()

@@ -4,13 +4,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_audio::Signal;
 use tandem_control_plane::CallRecord;
 use tandem_control_plane::calls::{CallEvent, Direction, TransferStep};
 use tandem_control_plane::outbound::{
     Branch, MoveRequest, OutboundRequest, PlaceError, TransferError, Transferred,
 };
-use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, IdSuffix, ReasonCode, RoomName};
+use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, ReasonCode, RoomName};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{Endpoint, NameAddr, ReferRequest, Replaces, Uri, reason_phrase};
 use tokio::sync::oneshot;
@@ -20,6 +19,7 @@ use crate::gateway::Gateway;
 use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::originate::TransferOrder;
+use crate::ringback::ringback;
 use crate::{headers, toll};
 
 /// A transfer to an account that an API client has requested.
@@ -92,7 +92,7 @@ impl Gateway {
         };
         callees.show_other_party(&mut request.dial);
         request.role = Some(BranchRole::Lead);
-        request.participant.play_dialtone = true;
+        request.participant.dialtone = Some(Dialtone::Etsi);
         let foreign = refer
             .to
             .replaces
@@ -184,7 +184,7 @@ impl Gateway {
             .plane
             .calls()
             .tell(&request.call, CallEvent::Transfer(TransferStep::Initiated));
-        let ringback = request.play_dialtone.then_some(Signal::Ringback);
+        let ringback = request.dialtone.map(ringback);
         self.with_leg(slot, |media, leg| media.signal(leg, Toward::Peer, ringback));
         let transfer = Box::new(AccountTransfer { room, requester });
         self.start_ring(slot, vec![vec![callee]], Purpose::Transfer(transfer));

@@ -48,6 +48,17 @@ fn two_trunks([a, b]: [&str; 2]) -> Value {
 }
 
 #[test]
+fn ringing_timeout_status_in_files() {
+    let user = User::new("27690-27699");
+    for status in ["SIP_STATUS_SERVICE_UNAVAILABLE", "SIP_STATUS_BUSY_HERE"] {
+        let trunk = json!({"name": "a", "numbers": ["100"], "ringing_timeout_status": status});
+        user.write("in.json", &json!({"inbound_trunks": [trunk]}));
+        run(&user, "apply -f in.json", "", 0);
+        assert_has(&run(&user, "export", "", 0), &[status]);
+    }
+}
+
+#[test]
 fn documented_files_apply_and_export() {
     let user = User::new("29500-29509");
     let mut blocks = include_str!("../../../../docs/apply.md").split("```");

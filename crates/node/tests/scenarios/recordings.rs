@@ -425,6 +425,36 @@ fn egress_of_clients_by_the_python_sdk() {
             .env("S3_ENDPOINT", &store.endpoint),
     );
     assert!(store.object("dual.ogg").exists());
+    assert!(store.object("template.ogg").exists());
+}
+
+#[test]
+fn excluded_voices_are_not_recorded() {
+    if !tool(PYTHON) {
+        return;
+    }
+    let dir = tempdir().expect("a folder");
+    let node = Node::start(dir.path(), "27670-27689", &["--answer", "at-once"]);
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
+    let mut bert = call(node.sip, "bert", "100", Codec::Pcmu);
+    let track = until("bert has a track", || {
+        let request = json!({"room": "meeting", "identity": "sip_bert"});
+        let (_, participant) = node.post("/twirp/livekit.RoomService/GetParticipant", &request);
+        participant["tracks"][0].get("sid").cloned()
+    });
+    // The exclusion has priority, although it comes last.
+    let routes = json!([{"participant_kind": "SIP", "channel": "AUDIO_CHANNEL_LEFT"}, {"track_id": track, "exclude": true}]);
+    let request = json!({"room_name": "meeting", "media": {"audio": {"routes": routes, "capture_all": true}},
+        "outputs": [{"file": {"filepath": "a.wav"}}]});
+    let (status, info) = node.post("/twirp/livekit.Egress/StartEgress", &request);
+    assert_eq!(status, 200, "{info}");
+    let sung = sing(&mut [&mut anna, &mut bert], &[1000.0, 1600.0]);
+    let (_, info) = node.post(
+        "/twirp/livekit.Egress/StopEgress",
+        &json!({"egress_id": info["egress_id"]}),
+    );
+    Playback::of(node.http, &info, text(&info["file"]["location"])).expect(&sung, [&[1000], &[]]);
 }
 
 #[test]

@@ -114,6 +114,10 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
         update.auth_password.as_ref(),
     );
     set(&mut spec.auth.realm, update.auth_realm.as_ref());
+    set(
+        &mut spec.limits.ringing_timeout_status,
+        update.ringing_timeout_status.as_ref(),
+    );
     set(&mut spec.name, update.name.as_ref());
     set(&mut spec.metadata, update.metadata.as_ref());
     set(&mut spec.krisp_enabled, update.krisp_enabled.as_ref());

@@ -9,7 +9,21 @@ const MAX_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
 
 pub(super) fn check(limits: CallLimits) -> Result<(), Refusal> {
     check_one("trunk.ringing_timeout", limits.ringing_timeout)?;
+    check_status(limits.ringing_timeout_status)?;
     check_one("trunk.max_call_duration", limits.max_call_duration)
+}
+
+fn check_status(status: Option<u16>) -> Result<(), Refusal> {
+    let fault = match status {
+        // These need a challenge (RFC 3261 §22), and make the caller send the INVITE again.
+        Some(status @ (401 | 407)) => format!("{status}, which asks for credentials"),
+        None | Some(400..=699) => return Ok(()),
+        Some(status) => format!("{status}, which is not a failure"),
+    };
+    let text = format!(
+        "ringing_timeout_status is {fault}: write a status such as 486 or 503, or leave it out for 480"
+    );
+    Err(Refusal::invalid("trunk.ringing_timeout_status", text))
 }
 
 fn check_one(field: &'static str, limit: Option<Duration>) -> Result<(), Refusal> {

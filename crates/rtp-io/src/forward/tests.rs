@@ -53,6 +53,7 @@ impl Room {
                 signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
                 media_timeout: None,
                 detects_dtmf: false,
+                drops_audio_during_dtmf: false,
                 cookie: index,
             };
             let reservation = ports.reserve(HOST, HOST).expect("a port");

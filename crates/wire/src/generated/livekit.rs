@@ -78,8 +78,22 @@ pub struct ParticipantEgressRequest {
     pub stream_outputs: ::prost::alloc::vec::Vec<StreamOutput>,
     #[prost(message, repeated, tag = "8")]
     pub segment_outputs: ::prost::alloc::vec::Vec<SegmentedFileOutput>,
+    #[prost(message, repeated, tag = "9")]
+    pub image_outputs: ::prost::alloc::vec::Vec<ImageOutput>,
     #[prost(message, repeated, tag = "10")]
     pub webhooks: ::prost::alloc::vec::Vec<WebhookConfig>,
+    #[prost(oneof = "participant_egress_request::Options", tags = "4, 5")]
+    pub options: ::core::option::Option<participant_egress_request::Options>,
+}
+/// Nested message and enum types in `ParticipantEgressRequest`.
+pub mod participant_egress_request {
+    #[derive(Clone, Copy, PartialEq, ::prost::Oneof)]
+    pub enum Options {
+        #[prost(enumeration = "super::EncodingOptionsPreset", tag = "4")]
+        Preset(i32),
+        #[prost(message, tag = "5")]
+        Advanced(super::EncodingOptions),
+    }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TrackEgressRequest {
@@ -598,6 +612,7 @@ pub enum EncodedFileType {
     Mp4 = 1,
     Ogg = 2,
     Mp3 = 3,
+    Mcap = 4,
 }
 impl EncodedFileType {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -610,6 +625,7 @@ impl EncodedFileType {
             Self::Mp4 => "MP4",
             Self::Ogg => "OGG",
             Self::Mp3 => "MP3",
+            Self::Mcap => "MCAP",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -619,6 +635,7 @@ impl EncodedFileType {
             "MP4" => Some(Self::Mp4),
             "OGG" => Some(Self::Ogg),
             "MP3" => Some(Self::Mp3),
+            "MCAP" => Some(Self::Mcap),
             _ => None,
         }
     }
@@ -829,274 +846,6 @@ impl ImageCodec {
             "IC_DEFAULT" => Some(Self::IcDefault),
             "IC_JPEG" => Some(Self::IcJpeg),
             _ => None,
-        }
-    }
-}
-/// Generated client implementations.
-pub mod egress_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    #[derive(Debug, Clone)]
-    pub struct EgressClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl EgressClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> EgressClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> EgressClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            EgressClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        pub async fn start_room_composite_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RoomCompositeEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/StartRoomCompositeEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("livekit.Egress", "StartRoomCompositeEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        pub async fn start_participant_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ParticipantEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/StartParticipantEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("livekit.Egress", "StartParticipantEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        pub async fn start_track_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::TrackEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/StartTrackEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("livekit.Egress", "StartTrackEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Lists the recordings of all nodes, the latest first.
-        pub async fn list_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListEgressRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListEgressResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/ListEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "ListEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        pub async fn stop_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StopEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/StopEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "StopEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Tandem's own: records silence until the recording is resumed.
-        pub async fn pause_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::PauseEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/PauseEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("livekit.Egress", "PauseEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Tandem's own: deletes an ended recording with its file.
-        pub async fn delete_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::DeleteEgressRequest>,
-        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/DeleteEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("livekit.Egress", "DeleteEgress"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Tandem's own: returns up to 1 MiB of the file of an ended recording, decrypted.
-        pub async fn read_egress(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ReadEgressRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ReadEgressResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/livekit.Egress/ReadEgress",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "ReadEgress"));
-            self.inner.unary(req, path, codec).await
         }
     }
 }
@@ -1851,6 +1600,575 @@ impl JobRestartPolicy {
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StartEgressRequest {
+    #[prost(string, tag = "1")]
+    pub room_name: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "7")]
+    pub outputs: ::prost::alloc::vec::Vec<Output>,
+    /// For outputs without a storage of their own.
+    #[prost(message, optional, tag = "8")]
+    pub storage: ::core::option::Option<StorageConfig>,
+    #[prost(message, repeated, tag = "9")]
+    pub webhooks: ::prost::alloc::vec::Vec<WebhookConfig>,
+    #[prost(oneof = "start_egress_request::Source", tags = "2, 3, 4")]
+    pub source: ::core::option::Option<start_egress_request::Source>,
+    #[prost(oneof = "start_egress_request::Encoding", tags = "5, 6")]
+    pub encoding: ::core::option::Option<start_egress_request::Encoding>,
+}
+/// Nested message and enum types in `StartEgressRequest`.
+pub mod start_egress_request {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Source {
+        #[prost(message, tag = "2")]
+        Template(super::TemplateSource),
+        #[prost(message, tag = "3")]
+        Web(super::WebSource),
+        #[prost(message, tag = "4")]
+        Media(super::MediaSource),
+    }
+    #[derive(Clone, Copy, PartialEq, ::prost::Oneof)]
+    pub enum Encoding {
+        #[prost(enumeration = "super::EncodingOptionsPreset", tag = "5")]
+        Preset(i32),
+        #[prost(message, tag = "6")]
+        Advanced(super::EncodingOptions),
+    }
+}
+/// The whole room.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TemplateSource {
+    #[prost(string, tag = "1")]
+    pub layout: ::prost::alloc::string::String,
+    #[prost(bool, tag = "2")]
+    pub audio_only: bool,
+    #[prost(bool, tag = "3")]
+    pub video_only: bool,
+    #[prost(string, tag = "4")]
+    pub custom_base_url: ::prost::alloc::string::String,
+}
+/// Selected tracks of the room.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MediaSource {
+    #[prost(message, optional, tag = "3")]
+    pub audio: ::core::option::Option<AudioConfig>,
+    #[prost(message, optional, tag = "4")]
+    pub data: ::core::option::Option<DataConfig>,
+    #[prost(oneof = "media_source::Video", tags = "1, 2, 5")]
+    pub video: ::core::option::Option<media_source::Video>,
+}
+/// Nested message and enum types in `MediaSource`.
+pub mod media_source {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Video {
+        #[prost(string, tag = "1")]
+        VideoTrackId(::prost::alloc::string::String),
+        #[prost(message, tag = "2")]
+        ParticipantVideo(super::ParticipantVideo),
+        #[prost(message, tag = "5")]
+        Videos(super::VideoConfig),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AudioConfig {
+    /// Tracks that match no route go to both channels.
+    #[prost(bool, tag = "1")]
+    pub capture_all: bool,
+    #[prost(message, repeated, tag = "2")]
+    pub routes: ::prost::alloc::vec::Vec<AudioRoute>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AudioRoute {
+    #[prost(enumeration = "AudioChannel", tag = "4")]
+    pub channel: i32,
+    #[prost(string, tag = "5")]
+    pub track_name: ::prost::alloc::string::String,
+    /// The tracks are not recorded, even if another route matches them.
+    #[prost(bool, tag = "6")]
+    pub exclude: bool,
+    #[prost(oneof = "audio_route::Match", tags = "1, 2, 3")]
+    pub r#match: ::core::option::Option<audio_route::Match>,
+}
+/// Nested message and enum types in `AudioRoute`.
+pub mod audio_route {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Match {
+        #[prost(string, tag = "1")]
+        TrackId(::prost::alloc::string::String),
+        #[prost(string, tag = "2")]
+        ParticipantIdentity(::prost::alloc::string::String),
+        #[prost(enumeration = "super::participant_info::Kind", tag = "3")]
+        ParticipantKind(i32),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Output {
+    #[prost(message, optional, tag = "6")]
+    pub storage: ::core::option::Option<StorageConfig>,
+    #[prost(oneof = "output::Config", tags = "1, 2, 3, 4")]
+    pub config: ::core::option::Option<output::Config>,
+}
+/// Nested message and enum types in `Output`.
+pub mod output {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Config {
+        #[prost(message, tag = "1")]
+        File(super::FileOutput),
+        #[prost(message, tag = "2")]
+        Stream(super::StreamOutput),
+        #[prost(message, tag = "3")]
+        Segments(super::SegmentedFileOutput),
+        #[prost(message, tag = "4")]
+        Images(super::ImageOutput),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FileOutput {
+    #[prost(enumeration = "EncodedFileType", tag = "1")]
+    pub file_type: i32,
+    #[prost(string, tag = "2")]
+    pub filepath: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub disable_manifest: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StorageConfig {
+    #[prost(oneof = "storage_config::Provider", tags = "1, 2, 3, 4")]
+    pub provider: ::core::option::Option<storage_config::Provider>,
+}
+/// Nested message and enum types in `StorageConfig`.
+pub mod storage_config {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Provider {
+        #[prost(message, tag = "1")]
+        S3(super::S3Upload),
+        #[prost(message, tag = "2")]
+        Gcp(super::GcpUpload),
+        #[prost(message, tag = "3")]
+        Azure(super::AzureBlobUpload),
+        #[prost(message, tag = "4")]
+        AliOss(super::AliOssUpload),
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WebSource {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ParticipantVideo {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VideoConfig {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DataConfig {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WebEgressRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrackCompositeEgressRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateLayoutRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateStreamRequest {}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum AudioChannel {
+    Both = 0,
+    Left = 1,
+    Right = 2,
+}
+impl AudioChannel {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Both => "AUDIO_CHANNEL_BOTH",
+            Self::Left => "AUDIO_CHANNEL_LEFT",
+            Self::Right => "AUDIO_CHANNEL_RIGHT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "AUDIO_CHANNEL_BOTH" => Some(Self::Both),
+            "AUDIO_CHANNEL_LEFT" => Some(Self::Left),
+            "AUDIO_CHANNEL_RIGHT" => Some(Self::Right),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod egress_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    #[derive(Debug, Clone)]
+    pub struct EgressClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl EgressClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> EgressClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> EgressClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            EgressClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        pub async fn start_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StartEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn start_room_composite_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RoomCompositeEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartRoomCompositeEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartRoomCompositeEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn start_participant_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ParticipantEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartParticipantEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartParticipantEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn start_track_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TrackEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartTrackEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartTrackEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the recordings of all nodes, the latest first.
+        pub async fn list_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListEgressRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListEgressResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/ListEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "ListEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn stop_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StopEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StopEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "StopEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// These four methods are refused.
+        pub async fn start_web_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WebEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartWebEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartWebEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn start_track_composite_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TrackCompositeEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/StartTrackCompositeEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "StartTrackCompositeEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn update_layout(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateLayoutRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/UpdateLayout",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "UpdateLayout"));
+            self.inner.unary(req, path, codec).await
+        }
+        pub async fn update_stream(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateStreamRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/UpdateStream",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "UpdateStream"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Tandem's own: records silence until the recording is resumed.
+        pub async fn pause_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PauseEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/PauseEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "PauseEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Tandem's own: deletes an ended recording with its file.
+        pub async fn delete_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeleteEgressRequest>,
+        ) -> std::result::Result<tonic::Response<super::EgressInfo>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/DeleteEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.Egress", "DeleteEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Tandem's own: returns up to 1 MiB of the file of an ended recording, decrypted.
+        pub async fn read_egress(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadEgressRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReadEgressResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.Egress/ReadEgress",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut().insert(GrpcMethod::new("livekit.Egress", "ReadEgress"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateRoomRequest {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
@@ -2504,6 +2822,8 @@ pub struct SipMediaConfig {
     pub encryption: ::core::option::Option<i32>,
     #[prost(message, optional, tag = "4")]
     pub media_timeout: ::core::option::Option<crate::well_known::Duration>,
+    #[prost(bool, tag = "5")]
+    pub drop_audio_during_dtmf: bool,
     /// Tandem's own: keys are also looked for in what the peer says.
     #[prost(bool, optional, tag = "1000")]
     pub inband_dtmf: ::core::option::Option<bool>,
@@ -2632,6 +2952,9 @@ pub struct SipInboundTrunkInfo {
     pub auth_realm: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "20")]
     pub media: ::core::option::Option<SipMediaConfig>,
+    /// The status for a call that rings until its timeout; 480 by default.
+    #[prost(enumeration = "SipStatusCode", tag = "21")]
+    pub ringing_timeout_status: i32,
     /// Tandem's own: the outbound trunk over which callers may have others called by REFER; empty lets nobody. Absent in a
     /// replace keeps what is stored.
     #[prost(string, optional, tag = "66")]
@@ -2677,6 +3000,9 @@ pub struct SipInboundTrunkUpdate {
     /// Tandem's own: replaces all limits. An update without it keeps them.
     #[prost(message, optional, tag = "72")]
     pub limits: ::core::option::Option<SipUsageLimits>,
+    /// Tandem's own in an update. SIP_STATUS_UNKNOWN restores the default.
+    #[prost(enumeration = "SipStatusCode", optional, tag = "73")]
+    pub ringing_timeout_status: ::core::option::Option<i32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {
@@ -3225,6 +3551,12 @@ pub struct CreateSipParticipantRequest {
     pub sip_from_header: ::core::option::Option<SipNamedDest>,
     #[prost(string, tag = "27")]
     pub to_user_override: ::prost::alloc::string::String,
+    /// Has priority over play_dialtone.
+    #[prost(enumeration = "SipDialtone", tag = "28")]
+    pub dialtone: i32,
+    /// The id of a live inbound call. The callee sees the number of its caller.
+    #[prost(string, tag = "29")]
+    pub sip_source_call_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SipParticipantInfo {
@@ -3254,6 +3586,9 @@ pub struct TransferSipParticipantRequest {
     >,
     #[prost(message, optional, tag = "6")]
     pub ringing_timeout: ::core::option::Option<crate::well_known::Duration>,
+    /// Has priority over play_dialtone.
+    #[prost(enumeration = "SipDialtone", tag = "7")]
+    pub dialtone: i32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SipStatus {
@@ -3271,6 +3606,16 @@ pub struct TransferSipParticipantResponse {
     #[prost(enumeration = "SipTransferReason", tag = "3")]
     pub reason: i32,
     #[prost(message, optional, tag = "4")]
+    pub sip_status: ::core::option::Option<SipStatus>,
+}
+/// A detail of the error of a failed transfer.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SipTransferError {
+    #[prost(string, tag = "1")]
+    pub transfer_id: ::prost::alloc::string::String,
+    #[prost(enumeration = "SipTransferReason", tag = "2")]
+    pub reason: i32,
+    #[prost(message, optional, tag = "3")]
     pub sip_status: ::core::option::Option<SipStatus>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -3429,6 +3774,49 @@ impl SipTransferReason {
             "STR_RINGING_TIMEOUT" => Some(Self::StrRingingTimeout),
             "STR_SUBSCRIPTION_TERMINATED" => Some(Self::StrSubscriptionTerminated),
             "STR_CANCELED" => Some(Self::StrCanceled),
+            _ => None,
+        }
+    }
+}
+/// The ringback tone of a call or a transfer. Unknown numbers count as ETSI.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SipDialtone {
+    Disabled = 0,
+    Etsi = 1,
+    /// The tone of the called number's country.
+    Auto = 2,
+    Us = 3,
+    Uk = 4,
+    Jp = 5,
+    Au = 6,
+}
+impl SipDialtone {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Disabled => "SIP_DIALTONE_DISABLED",
+            Self::Etsi => "SIP_DIALTONE_ETSI",
+            Self::Auto => "SIP_DIALTONE_AUTO",
+            Self::Us => "SIP_DIALTONE_US",
+            Self::Uk => "SIP_DIALTONE_UK",
+            Self::Jp => "SIP_DIALTONE_JP",
+            Self::Au => "SIP_DIALTONE_AU",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SIP_DIALTONE_DISABLED" => Some(Self::Disabled),
+            "SIP_DIALTONE_ETSI" => Some(Self::Etsi),
+            "SIP_DIALTONE_AUTO" => Some(Self::Auto),
+            "SIP_DIALTONE_US" => Some(Self::Us),
+            "SIP_DIALTONE_UK" => Some(Self::Uk),
+            "SIP_DIALTONE_JP" => Some(Self::Jp),
+            "SIP_DIALTONE_AU" => Some(Self::Au),
             _ => None,
         }
     }

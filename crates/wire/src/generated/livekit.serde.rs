@@ -519,6 +519,80 @@ impl<'de> serde::Deserialize<'de> for AliOssUpload {
         deserializer.deserialize_struct("livekit.AliOSSUpload", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for AudioChannel {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::Both => "AUDIO_CHANNEL_BOTH",
+            Self::Left => "AUDIO_CHANNEL_LEFT",
+            Self::Right => "AUDIO_CHANNEL_RIGHT",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for AudioChannel {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "AUDIO_CHANNEL_BOTH",
+            "AUDIO_CHANNEL_LEFT",
+            "AUDIO_CHANNEL_RIGHT",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = AudioChannel;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioChannel::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(AudioChannel::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "AUDIO_CHANNEL_BOTH" => Ok(AudioChannel::Both),
+                    "AUDIO_CHANNEL_LEFT" => Ok(AudioChannel::Left),
+                    "AUDIO_CHANNEL_RIGHT" => Ok(AudioChannel::Right),
+                    _ => Ok(AudioChannel::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for AudioCodec {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -596,6 +670,119 @@ impl<'de> serde::Deserialize<'de> for AudioCodec {
         deserializer.deserialize_any(GeneratedVisitor)
     }
 }
+impl serde::Serialize for AudioConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AudioConfig", len)?;
+        if true {
+            struct_ser.serialize_field("capture_all", &self.capture_all)?;
+        }
+        if true {
+            struct_ser.serialize_field("routes", &self.routes)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AudioConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "capture_all",
+            "captureAll",
+            "routes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CaptureAll,
+            Routes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "captureAll" | "capture_all" => Ok(GeneratedField::CaptureAll),
+                            "routes" => Ok(GeneratedField::Routes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AudioConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AudioConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AudioConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut capture_all__ = None;
+                let mut routes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CaptureAll => {
+                            if capture_all__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("captureAll"));
+                            }
+                            capture_all__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Routes => {
+                            if routes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("routes"));
+                            }
+                            routes__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AudioConfig {
+                    capture_all: capture_all__.unwrap_or_default(),
+                    routes: routes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AudioConfig", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for AudioMixing {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -668,6 +855,188 @@ impl<'de> serde::Deserialize<'de> for AudioMixing {
             }
         }
         deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AudioRoute {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.r#match.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.AudioRoute", len)?;
+        if true {
+            let v = AudioChannel::try_from(self.channel)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.channel)))?;
+            struct_ser.serialize_field("channel", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("track_name", &self.track_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("exclude", &self.exclude)?;
+        }
+        if let Some(v) = self.r#match.as_ref() {
+            match v {
+                audio_route::Match::TrackId(v) => {
+                    struct_ser.serialize_field("track_id", v)?;
+                }
+                audio_route::Match::ParticipantIdentity(v) => {
+                    struct_ser.serialize_field("participant_identity", v)?;
+                }
+                audio_route::Match::ParticipantKind(v) => {
+                    let v = participant_info::Kind::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("participant_kind", &v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AudioRoute {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "channel",
+            "track_name",
+            "trackName",
+            "exclude",
+            "track_id",
+            "trackId",
+            "participant_identity",
+            "participantIdentity",
+            "participant_kind",
+            "participantKind",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Channel,
+            TrackName,
+            Exclude,
+            TrackId,
+            ParticipantIdentity,
+            ParticipantKind,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "channel" => Ok(GeneratedField::Channel),
+                            "trackName" | "track_name" => Ok(GeneratedField::TrackName),
+                            "exclude" => Ok(GeneratedField::Exclude),
+                            "trackId" | "track_id" => Ok(GeneratedField::TrackId),
+                            "participantIdentity" | "participant_identity" => Ok(GeneratedField::ParticipantIdentity),
+                            "participantKind" | "participant_kind" => Ok(GeneratedField::ParticipantKind),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AudioRoute;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.AudioRoute")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AudioRoute, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut channel__ = None;
+                let mut track_name__ = None;
+                let mut exclude__ = None;
+                let mut r#match__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Channel => {
+                            if channel__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("channel"));
+                            }
+                            channel__ = Some(map_.next_value::<AudioChannel>()? as i32);
+                        }
+                        GeneratedField::TrackName => {
+                            if track_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trackName"));
+                            }
+                            track_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Exclude => {
+                            if exclude__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exclude"));
+                            }
+                            exclude__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::TrackId => {
+                            if r#match__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trackId"));
+                            }
+                            r#match__ = map_.next_value::<::std::option::Option<_>>()?.map(audio_route::Match::TrackId);
+                        }
+                        GeneratedField::ParticipantIdentity => {
+                            if r#match__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participantIdentity"));
+                            }
+                            r#match__ = map_.next_value::<::std::option::Option<_>>()?.map(audio_route::Match::ParticipantIdentity);
+                        }
+                        GeneratedField::ParticipantKind => {
+                            if r#match__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participantKind"));
+                            }
+                            r#match__ = map_.next_value::<::std::option::Option<participant_info::Kind>>()?.map(|x| audio_route::Match::ParticipantKind(x as i32));
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AudioRoute {
+                    channel: channel__.unwrap_or_default(),
+                    track_name: track_name__.unwrap_or_default(),
+                    exclude: exclude__.unwrap_or_default(),
+                    r#match: r#match__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.AudioRoute", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for AudioTrackFeature {
@@ -2766,6 +3135,12 @@ impl serde::Serialize for CreateSipParticipantRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.CreateSIPParticipantRequest", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -2838,6 +3213,14 @@ impl serde::Serialize for CreateSipParticipantRequest {
         if true {
             struct_ser.serialize_field("to_user_override", &self.to_user_override)?;
         }
+        if true {
+            let v = SipDialtone::try_from(self.dialtone)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.dialtone)))?;
+            struct_ser.serialize_field("dialtone", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("sip_source_call_id", &self.sip_source_call_id)?;
+        }
         struct_ser.end()
     }
 }
@@ -2897,6 +3280,9 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
             "sipFromHeader",
             "to_user_override",
             "toUserOverride",
+            "dialtone",
+            "sip_source_call_id",
+            "sipSourceCallId",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -2928,6 +3314,8 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
             SipToHeader,
             SipFromHeader,
             ToUserOverride,
+            Dialtone,
+            SipSourceCallId,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -2977,6 +3365,8 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
                             "sipToHeader" | "sip_to_header" => Ok(GeneratedField::SipToHeader),
                             "sipFromHeader" | "sip_from_header" => Ok(GeneratedField::SipFromHeader),
                             "toUserOverride" | "to_user_override" => Ok(GeneratedField::ToUserOverride),
+                            "dialtone" => Ok(GeneratedField::Dialtone),
+                            "sipSourceCallId" | "sip_source_call_id" => Ok(GeneratedField::SipSourceCallId),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3023,6 +3413,8 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
                 let mut sip_to_header__ = None;
                 let mut sip_from_header__ = None;
                 let mut to_user_override__ = None;
+                let mut dialtone__ = None;
+                let mut sip_source_call_id__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -3191,6 +3583,18 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
                             }
                             to_user_override__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Dialtone => {
+                            if dialtone__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dialtone"));
+                            }
+                            dialtone__ = Some(map_.next_value::<crate::json::Word>()?.number(|name| SipDialtone::from_str_name(name).map(|x| x as i32)).unwrap_or_default());
+                        }
+                        GeneratedField::SipSourceCallId => {
+                            if sip_source_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipSourceCallId"));
+                            }
+                            sip_source_call_id__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3224,10 +3628,84 @@ impl<'de> serde::Deserialize<'de> for CreateSipParticipantRequest {
                     sip_to_header: sip_to_header__,
                     sip_from_header: sip_from_header__,
                     to_user_override: to_user_override__.unwrap_or_default(),
+                    dialtone: dialtone__.unwrap_or_default(),
+                    sip_source_call_id: sip_source_call_id__.unwrap_or_default(),
                 })
             }
         }
         deserializer.deserialize_struct("livekit.CreateSIPParticipantRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for DataConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.DataConfig", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for DataConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = DataConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.DataConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<DataConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(DataConfig {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.DataConfig", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for DataPacketKind {
@@ -4785,6 +5263,7 @@ impl serde::Serialize for EncodedFileType {
             Self::Mp4 => "MP4",
             Self::Ogg => "OGG",
             Self::Mp3 => "MP3",
+            Self::Mcap => "MCAP",
         };
         serializer.serialize_str(variant)
     }
@@ -4800,6 +5279,7 @@ impl<'de> serde::Deserialize<'de> for EncodedFileType {
             "MP4",
             "OGG",
             "MP3",
+            "MCAP",
         ];
 
         struct GeneratedVisitor;
@@ -4844,6 +5324,7 @@ impl<'de> serde::Deserialize<'de> for EncodedFileType {
                     "MP4" => Ok(EncodedFileType::Mp4),
                     "OGG" => Ok(EncodedFileType::Ogg),
                     "MP3" => Ok(EncodedFileType::Mp3),
+                    "MCAP" => Ok(EncodedFileType::Mcap),
                     _ => Ok(EncodedFileType::default()),
                 }
             }
@@ -5599,6 +6080,139 @@ impl<'de> serde::Deserialize<'de> for FileInfo {
             }
         }
         deserializer.deserialize_struct("livekit.FileInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FileOutput {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.FileOutput", len)?;
+        if true {
+            let v = EncodedFileType::try_from(self.file_type)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.file_type)))?;
+            struct_ser.serialize_field("file_type", &v)?;
+        }
+        if true {
+            struct_ser.serialize_field("filepath", &self.filepath)?;
+        }
+        if true {
+            struct_ser.serialize_field("disable_manifest", &self.disable_manifest)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FileOutput {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "file_type",
+            "fileType",
+            "filepath",
+            "disable_manifest",
+            "disableManifest",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            FileType,
+            Filepath,
+            DisableManifest,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "fileType" | "file_type" => Ok(GeneratedField::FileType),
+                            "filepath" => Ok(GeneratedField::Filepath),
+                            "disableManifest" | "disable_manifest" => Ok(GeneratedField::DisableManifest),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FileOutput;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.FileOutput")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FileOutput, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut file_type__ = None;
+                let mut filepath__ = None;
+                let mut disable_manifest__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::FileType => {
+                            if file_type__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("fileType"));
+                            }
+                            file_type__ = Some(map_.next_value::<EncodedFileType>()? as i32);
+                        }
+                        GeneratedField::Filepath => {
+                            if filepath__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("filepath"));
+                            }
+                            filepath__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DisableManifest => {
+                            if disable_manifest__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("disableManifest"));
+                            }
+                            disable_manifest__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FileOutput {
+                    file_type: file_type__.unwrap_or_default(),
+                    filepath: filepath__.unwrap_or_default(),
+                    disable_manifest: disable_manifest__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.FileOutput", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for FilterParams {
@@ -9379,6 +9993,163 @@ impl<'de> serde::Deserialize<'de> for ListUpdate {
         deserializer.deserialize_struct("livekit.ListUpdate", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for MediaSource {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.video.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.MediaSource", len)?;
+        struct_ser.serialize_field("audio", &self.audio)?;
+        struct_ser.serialize_field("data", &self.data)?;
+        if let Some(v) = self.video.as_ref() {
+            match v {
+                media_source::Video::VideoTrackId(v) => {
+                    struct_ser.serialize_field("video_track_id", v)?;
+                }
+                media_source::Video::ParticipantVideo(v) => {
+                    struct_ser.serialize_field("participant_video", v)?;
+                }
+                media_source::Video::Videos(v) => {
+                    struct_ser.serialize_field("videos", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for MediaSource {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "audio",
+            "data",
+            "video_track_id",
+            "videoTrackId",
+            "participant_video",
+            "participantVideo",
+            "videos",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Audio,
+            Data,
+            VideoTrackId,
+            ParticipantVideo,
+            Videos,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "audio" => Ok(GeneratedField::Audio),
+                            "data" => Ok(GeneratedField::Data),
+                            "videoTrackId" | "video_track_id" => Ok(GeneratedField::VideoTrackId),
+                            "participantVideo" | "participant_video" => Ok(GeneratedField::ParticipantVideo),
+                            "videos" => Ok(GeneratedField::Videos),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = MediaSource;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.MediaSource")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<MediaSource, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut audio__ = None;
+                let mut data__ = None;
+                let mut video__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Audio => {
+                            if audio__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audio"));
+                            }
+                            audio__ = map_.next_value()?;
+                        }
+                        GeneratedField::Data => {
+                            if data__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("data"));
+                            }
+                            data__ = map_.next_value()?;
+                        }
+                        GeneratedField::VideoTrackId => {
+                            if video__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoTrackId"));
+                            }
+                            video__ = map_.next_value::<::std::option::Option<_>>()?.map(media_source::Video::VideoTrackId);
+                        }
+                        GeneratedField::ParticipantVideo => {
+                            if video__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participantVideo"));
+                            }
+                            video__ = map_.next_value::<::std::option::Option<_>>()?.map(media_source::Video::ParticipantVideo)
+;
+                        }
+                        GeneratedField::Videos => {
+                            if video__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videos"));
+                            }
+                            video__ = map_.next_value::<::std::option::Option<_>>()?.map(media_source::Video::Videos)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(MediaSource {
+                    audio: audio__,
+                    data: data__,
+                    video: video__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.MediaSource", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for MoveParticipantRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9821,6 +10592,160 @@ impl<'de> serde::Deserialize<'de> for MuteRoomTrackResponse {
         deserializer.deserialize_struct("livekit.MuteRoomTrackResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Output {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if self.config.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.Output", len)?;
+        struct_ser.serialize_field("storage", &self.storage)?;
+        if let Some(v) = self.config.as_ref() {
+            match v {
+                output::Config::File(v) => {
+                    struct_ser.serialize_field("file", v)?;
+                }
+                output::Config::Stream(v) => {
+                    struct_ser.serialize_field("stream", v)?;
+                }
+                output::Config::Segments(v) => {
+                    struct_ser.serialize_field("segments", v)?;
+                }
+                output::Config::Images(v) => {
+                    struct_ser.serialize_field("images", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Output {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "storage",
+            "file",
+            "stream",
+            "segments",
+            "images",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Storage,
+            File,
+            Stream,
+            Segments,
+            Images,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "storage" => Ok(GeneratedField::Storage),
+                            "file" => Ok(GeneratedField::File),
+                            "stream" => Ok(GeneratedField::Stream),
+                            "segments" => Ok(GeneratedField::Segments),
+                            "images" => Ok(GeneratedField::Images),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Output;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.Output")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Output, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut storage__ = None;
+                let mut config__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Storage => {
+                            if storage__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("storage"));
+                            }
+                            storage__ = map_.next_value()?;
+                        }
+                        GeneratedField::File => {
+                            if config__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("file"));
+                            }
+                            config__ = map_.next_value::<::std::option::Option<_>>()?.map(output::Config::File)
+;
+                        }
+                        GeneratedField::Stream => {
+                            if config__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stream"));
+                            }
+                            config__ = map_.next_value::<::std::option::Option<_>>()?.map(output::Config::Stream)
+;
+                        }
+                        GeneratedField::Segments => {
+                            if config__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("segments"));
+                            }
+                            config__ = map_.next_value::<::std::option::Option<_>>()?.map(output::Config::Segments)
+;
+                        }
+                        GeneratedField::Images => {
+                            if config__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("images"));
+                            }
+                            config__ = map_.next_value::<::std::option::Option<_>>()?.map(output::Config::Images)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Output {
+                    storage: storage__,
+                    config: config__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.Output", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Pagination {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9962,6 +10887,12 @@ impl serde::Serialize for ParticipantEgressRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if self.options.is_some() {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.ParticipantEgressRequest", len)?;
         if true {
             struct_ser.serialize_field("room_name", &self.room_name)?;
@@ -9979,7 +10910,22 @@ impl serde::Serialize for ParticipantEgressRequest {
             struct_ser.serialize_field("segment_outputs", &self.segment_outputs)?;
         }
         if true {
+            struct_ser.serialize_field("image_outputs", &self.image_outputs)?;
+        }
+        if true {
             struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.options.as_ref() {
+            match v {
+                participant_egress_request::Options::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                participant_egress_request::Options::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
         }
         struct_ser.end()
     }
@@ -10000,7 +10946,11 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
             "streamOutputs",
             "segment_outputs",
             "segmentOutputs",
+            "image_outputs",
+            "imageOutputs",
             "webhooks",
+            "preset",
+            "advanced",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -10010,7 +10960,10 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
             FileOutputs,
             StreamOutputs,
             SegmentOutputs,
+            ImageOutputs,
             Webhooks,
+            Preset,
+            Advanced,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -10038,7 +10991,10 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
                             "fileOutputs" | "file_outputs" => Ok(GeneratedField::FileOutputs),
                             "streamOutputs" | "stream_outputs" => Ok(GeneratedField::StreamOutputs),
                             "segmentOutputs" | "segment_outputs" => Ok(GeneratedField::SegmentOutputs),
+                            "imageOutputs" | "image_outputs" => Ok(GeneratedField::ImageOutputs),
                             "webhooks" => Ok(GeneratedField::Webhooks),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -10063,7 +11019,9 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
                 let mut file_outputs__ = None;
                 let mut stream_outputs__ = None;
                 let mut segment_outputs__ = None;
+                let mut image_outputs__ = None;
                 let mut webhooks__ = None;
+                let mut options__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::RoomName => {
@@ -10096,11 +11054,30 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
                             }
                             segment_outputs__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::ImageOutputs => {
+                            if image_outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("imageOutputs"));
+                            }
+                            image_outputs__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::Webhooks => {
                             if webhooks__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("webhooks"));
                             }
                             webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Preset => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| participant_egress_request::Options::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if options__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            options__ = map_.next_value::<::std::option::Option<_>>()?.map(participant_egress_request::Options::Advanced)
+;
                         }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
@@ -10113,7 +11090,9 @@ impl<'de> serde::Deserialize<'de> for ParticipantEgressRequest {
                     file_outputs: file_outputs__.unwrap_or_default(),
                     stream_outputs: stream_outputs__.unwrap_or_default(),
                     segment_outputs: segment_outputs__.unwrap_or_default(),
+                    image_outputs: image_outputs__.unwrap_or_default(),
                     webhooks: webhooks__.unwrap_or_default(),
+                    options: options__,
                 })
             }
         }
@@ -11153,6 +12132,78 @@ impl<'de> serde::Deserialize<'de> for ParticipantTracks {
             }
         }
         deserializer.deserialize_struct("livekit.ParticipantTracks", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ParticipantVideo {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.ParticipantVideo", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ParticipantVideo {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ParticipantVideo;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ParticipantVideo")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ParticipantVideo, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(ParticipantVideo {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ParticipantVideo", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for PauseEgressRequest {
@@ -13797,6 +14848,92 @@ impl<'de> serde::Deserialize<'de> for SipCodec {
         deserializer.deserialize_struct("livekit.SIPCodec", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for SipDialtone {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::Disabled => "SIP_DIALTONE_DISABLED",
+            Self::Etsi => "SIP_DIALTONE_ETSI",
+            Self::Auto => "SIP_DIALTONE_AUTO",
+            Self::Us => "SIP_DIALTONE_US",
+            Self::Uk => "SIP_DIALTONE_UK",
+            Self::Jp => "SIP_DIALTONE_JP",
+            Self::Au => "SIP_DIALTONE_AU",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipDialtone {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "SIP_DIALTONE_DISABLED",
+            "SIP_DIALTONE_ETSI",
+            "SIP_DIALTONE_AUTO",
+            "SIP_DIALTONE_US",
+            "SIP_DIALTONE_UK",
+            "SIP_DIALTONE_JP",
+            "SIP_DIALTONE_AU",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = SipDialtone;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SipDialtone::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SipDialtone::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "SIP_DIALTONE_DISABLED" => Ok(SipDialtone::Disabled),
+                    "SIP_DIALTONE_ETSI" => Ok(SipDialtone::Etsi),
+                    "SIP_DIALTONE_AUTO" => Ok(SipDialtone::Auto),
+                    "SIP_DIALTONE_US" => Ok(SipDialtone::Us),
+                    "SIP_DIALTONE_UK" => Ok(SipDialtone::Uk),
+                    "SIP_DIALTONE_JP" => Ok(SipDialtone::Jp),
+                    "SIP_DIALTONE_AU" => Ok(SipDialtone::Au),
+                    _ => Ok(SipDialtone::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for SipDispatchRule {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -15005,6 +16142,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -15060,6 +16200,11 @@ impl serde::Serialize for SipInboundTrunkInfo {
             struct_ser.serialize_field("auth_realm", &self.auth_realm)?;
         }
         struct_ser.serialize_field("media", &self.media)?;
+        if true {
+            let v = SipStatusCode::try_from(self.ringing_timeout_status)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.ringing_timeout_status)))?;
+            struct_ser.serialize_field("ringing_timeout_status", &v)?;
+        }
         if let Some(v) = self.refer_trunk_id.as_ref() {
             struct_ser.serialize_field("refer_trunk_id", v)?;
         }
@@ -15117,6 +16262,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "auth_realm",
             "authRealm",
             "media",
+            "ringing_timeout_status",
+            "ringingTimeoutStatus",
             "refer_trunk_id",
             "referTrunkId",
             "advertised_host",
@@ -15148,6 +16295,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             UpdatedAt,
             AuthRealm,
             Media,
+            RingingTimeoutStatus,
             ReferTrunkId,
             AdvertisedHost,
             InternationalPrefix,
@@ -15194,6 +16342,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
                             "authRealm" | "auth_realm" => Ok(GeneratedField::AuthRealm),
                             "media" => Ok(GeneratedField::Media),
+                            "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
@@ -15237,6 +16386,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut updated_at__ = None;
                 let mut auth_realm__ = None;
                 let mut media__ = None;
+                let mut ringing_timeout_status__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
@@ -15369,6 +16519,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             media__ = map_.next_value()?;
                         }
+                        GeneratedField::RingingTimeoutStatus => {
+                            if ringing_timeout_status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ringingTimeoutStatus"));
+                            }
+                            ringing_timeout_status__ = Some(map_.next_value::<crate::json::Word>()?.number(|name| SipStatusCode::from_str_name(name).map(|x| x as i32)).unwrap_or_default());
+                        }
                         GeneratedField::ReferTrunkId => {
                             if refer_trunk_id__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("referTrunkId"));
@@ -15419,6 +16575,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     updated_at: updated_at__,
                     auth_realm: auth_realm__.unwrap_or_default(),
                     media: media__,
+                    ringing_timeout_status: ringing_timeout_status__.unwrap_or_default(),
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
@@ -15437,6 +16594,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -15516,6 +16676,11 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.limits.as_ref() {
             struct_ser.serialize_field("limits", v)?;
         }
+        if let Some(v) = self.ringing_timeout_status.as_ref() {
+            let v = SipStatusCode::try_from(*v)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+            struct_ser.serialize_field("ringing_timeout_status", &v)?;
+        }
         struct_ser.end()
     }
 }
@@ -15549,6 +16714,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "international_prefix",
             "internationalPrefix",
             "limits",
+            "ringing_timeout_status",
+            "ringingTimeoutStatus",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15567,6 +16734,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             AdvertisedHost,
             InternationalPrefix,
             Limits,
+            RingingTimeoutStatus,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15603,6 +16771,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
+                            "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15636,6 +16805,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut advertised_host__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
+                let mut ringing_timeout_status__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -15722,6 +16892,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             limits__ = map_.next_value()?;
                         }
+                        GeneratedField::RingingTimeoutStatus => {
+                            if ringing_timeout_status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ringingTimeoutStatus"));
+                            }
+                            ringing_timeout_status__ = map_.next_value::<::std::option::Option<crate::json::Word>>()?.and_then(|x| x.number(|name| SipStatusCode::from_str_name(name).map(|x| x as i32)));
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15742,6 +16918,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     advertised_host: advertised_host__,
                     international_prefix: international_prefix__,
                     limits: limits__,
+                    ringing_timeout_status: ringing_timeout_status__,
                 })
             }
         }
@@ -15756,6 +16933,9 @@ impl serde::Serialize for SipMediaConfig {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -15786,6 +16966,9 @@ impl serde::Serialize for SipMediaConfig {
         if let Some(v) = self.media_timeout.as_ref() {
             struct_ser.serialize_field("media_timeout", v)?;
         }
+        if true {
+            struct_ser.serialize_field("drop_audio_during_dtmf", &self.drop_audio_during_dtmf)?;
+        }
         if let Some(v) = self.inband_dtmf.as_ref() {
             struct_ser.serialize_field("inband_dtmf", v)?;
         }
@@ -15805,6 +16988,8 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
             "encryption",
             "media_timeout",
             "mediaTimeout",
+            "drop_audio_during_dtmf",
+            "dropAudioDuringDtmf",
             "inband_dtmf",
             "inbandDtmf",
         ];
@@ -15815,6 +17000,7 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
             Codecs,
             Encryption,
             MediaTimeout,
+            DropAudioDuringDtmf,
             InbandDtmf,
             __SkipField__,
         }
@@ -15842,6 +17028,7 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                             "codecs" => Ok(GeneratedField::Codecs),
                             "encryption" => Ok(GeneratedField::Encryption),
                             "mediaTimeout" | "media_timeout" => Ok(GeneratedField::MediaTimeout),
+                            "dropAudioDuringDtmf" | "drop_audio_during_dtmf" => Ok(GeneratedField::DropAudioDuringDtmf),
                             "inbandDtmf" | "inband_dtmf" => Ok(GeneratedField::InbandDtmf),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -15866,6 +17053,7 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                 let mut codecs__ = None;
                 let mut encryption__ = None;
                 let mut media_timeout__ = None;
+                let mut drop_audio_during_dtmf__ = None;
                 let mut inband_dtmf__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -15893,6 +17081,12 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                             }
                             media_timeout__ = map_.next_value()?;
                         }
+                        GeneratedField::DropAudioDuringDtmf => {
+                            if drop_audio_during_dtmf__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dropAudioDuringDtmf"));
+                            }
+                            drop_audio_during_dtmf__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::InbandDtmf => {
                             if inband_dtmf__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("inbandDtmf"));
@@ -15909,6 +17103,7 @@ impl<'de> serde::Deserialize<'de> for SipMediaConfig {
                     codecs: codecs__.unwrap_or_default(),
                     encryption: encryption__,
                     media_timeout: media_timeout__,
+                    drop_audio_during_dtmf: drop_audio_during_dtmf__.unwrap_or_default(),
                     inband_dtmf: inband_dtmf__,
                 })
             }
@@ -17723,7 +18918,7 @@ impl<'de> serde::Deserialize<'de> for SipStatus {
                             if code__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("code"));
                             }
-                            code__ = Some(map_.next_value::<SipStatusCode>()? as i32);
+                            code__ = Some(map_.next_value::<crate::json::Word>()?.number(|name| SipStatusCode::from_str_name(name).map(|x| x as i32)).unwrap_or_default());
                         }
                         GeneratedField::Status => {
                             if status__.is_some() {
@@ -18036,6 +19231,137 @@ impl<'de> serde::Deserialize<'de> for SipStatusCode {
             }
         }
         deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipTransferError {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SIPTransferError", len)?;
+        if true {
+            struct_ser.serialize_field("transfer_id", &self.transfer_id)?;
+        }
+        if true {
+            let v = SipTransferReason::try_from(self.reason)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.reason)))?;
+            struct_ser.serialize_field("reason", &v)?;
+        }
+        struct_ser.serialize_field("sip_status", &self.sip_status)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipTransferError {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "transfer_id",
+            "transferId",
+            "reason",
+            "sip_status",
+            "sipStatus",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            TransferId,
+            Reason,
+            SipStatus,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "transferId" | "transfer_id" => Ok(GeneratedField::TransferId),
+                            "reason" => Ok(GeneratedField::Reason),
+                            "sipStatus" | "sip_status" => Ok(GeneratedField::SipStatus),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipTransferError;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SIPTransferError")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipTransferError, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut transfer_id__ = None;
+                let mut reason__ = None;
+                let mut sip_status__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::TransferId => {
+                            if transfer_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transferId"));
+                            }
+                            transfer_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value::<SipTransferReason>()? as i32);
+                        }
+                        GeneratedField::SipStatus => {
+                            if sip_status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipStatus"));
+                            }
+                            sip_status__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipTransferError {
+                    transfer_id: transfer_id__.unwrap_or_default(),
+                    reason: reason__.unwrap_or_default(),
+                    sip_status: sip_status__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SIPTransferError", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SipTransferReason {
@@ -19718,6 +21044,235 @@ impl<'de> serde::Deserialize<'de> for SendDataResponse {
         deserializer.deserialize_struct("livekit.SendDataResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for StartEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.source.is_some() {
+            len += 1;
+        }
+        if self.encoding.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StartEgressRequest", len)?;
+        if true {
+            struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("outputs", &self.outputs)?;
+        }
+        struct_ser.serialize_field("storage", &self.storage)?;
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.source.as_ref() {
+            match v {
+                start_egress_request::Source::Template(v) => {
+                    struct_ser.serialize_field("template", v)?;
+                }
+                start_egress_request::Source::Web(v) => {
+                    struct_ser.serialize_field("web", v)?;
+                }
+                start_egress_request::Source::Media(v) => {
+                    struct_ser.serialize_field("media", v)?;
+                }
+            }
+        }
+        if let Some(v) = self.encoding.as_ref() {
+            match v {
+                start_egress_request::Encoding::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                start_egress_request::Encoding::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StartEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "room_name",
+            "roomName",
+            "outputs",
+            "storage",
+            "webhooks",
+            "template",
+            "web",
+            "media",
+            "preset",
+            "advanced",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RoomName,
+            Outputs,
+            Storage,
+            Webhooks,
+            Template,
+            Web,
+            Media,
+            Preset,
+            Advanced,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "outputs" => Ok(GeneratedField::Outputs),
+                            "storage" => Ok(GeneratedField::Storage),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            "template" => Ok(GeneratedField::Template),
+                            "web" => Ok(GeneratedField::Web),
+                            "media" => Ok(GeneratedField::Media),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StartEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StartEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StartEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut room_name__ = None;
+                let mut outputs__ = None;
+                let mut storage__ = None;
+                let mut webhooks__ = None;
+                let mut source__ = None;
+                let mut encoding__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RoomName => {
+                            if room_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomName"));
+                            }
+                            room_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Outputs => {
+                            if outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outputs"));
+                            }
+                            outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Storage => {
+                            if storage__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("storage"));
+                            }
+                            storage__ = map_.next_value()?;
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Template => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("template"));
+                            }
+                            source__ = map_.next_value::<::std::option::Option<_>>()?.map(start_egress_request::Source::Template)
+;
+                        }
+                        GeneratedField::Web => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("web"));
+                            }
+                            source__ = map_.next_value::<::std::option::Option<_>>()?.map(start_egress_request::Source::Web)
+;
+                        }
+                        GeneratedField::Media => {
+                            if source__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("media"));
+                            }
+                            source__ = map_.next_value::<::std::option::Option<_>>()?.map(start_egress_request::Source::Media)
+;
+                        }
+                        GeneratedField::Preset => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| start_egress_request::Encoding::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<_>>()?.map(start_egress_request::Encoding::Advanced)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StartEgressRequest {
+                    room_name: room_name__.unwrap_or_default(),
+                    outputs: outputs__.unwrap_or_default(),
+                    storage: storage__,
+                    webhooks: webhooks__.unwrap_or_default(),
+                    source: source__,
+                    encoding: encoding__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StartEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for StopEgressRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -19812,6 +21367,145 @@ impl<'de> serde::Deserialize<'de> for StopEgressRequest {
             }
         }
         deserializer.deserialize_struct("livekit.StopEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StorageConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if self.provider.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StorageConfig", len)?;
+        if let Some(v) = self.provider.as_ref() {
+            match v {
+                storage_config::Provider::S3(v) => {
+                    struct_ser.serialize_field("s3", v)?;
+                }
+                storage_config::Provider::Gcp(v) => {
+                    struct_ser.serialize_field("gcp", v)?;
+                }
+                storage_config::Provider::Azure(v) => {
+                    struct_ser.serialize_field("azure", v)?;
+                }
+                storage_config::Provider::AliOss(v) => {
+                    struct_ser.serialize_field("aliOSS", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StorageConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "s3",
+            "gcp",
+            "azure",
+            "aliOSS",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            S3,
+            Gcp,
+            Azure,
+            AliOss,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "s3" => Ok(GeneratedField::S3),
+                            "gcp" => Ok(GeneratedField::Gcp),
+                            "azure" => Ok(GeneratedField::Azure),
+                            "aliOSS" => Ok(GeneratedField::AliOss),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StorageConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StorageConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StorageConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut provider__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::S3 => {
+                            if provider__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("s3"));
+                            }
+                            provider__ = map_.next_value::<::std::option::Option<_>>()?.map(storage_config::Provider::S3)
+;
+                        }
+                        GeneratedField::Gcp => {
+                            if provider__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gcp"));
+                            }
+                            provider__ = map_.next_value::<::std::option::Option<_>>()?.map(storage_config::Provider::Gcp)
+;
+                        }
+                        GeneratedField::Azure => {
+                            if provider__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("azure"));
+                            }
+                            provider__ = map_.next_value::<::std::option::Option<_>>()?.map(storage_config::Provider::Azure)
+;
+                        }
+                        GeneratedField::AliOss => {
+                            if provider__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("aliOSS"));
+                            }
+                            provider__ = map_.next_value::<::std::option::Option<_>>()?.map(storage_config::Provider::AliOss)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StorageConfig {
+                    provider: provider__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StorageConfig", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for StreamDestination {
@@ -20134,6 +21828,155 @@ impl<'de> serde::Deserialize<'de> for StreamProtocol {
         deserializer.deserialize_any(GeneratedVisitor)
     }
 }
+impl serde::Serialize for TemplateSource {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.TemplateSource", len)?;
+        if true {
+            struct_ser.serialize_field("layout", &self.layout)?;
+        }
+        if true {
+            struct_ser.serialize_field("audio_only", &self.audio_only)?;
+        }
+        if true {
+            struct_ser.serialize_field("video_only", &self.video_only)?;
+        }
+        if true {
+            struct_ser.serialize_field("custom_base_url", &self.custom_base_url)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TemplateSource {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "layout",
+            "audio_only",
+            "audioOnly",
+            "video_only",
+            "videoOnly",
+            "custom_base_url",
+            "customBaseUrl",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Layout,
+            AudioOnly,
+            VideoOnly,
+            CustomBaseUrl,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "layout" => Ok(GeneratedField::Layout),
+                            "audioOnly" | "audio_only" => Ok(GeneratedField::AudioOnly),
+                            "videoOnly" | "video_only" => Ok(GeneratedField::VideoOnly),
+                            "customBaseUrl" | "custom_base_url" => Ok(GeneratedField::CustomBaseUrl),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TemplateSource;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.TemplateSource")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TemplateSource, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut layout__ = None;
+                let mut audio_only__ = None;
+                let mut video_only__ = None;
+                let mut custom_base_url__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Layout => {
+                            if layout__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("layout"));
+                            }
+                            layout__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AudioOnly => {
+                            if audio_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("audioOnly"));
+                            }
+                            audio_only__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::VideoOnly => {
+                            if video_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("videoOnly"));
+                            }
+                            video_only__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::CustomBaseUrl => {
+                            if custom_base_url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("customBaseUrl"));
+                            }
+                            custom_base_url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TemplateSource {
+                    layout: layout__.unwrap_or_default(),
+                    audio_only: audio_only__.unwrap_or_default(),
+                    video_only: video_only__.unwrap_or_default(),
+                    custom_base_url: custom_base_url__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.TemplateSource", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for TimedVersion {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -20346,6 +22189,78 @@ impl<'de> serde::Deserialize<'de> for TokenPagination {
             }
         }
         deserializer.deserialize_struct("livekit.TokenPagination", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TrackCompositeEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.TrackCompositeEgressRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrackCompositeEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrackCompositeEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.TrackCompositeEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrackCompositeEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(TrackCompositeEgressRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.TrackCompositeEgressRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for TrackEgressRequest {
@@ -21077,6 +22992,9 @@ impl serde::Serialize for TransferSipParticipantRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.TransferSIPParticipantRequest", len)?;
         if true {
             struct_ser.serialize_field("participant_identity", &self.participant_identity)?;
@@ -21094,6 +23012,11 @@ impl serde::Serialize for TransferSipParticipantRequest {
             struct_ser.serialize_field("headers", &self.headers)?;
         }
         struct_ser.serialize_field("ringing_timeout", &self.ringing_timeout)?;
+        if true {
+            let v = SipDialtone::try_from(self.dialtone)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.dialtone)))?;
+            struct_ser.serialize_field("dialtone", &v)?;
+        }
         struct_ser.end()
     }
 }
@@ -21115,6 +23038,7 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
             "headers",
             "ringing_timeout",
             "ringingTimeout",
+            "dialtone",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -21125,6 +23049,7 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
             PlayDialtone,
             Headers,
             RingingTimeout,
+            Dialtone,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -21153,6 +23078,7 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
                             "playDialtone" | "play_dialtone" => Ok(GeneratedField::PlayDialtone),
                             "headers" => Ok(GeneratedField::Headers),
                             "ringingTimeout" | "ringing_timeout" => Ok(GeneratedField::RingingTimeout),
+                            "dialtone" => Ok(GeneratedField::Dialtone),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -21178,6 +23104,7 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
                 let mut play_dialtone__ = None;
                 let mut headers__ = None;
                 let mut ringing_timeout__ = None;
+                let mut dialtone__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::ParticipantIdentity => {
@@ -21218,6 +23145,12 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
                             }
                             ringing_timeout__ = map_.next_value()?;
                         }
+                        GeneratedField::Dialtone => {
+                            if dialtone__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dialtone"));
+                            }
+                            dialtone__ = Some(map_.next_value::<crate::json::Word>()?.number(|name| SipDialtone::from_str_name(name).map(|x| x as i32)).unwrap_or_default());
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -21230,6 +23163,7 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantRequest {
                     play_dialtone: play_dialtone__.unwrap_or_default(),
                     headers: headers__.unwrap_or_default(),
                     ringing_timeout: ringing_timeout__,
+                    dialtone: dialtone__.unwrap_or_default(),
                 })
             }
         }
@@ -21384,6 +23318,78 @@ impl<'de> serde::Deserialize<'de> for TransferSipParticipantResponse {
             }
         }
         deserializer.deserialize_struct("livekit.TransferSIPParticipantResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for UpdateLayoutRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.UpdateLayoutRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UpdateLayoutRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UpdateLayoutRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.UpdateLayoutRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UpdateLayoutRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(UpdateLayoutRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.UpdateLayoutRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for UpdateParticipantRequest {
@@ -22071,6 +24077,78 @@ impl<'de> serde::Deserialize<'de> for UpdateSipOutboundTrunkRequest {
         deserializer.deserialize_struct("livekit.UpdateSIPOutboundTrunkRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for UpdateStreamRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.UpdateStreamRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UpdateStreamRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UpdateStreamRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.UpdateStreamRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UpdateStreamRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(UpdateStreamRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.UpdateStreamRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for UpdateSubscriptionsRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -22386,6 +24464,222 @@ impl<'de> serde::Deserialize<'de> for VideoCodec {
             }
         }
         deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for VideoConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.VideoConfig", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for VideoConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = VideoConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.VideoConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<VideoConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(VideoConfig {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.VideoConfig", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WebEgressRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.WebEgressRequest", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WebEgressRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WebEgressRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.WebEgressRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WebEgressRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(WebEgressRequest {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.WebEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WebSource {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.WebSource", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WebSource {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WebSource;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.WebSource")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WebSource, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(WebSource {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.WebSource", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for WebhookConfig {

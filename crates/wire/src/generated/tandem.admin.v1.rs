@@ -1024,6 +1024,11 @@ pub struct GetCallRequest {
     #[prost(string, tag = "1")]
     pub call_id: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallerNumber {
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Call {
     #[prost(string, tag = "1")]
@@ -2106,6 +2111,28 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCall"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the number that a call with this `sip_source_call_id` shows. Needs the grant `sip.call`, as that call does.
+        pub async fn get_caller_number(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCallRequest>,
+        ) -> std::result::Result<tonic::Response<super::CallerNumber>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetCallerNumber",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCallerNumber"));
             self.inner.unary(req, path, codec).await
         }
         /// Ends a call at any node, whether it rings, asks for a PIN or is in a room. Succeeds for a call that has ended.

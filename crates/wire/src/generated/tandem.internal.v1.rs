@@ -60,6 +60,9 @@ pub struct PlaceRequest {
     pub dtmf: ::prost::alloc::string::String,
     #[prost(bool, tag = "15")]
     pub play_dialtone: bool,
+    /// The tone for play_dialtone.
+    #[prost(enumeration = "Dialtone", tag = "50")]
+    pub dialtone: i32,
     #[prost(bool, tag = "16")]
     pub krisp_enabled: bool,
     #[prost(uint64, optional, tag = "17")]
@@ -204,6 +207,41 @@ pub struct SettleReply {
     /// Present if the call is connected.
     #[prost(message, optional, tag = "1")]
     pub placed: ::core::option::Option<Placed>,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Dialtone {
+    Etsi = 0,
+    Us = 1,
+    Uk = 2,
+    Jp = 3,
+    Au = 4,
+}
+impl Dialtone {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Etsi => "DIALTONE_ETSI",
+            Self::Us => "DIALTONE_US",
+            Self::Uk => "DIALTONE_UK",
+            Self::Jp => "DIALTONE_JP",
+            Self::Au => "DIALTONE_AU",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DIALTONE_ETSI" => Some(Self::Etsi),
+            "DIALTONE_US" => Some(Self::Us),
+            "DIALTONE_UK" => Some(Self::Uk),
+            "DIALTONE_JP" => Some(Self::Jp),
+            "DIALTONE_AU" => Some(Self::Au),
+            _ => None,
+        }
+    }
 }
 /// The part of a call among several that ring for one answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
