@@ -3,18 +3,15 @@
 //! A dispatch is a room's request for an agent, and yields jobs. A worker is a process that starts an agent for each
 //! job that it accepts. The adapter is the code that performs the I/O for this state machine.
 
-use std::collections::{BTreeMap, VecDeque};
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::collections::BTreeMap;
+use std::time::Instant;
 
-use tandem_model::{JobId, RoomName, WorkerId};
-use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
+use tandem_model::{DispatchId, JobId, RoomName, WorkerId};
+use tandem_room::{Departure, RoomSnapshot};
 
-use crate::{Job, JobFault, JobKind, JobState, Worker, WorkerStatus};
-
-/// How long a worker is asked last after its agent did not join. A worker that accepts jobs and does nothing has the
-/// lowest load, and would otherwise delay every call.
-const DEMOTION: Duration = Duration::from_secs(600);
+use crate::pause::PauseDetector;
+use crate::pool::Pool;
+use crate::{Job, JobFault, JobPhase, JobState, Worker, WorkerStatus};
 
 /// The jobs of the rooms on one node, and all workers.
 ///
@@ -24,18 +21,11 @@ pub struct Dispatcher {
     jobs: BTreeMap<JobId, Job>,
     ids_by_room: BTreeMap<RoomName, Vec<JobId>>,
     pool: Pool,
-}
-
-/// The workers, and the messages for them.
-#[derive(Default)]
-struct Pool {
-    workers: BTreeMap<WorkerId, Worker>,
-    demoted_until: BTreeMap<WorkerId, Instant>,
-    outputs: VecDeque<Output>,
+    pauses: PauseDetector,
 }
 
 /// An action for the adapter.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub enum Output {
     /// Ask a worker whether it takes a job.
     Offer(WorkerId, JobId),
@@ -45,6 +35,10 @@ pub enum Output {
     Remove(RoomName, Box<str>),
     /// Tell the operator that a job is delayed or interrupted.
     Report(JobId, JobFault),
+    /// Tell the application that a job has entered another [`JobPhase`].
+    NewPhase(Box<Job>),
+    /// The agent of this dispatch has placed a call, so the room must not request it again on another node.
+    Dialled(RoomName, DispatchId),
 }
 
 /// A worker's answer to an offer.
@@ -83,16 +77,10 @@ impl Dispatcher {
 
     /// Adds a worker. Its kind may need new jobs, so [`Self::update_room`] must follow for all rooms.
     ///
-    /// A worker that returns with the same id was only cut off from this node, and still runs its agents. It gets its jobs
-    /// back. After a second assignment, the end of the old agent would end the new one, because both have the job's id.
+    /// A worker that returns with the same id was only cut off from this node, and still has its jobs.
     pub fn add_worker(&mut self, id: WorkerId, worker: Worker, now: Instant) {
-        for job in self.jobs.values_mut() {
-            if job.lost_worker.take_if(|lost| *lost == id).is_some()
-                && (job.is_waiting() || job.state == JobState::Orphaned)
-            {
-                job.worker = Some(id.clone());
-                job.enter(JobState::Assigned, now);
-            }
+        for job in self.jobs.values_mut().filter(|job| job.is_at(&id)) {
+            job.worker_lost_at = None;
         }
         self.pool.workers.insert(id, worker);
         self.offer_pending(now);
@@ -108,30 +96,40 @@ impl Dispatcher {
         }
     }
 
-    /// Removes a worker whose connection has ended.
+    /// Removes a worker whose connection has ended. Its agents stay: they have connections of their own.
     pub fn remove_worker(&mut self, id: &WorkerId, now: Instant) {
-        self.pool.workers.remove(id);
-        self.pool.demoted_until.remove(id);
-        for job in self.jobs.values_mut().filter(|job| job.is_at(id)) {
+        self.pool.remove(id);
+        for job in self.jobs.values_mut() {
+            // Each connection has a new id, so a worker that reconnects in a loop would fill the list.
+            job.asked.retain(|other| other != id);
+            if !job.is_at(id) {
+                continue;
+            }
             if job.is_assigned() {
-                job.lost_worker = Some(id.clone());
-                job.enter(JobState::Orphaned, now);
+                job.worker_lost_at = Some(now);
             } else if job.state == JobState::Offered {
                 self.pool.offer(job, now);
             }
         }
     }
 
-    /// Gives a job back to a worker that has connected again, unless another one has taken over.
-    pub fn reclaim(&mut self, worker: &WorkerId, job: &str, now: Instant) {
+    /// Notes that a worker names a job as its own after it has connected again. It is told when the job ends.
+    pub fn claim(&mut self, id: &WorkerId, job: &str) {
         if let Some(job) = self.jobs.get_mut(job)
-            && job.identity.is_some()
-            && (job.is_waiting() || job.state == JobState::Orphaned || job.has_first_agent())
+            && let Some(worker) = self.pool.workers.get(id)
+            && worker.serves(&job.dispatch.agent, job.kind)
+            && job.is_assigned()
+            && !job.is_at(id)
         {
-            job.worker = Some(worker.clone());
-            job.fault = None;
-            job.enter(JobState::Running, now);
+            job.claimant = Some(id.clone());
         }
+    }
+
+    /// Whether the agent of this assignment, counted from 1, must stay out of its room, because it has a successor.
+    #[must_use]
+    pub fn is_superseded(&self, job: &str, assignment: u64) -> bool {
+        self.job(job)
+            .is_some_and(|job| assignment < u64::from(job.assignments))
     }
 
     /// Takes the answer to an offer. Returns the job if the worker is to receive the assignment.
@@ -148,16 +146,19 @@ impl Dispatcher {
             .filter(|job| job.is_waiting() && job.asked.contains(worker))?;
         match answer {
             Availability::Accepted(identity) => {
-                // The previous agent is removed only now: it may keep talking after its worker is lost.
+                // The previous agent may have returned since the last snapshot of the room.
                 self.pool.remove_agent(job);
                 job.identity = Some(identity);
                 job.worker = Some(worker.clone());
-                job.lost_worker = None;
+                job.assignee = Some(worker.clone());
+                job.worker_lost_at = None;
+                job.claimant = None;
                 job.assignments += 1;
-                job.enter(JobState::Assigned, now);
+                job.calls_before_agent.get_or_insert(job.room_calls);
+                self.pool.enter(job, JobState::Assigned, now);
                 return Some(job);
             }
-            Availability::Terminated => job.enter(JobState::Succeeded, now),
+            Availability::Terminated => self.pool.enter(job, JobState::Succeeded, now),
             Availability::Declined if job.is_at(worker) => {
                 self.pool.report(job, JobFault::Declined);
                 self.pool.offer(job, now);
@@ -167,7 +168,8 @@ impl Dispatcher {
         None
     }
 
-    /// Takes a worker's report that a job has ended, with the error if it has failed.
+    /// Takes a worker's report that a job has ended, with the error if it has failed. Only the connection that accepted
+    /// the job is believed. For any other, the departure of the agent tells the same a moment later.
     pub fn end_job(&mut self, worker: &WorkerId, job: &str, error: Option<Box<str>>, now: Instant) {
         if let Some(job) = self
             .jobs
@@ -176,7 +178,7 @@ impl Dispatcher {
         {
             self.pool.remove_agent(job);
             match error {
-                None => job.enter(JobState::Succeeded, now),
+                None => self.pool.enter(job, JobState::Succeeded, now),
                 Some(error) => self.pool.restart(job, JobFault::Reported(error), now),
             }
         }
@@ -193,44 +195,28 @@ impl Dispatcher {
         let ids = self.ids_by_room.remove(name).unwrap_or_default();
         let mut jobs: Vec<Job> = ids.iter().filter_map(|id| self.jobs.remove(id)).collect();
         let is_obsolete = |job: &mut Job| !room.is_some_and(|room| self.pool.is_needed(job, room));
-        for job in jobs.extract_if(.., is_obsolete).collect::<Vec<_>>() {
+        for mut job in jobs.extract_if(.., is_obsolete).collect::<Vec<_>>() {
             self.pool.terminate(&job);
             // A later room of the same name has other agents.
             if room.is_some_and(|room| room.info.sid == job.room.sid) {
                 self.pool.remove_agent(&job);
             }
+            if job.phase() != JobPhase::Ended {
+                self.pool.enter(&mut job, JobState::Succeeded, now);
+            }
         }
         let Some(room) = room else { return };
-        for (dispatch, kind, participant) in self.pool.wanted_jobs(room) {
-            let sid = participant.map(|participant| &participant.sid);
-            let is_same = |job: &Job| {
-                job.dispatch.id == dispatch.id
-                    && job.kind == kind
-                    && job.participant.as_ref().map(|one| &one.sid) == sid
-            };
-            if !jobs.iter().any(is_same) {
-                let mut job = Job {
-                    id: new_id(),
-                    kind,
-                    dispatch: Arc::clone(dispatch),
-                    room: room.info.clone(),
-                    participant: participant.cloned(),
-                    state: JobState::Pending,
-                    worker: None,
-                    identity: None,
-                    fault: None,
-                    created_at: now,
-                    updated_at: now,
-                    assignments: 0,
-                    asked: Vec::new(),
-                    lost_worker: None,
-                };
+        for wanted in self.pool.wanted_jobs(room) {
+            if !jobs.iter().any(|job| wanted.is(job)) {
+                let mut job = Job::new(new_id(), &wanted, room, now);
+                self.pool.enter(&mut job, JobState::Pending, now);
                 self.pool.offer(&mut job, now);
                 jobs.push(job);
             }
         }
         for mut job in jobs {
-            follow_agent(&mut job, room, now);
+            self.follow_calls(&mut job, room);
+            self.follow_agent(&mut job, room, now);
             self.ids_by_room
                 .entry(name.clone())
                 .or_default()
@@ -239,14 +225,16 @@ impl Dispatcher {
         }
     }
 
-    /// Handles jobs whose deadline has passed. Call it several times a second while there are jobs.
+    /// Handles jobs whose deadline has passed. Call it several times a second: a longer gap counts as a pause of this node.
     pub fn handle_timeout(&mut self, now: Instant) {
+        self.pauses.tick(now);
+        let is_recovering = self.pauses.is_recovering(now);
         let pool = &mut self.pool;
-        for job in self
-            .jobs
-            .values_mut()
-            .filter(|job| job.deadline().is_some_and(|at| at <= now))
-        {
+        for job in self.jobs.values_mut() {
+            let is_due = job.deadline().is_some_and(|at| at <= now);
+            if !is_due || (is_recovering && job.is_assigned()) {
+                continue;
+            }
             pool.terminate(job);
             match job.state {
                 JobState::Pending => {
@@ -257,13 +245,17 @@ impl Dispatcher {
                     pool.report(job, JobFault::NoAnswer);
                     pool.offer(job, now);
                 }
+                JobState::Assigned if job.worker_lost_at.is_some() => {
+                    pool.restart(job, JobFault::WorkerLost, now)
+                }
                 JobState::Assigned => {
-                    pool.demoted_until
-                        .extend(job.worker.clone().map(|id| (id, now + DEMOTION)));
+                    if let Some(worker) = &job.worker {
+                        pool.demote(worker, now);
+                    }
                     pool.restart(job, JobFault::NotJoined, now);
                 }
-                JobState::Orphaned => pool.restart(job, JobFault::WorkerLost, now),
-                JobState::Left => job.enter(JobState::Succeeded, now),
+                JobState::Left if job.is_agent_lost => pool.restart(job, JobFault::AgentLost, now),
+                JobState::Left => pool.enter(job, JobState::Succeeded, now),
                 JobState::Running | JobState::Succeeded | JobState::Failed => {}
             }
         }
@@ -286,130 +278,52 @@ impl Dispatcher {
             self.pool.offer(job, now);
         }
     }
-}
 
-/// Notices that a job's agent has joined or left.
-fn follow_agent(job: &mut Job, room: &RoomSnapshot, now: Instant) {
-    job.room.clone_from(&room.info);
-    let is_present = room
-        .participants
-        .iter()
-        .any(|one| Some(&one.identity) == job.identity.as_ref());
-    if is_present && matches!(job.state, JobState::Assigned | JobState::Left) {
-        job.fault = None;
-        job.asked.clear();
-        job.enter(JobState::Running, now);
-    } else if !is_present && job.state == JobState::Running {
-        job.enter(JobState::Left, now);
-    }
-}
-
-impl Pool {
-    /// The kinds of jobs that the workers of a dispatch take. A named agent without workers gets a job for the room, so
-    /// that the operator sees it wait.
-    fn kinds(&self, dispatch: &Dispatch) -> Vec<JobKind> {
-        let mut kinds = vec![JobKind::Room, JobKind::Publisher, JobKind::Participant];
-        kinds.retain(|kind| {
-            self.workers
-                .values()
-                .any(|worker| worker.serves(&dispatch.agent, *kind))
-        });
-        if kinds.is_empty() && !dispatch.agent.agent_name.is_empty() {
-            kinds.push(JobKind::Room);
-        }
-        kinds
-    }
-
-    fn wanted_jobs<'a>(
-        &self,
-        room: &'a RoomSnapshot,
-    ) -> Vec<(&'a Arc<Dispatch>, JobKind, Option<&'a ParticipantInfo>)> {
-        let mut wanted = Vec::new();
-        for dispatch in &room.dispatches {
-            for kind in self.kinds(dispatch) {
-                let people = room
-                    .participants
-                    .iter()
-                    .filter(|one| !one.kind.is_dependent());
-                let job = |participant| (dispatch, kind, Some(participant));
-                match kind {
-                    JobKind::Room => wanted.push((dispatch, kind, None)),
-                    JobKind::Publisher => {
-                        wanted.extend(people.filter(|one| !one.tracks.is_empty()).map(job))
-                    }
-                    JobKind::Participant => wanted.extend(people.map(job)),
-                }
-            }
-        }
-        wanted
-    }
-
-    fn is_needed(&self, job: &Job, room: &RoomSnapshot) -> bool {
-        let is_present =
-            |own: &ParticipantInfo| room.participants.iter().any(|one| one.sid == own.sid);
-        room.dispatches.iter().any(|one| one.id == job.dispatch.id)
-            && job.participant.as_ref().is_none_or(is_present)
-            && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
-    }
-
-    /// Asks the least loaded worker that has not had its turn.
-    fn offer(&mut self, job: &mut Job, now: Instant) {
-        let workers = self.workers.iter_mut().filter(|(id, worker)| {
-            worker.serves(&job.dispatch.agent, job.kind)
-                && !worker.status.is_full
-                && !job.asked.contains(id)
-        });
-        let is_demoted =
-            |id: &WorkerId| self.demoted_until.get(id).is_some_and(|until| now < *until);
-        let best = workers.min_by(|(one_id, one), (other_id, other)| {
-            let by_load = one.expected_load().total_cmp(&other.expected_load());
-            is_demoted(one_id).cmp(&is_demoted(other_id)).then(by_load)
-        });
-        if let Some((id, worker)) = best {
-            worker.status.jobs = worker.status.jobs.saturating_add(1);
-            job.asked.push(id.clone());
-            job.worker = Some(id.clone());
-            job.enter(JobState::Offered, now);
-            self.outputs
-                .push_back(Output::Offer(id.clone(), job.id.clone()));
-        } else if job.state != JobState::Pending {
-            job.enter(JobState::Pending, now);
-        } else if job.fault.is_none() {
-            self.report(job, JobFault::NoWorker);
+    /// Notices that a job has placed a call.
+    fn follow_calls(&mut self, job: &mut Job, room: &RoomSnapshot) {
+        let had_dialled = job.has_dialled();
+        job.room.clone_from(&room.info);
+        job.room_calls = room.dialled_calls;
+        if job.has_dialled() && !had_dialled {
+            self.pool.outputs.push_back(Output::Dialled(
+                job.room.name.clone(),
+                job.dispatch.id.clone(),
+            ));
         }
     }
 
-    fn restart(&mut self, job: &mut Job, fault: JobFault, now: Instant) {
-        self.report(job, fault);
-        match job.may_restart() {
-            true => self.offer(job, now),
-            false => job.enter(JobState::Failed, now),
+    /// Notices that a job's agent has joined or left.
+    fn follow_agent(&mut self, job: &mut Job, room: &RoomSnapshot, now: Instant) {
+        let Some(identity) = &job.identity else {
+            return;
+        };
+        let is_present = room
+            .participants
+            .iter()
+            .any(|one| one.identity == *identity);
+        // An agent that comes late, or returns, keeps its job as long as no other worker has accepted it.
+        if is_present && job.state != JobState::Running && job.phase() != JobPhase::Ended {
+            job.fault = None;
+            job.asked.clear();
+            job.worker.clone_from(&job.assignee);
+            return self.pool.enter(job, JobState::Running, now);
         }
-    }
-
-    fn report(&mut self, job: &mut Job, fault: JobFault) {
-        if job.fault.replace(fault.clone()).as_ref() != Some(&fault) {
-            self.outputs
-                .push_back(Output::Report(job.id.clone(), fault));
+        if is_present || job.state != JobState::Running {
+            return;
         }
-    }
-
-    /// Ends the job at its worker, if one has it.
-    fn terminate(&mut self, job: &Job) {
-        if let Some(worker) = job.worker.clone().filter(|_| job.is_assigned()) {
-            self.outputs
-                .push_back(Output::Terminate(worker, job.id.clone()));
+        let departure = room
+            .departed_agents
+            .iter()
+            .find(|gone| gone.identity == *identity);
+        let reason = departure.map(|gone| gone.reason);
+        let has_failed = matches!(reason, Some(Departure::Lost | Departure::AgentError));
+        // A quick verdict serves only a replacement. Without one, the agent's return is the best that can happen.
+        let may_wait = reason == Some(Departure::Lost) && !job.may_restart();
+        if has_failed && !may_wait && !self.pauses.is_recovering(now) {
+            self.pool.terminate(job);
+            return self.pool.restart(job, JobFault::AgentLost, now);
         }
-    }
-
-    fn remove_agent(&mut self, job: &Job) {
-        if let Some(identity) = job
-            .identity
-            .clone()
-            .filter(|_| job.state != JobState::Succeeded)
-        {
-            self.outputs
-                .push_back(Output::Remove(job.room.name.clone(), identity));
-        }
+        job.is_agent_lost = has_failed || reason == Some(Departure::Rejoining);
+        self.pool.enter(job, JobState::Left, now);
     }
 }

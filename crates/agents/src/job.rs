@@ -3,7 +3,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_model::{JobId, ReasonCode, WorkerId};
-use tandem_room::{Dispatch, ParticipantInfo, RoomInfo};
+use tandem_room::{Dispatch, ParticipantInfo, RoomInfo, RoomSnapshot};
 
 /// How long a worker may take to answer an offer before the next one is asked. A later acceptance still counts.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -13,8 +13,9 @@ const RETRY_PAUSE: Duration = Duration::from_secs(5);
 pub(crate) const JOIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long an agent may be out of its room, as while it reconnects.
 const REJOIN_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a worker may take to connect again and claim its jobs. Its first attempt is immediate.
-const RECLAIM_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long an agent may still take to join after its worker's connection has ended. The worker may be dead, or may
+/// never have received the assignment.
+const ORPHAN_JOIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of assignments of one job, so that an agent that always crashes is not started for ever.
 pub(crate) const MAX_ASSIGNMENTS: u32 = 5;
 
@@ -41,8 +42,28 @@ pub struct Job {
     pub assignments: u32,
     /// The workers that have had their turn in this round.
     pub(crate) asked: Vec<WorkerId>,
-    /// The worker that was lost while it had the job, until another accepts it.
-    pub(crate) lost_worker: Option<WorkerId>,
+    /// The worker that has last accepted the job.
+    pub(crate) assignee: Option<WorkerId>,
+    /// When the connection of the worker that has the job has ended. Its agent may well be running.
+    pub(crate) worker_lost_at: Option<Instant>,
+    /// The last other connection that has named the job as its own. Nothing proves that, so it cannot end the job.
+    pub(crate) claimant: Option<WorkerId>,
+    /// In [`JobState::Left`]: whether the agent's connection has failed, so that its work is not done.
+    pub(crate) is_agent_lost: bool,
+    /// The room's count of outbound calls in the last snapshot, and at the first assignment.
+    pub(crate) room_calls: u64,
+    pub(crate) calls_before_agent: Option<u64>,
+    /// The last phase that has been reported.
+    pub(crate) reported_phase: Option<JobPhase>,
+}
+
+/// The progress of a job as applications see it: LiveKit's `agent_job_*` webhooks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum JobPhase {
+    /// The job waits for a worker, also after its agent has failed.
+    Pending,
+    Started,
+    Ended,
 }
 
 /// The jobs that a worker takes from a dispatch: LiveKit's `JobType`.
@@ -65,12 +86,10 @@ pub enum JobState {
     Offered,
     /// A worker has the job, and its agent has not joined yet.
     Assigned,
-    /// The agent is in the room.
+    /// The agent is in the room, whether or not its worker is connected.
     Running,
-    /// The agent has left, and its worker has not reported why.
+    /// The agent is out of its room, and may still return.
     Left,
-    /// The connection to the worker is lost. Its agent may still be running.
-    Orphaned,
     Succeeded,
     Failed,
 }
@@ -82,13 +101,57 @@ pub enum JobFault {
     Declined,
     NoAnswer,
     NotJoined,
+    /// The worker's connection ended before its agent had joined.
     WorkerLost,
+    /// The agent has become silent on signalling and media, or has left with an error.
+    AgentLost,
+    /// The agent has failed after it placed a call.
+    LostAfterDialling,
     /// The worker has reported this error.
     Reported(Box<str>),
 }
 
 impl Job {
-    /// Whether a connected worker has the job.
+    pub(crate) fn new(
+        id: JobId,
+        wanted: &WantedJob<'_>,
+        room: &RoomSnapshot,
+        now: Instant,
+    ) -> Self {
+        Self {
+            id,
+            kind: wanted.kind,
+            dispatch: Arc::clone(wanted.dispatch),
+            room: room.info.clone(),
+            participant: wanted.participant.cloned(),
+            state: JobState::Pending,
+            worker: None,
+            identity: None,
+            fault: None,
+            created_at: now,
+            updated_at: now,
+            assignments: 0,
+            asked: Vec::new(),
+            assignee: None,
+            worker_lost_at: None,
+            claimant: None,
+            is_agent_lost: false,
+            room_calls: room.dialled_calls,
+            calls_before_agent: None,
+            reported_phase: None,
+        }
+    }
+
+    #[must_use]
+    pub fn phase(&self) -> JobPhase {
+        match self.state {
+            JobState::Pending | JobState::Offered => JobPhase::Pending,
+            JobState::Assigned | JobState::Running | JobState::Left => JobPhase::Started,
+            JobState::Succeeded | JobState::Failed => JobPhase::Ended,
+        }
+    }
+
+    /// Whether a worker has accepted the job, and the job has not ended.
     #[must_use]
     pub fn is_assigned(&self) -> bool {
         matches!(
@@ -107,33 +170,51 @@ impl Job {
         self.worker.as_ref() == Some(worker)
     }
 
-    /// Whether the agent of the first worker runs. That worker may return before its old connection has timed out.
-    pub(crate) fn has_first_agent(&self) -> bool {
-        self.state == JobState::Running && self.assignments == 1
+    /// Whether a call was placed into the room since the first assignment. Agents dial with their worker's API key, so
+    /// such a call cannot be told from one of the application, and a wrong guess must not call anybody twice.
+    pub(crate) fn has_dialled(&self) -> bool {
+        self.calls_before_agent
+            .is_some_and(|before| self.room_calls > before)
     }
 
     pub(crate) fn may_restart(&self) -> bool {
         self.dispatch.agent.restart_policy != Dispatch::RESTART_NEVER
             && self.assignments < MAX_ASSIGNMENTS
-    }
-
-    pub(crate) fn enter(&mut self, state: JobState, now: Instant) {
-        self.state = state;
-        self.updated_at = now;
+            && !self.has_dialled()
     }
 
     pub(crate) fn deadline(&self) -> Option<Instant> {
         let timeout = match self.state {
             JobState::Pending if !self.asked.is_empty() => RETRY_PAUSE,
             JobState::Offered => ANSWER_TIMEOUT,
-            JobState::Assigned => JOIN_TIMEOUT,
+            JobState::Assigned => return Some(self.join_deadline()),
             JobState::Left => REJOIN_TIMEOUT,
-            JobState::Orphaned => RECLAIM_TIMEOUT,
             JobState::Pending | JobState::Running | JobState::Succeeded | JobState::Failed => {
                 return None;
             }
         };
         Some(self.updated_at + timeout)
+    }
+
+    fn join_deadline(&self) -> Instant {
+        let usual = self.updated_at + JOIN_TIMEOUT;
+        self.worker_lost_at
+            .map_or(usual, |lost_at| usual.min(lost_at + ORPHAN_JOIN_TIMEOUT))
+    }
+}
+
+/// A job that a room needs, whether or not it exists yet.
+pub(crate) struct WantedJob<'a> {
+    pub(crate) dispatch: &'a Arc<Dispatch>,
+    pub(crate) kind: JobKind,
+    pub(crate) participant: Option<&'a ParticipantInfo>,
+}
+
+impl WantedJob<'_> {
+    pub(crate) fn is(&self, job: &Job) -> bool {
+        job.dispatch.id == self.dispatch.id
+            && job.kind == self.kind
+            && job.participant.as_ref().map(|one| &one.sid) == self.participant.map(|one| &one.sid)
     }
 }
 
@@ -147,6 +228,8 @@ impl JobFault {
             | Self::NoAnswer
             | Self::NotJoined
             | Self::WorkerLost
+            | Self::AgentLost
+            | Self::LostAfterDialling
             | Self::Reported(_) => ReasonCode::AgentFailed,
         }
     }
@@ -160,6 +243,8 @@ impl JobFault {
             Self::NoAnswer => "no-answer",
             Self::NotJoined => "not-joined",
             Self::WorkerLost => "worker-lost",
+            Self::AgentLost => "agent-lost",
+            Self::LostAfterDialling => "lost-after-dialling",
             Self::Reported(_) => "failed",
         }
     }
@@ -172,7 +257,9 @@ impl fmt::Display for JobFault {
             Self::Declined => "the worker declined the job",
             Self::NoAnswer => "the worker did not answer",
             Self::NotJoined => "the worker accepted the job, but its agent did not join",
-            Self::WorkerLost => "the connection to the worker was lost",
+            Self::WorkerLost => "the connection to the worker was lost, and its agent did not join",
+            Self::AgentLost => "the agent vanished from its room: see its worker's log",
+            Self::LostAfterDialling => "the agent failed after it had dialled, and is not started again: it would dial again",
             Self::Reported(error) if error.is_empty() => "the agent failed: see its worker's log",
             Self::Reported(error) => error,
         })

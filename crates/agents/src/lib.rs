@@ -1,15 +1,17 @@
 //! Gives the jobs of rooms to agent workers, without I/O.
 //!
 //! A room requests agents by its dispatches. The [`Dispatcher`] derives a [`Job`] from each, offers it to one [`Worker`]
-//! after another, and offers it again if its worker is lost. Read [`Dispatcher`] and [`JobState`] first.
+//! after another, and offers it again if its agent is lost. Read [`Dispatcher`] and [`JobState`] first.
 //! In rooms of an external LiveKit server, a [`Supervisor`] repeats the dispatches instead.
 
 mod dispatcher;
 mod job;
+mod pause;
+mod pool;
 mod supervisor;
 mod worker;
 
 pub use dispatcher::{Availability, Dispatcher, Output};
-pub use job::{Job, JobFault, JobKind, JobState};
+pub use job::{Job, JobFault, JobKind, JobPhase, JobState};
 pub use supervisor::{Action, ListedDispatch, Supervisor};
 pub use worker::{Worker, WorkerStatus};

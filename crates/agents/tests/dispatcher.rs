@@ -2,13 +2,16 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_agents::{Availability, Dispatcher, JobKind, JobState, Output, Worker, WorkerStatus};
+use tandem_agents::{
+    Availability, Dispatcher, JobKind, JobPhase, JobState, Output, Worker, WorkerStatus,
+};
 use tandem_model::{
     AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, RoomConfig, RoomName, RoomSid,
     Timestamp, WorkerId,
 };
 use tandem_room::{
-    ClientFeatures, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room, Timeouts,
+    ClientFeatures, Departure, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room,
+    Timeouts,
 };
 
 const AT: Timestamp = Timestamp { unix_nanos: 0 };
@@ -18,6 +21,7 @@ struct Bench {
     dispatcher: Dispatcher,
     room: Room,
     last_job: u32,
+    phases: Vec<JobPhase>,
     now: Instant,
 }
 
@@ -44,6 +48,7 @@ impl Bench {
             dispatcher: Dispatcher::default(),
             room,
             last_job: 0,
+            phases: Vec::new(),
             now,
         };
         for worker in workers {
@@ -101,12 +106,27 @@ impl Bench {
     }
 
     fn join(&mut self, identity: &str, kind: ParticipantKind) {
+        self.join_with(identity, kind, Attributes::new());
+    }
+
+    fn dial(&mut self) {
+        let attributes = [("sip.callStatus".into(), "dialing".into())];
+        self.join_with("callee", ParticipantKind::Sip, attributes.into());
+    }
+
+    fn agent_departs(&mut self, reason: Departure) {
+        let sid = ParticipantSid::try_new("agent").expect("short");
+        self.room.leave(&sid, reason, self.now);
+        self.update();
+    }
+
+    fn join_with(&mut self, identity: &str, kind: ParticipantKind, attributes: Attributes) {
         let profile = Profile {
             sid: ParticipantSid::try_new(identity).expect("short"),
             identity: identity.into(),
             name: "".into(),
             metadata: "".into(),
-            attributes: Attributes::new(),
+            attributes,
             kind,
             joined_at: AT,
             permissions: Permissions::default(),
@@ -134,19 +154,27 @@ impl Bench {
     }
 
     fn wait(&mut self, seconds: u64) {
-        self.now += Duration::from_secs(seconds);
-        self.dispatcher.handle_timeout(self.now);
+        for _ in 0..seconds {
+            self.now += Duration::from_secs(1);
+            self.dispatcher.handle_timeout(self.now);
+        }
     }
 
     fn outputs(&mut self) -> Vec<String> {
-        let outputs = std::iter::from_fn(|| self.dispatcher.poll_output());
-        let texts = outputs.map(|output| match output {
-            Output::Offer(worker, job) => format!("offer {job} to {worker}"),
-            Output::Terminate(worker, job) => format!("end {job} at {worker}"),
-            Output::Remove(_, identity) => format!("remove {identity}"),
-            Output::Report(_, fault) => fault.label().to_owned(),
-        });
-        texts.collect()
+        let mut texts = Vec::new();
+        while let Some(output) = self.dispatcher.poll_output() {
+            match output {
+                Output::Offer(worker, job) => texts.push(format!("offer {job} to {worker}")),
+                Output::Terminate(worker, job) => texts.push(format!("end {job} at {worker}")),
+                Output::Remove(_, identity) => texts.push(format!("remove {identity}")),
+                Output::Report(_, fault) => texts.push(fault.label().to_owned()),
+                Output::NewPhase(job) => self.phases.push(job.phase()),
+                Output::Dialled(_, dispatch) => {
+                    self.room.mark_dialled(&dispatch);
+                }
+            }
+        }
+        texts
     }
 
     #[track_caller]
@@ -230,42 +258,133 @@ fn agent_that_never_joins_is_replaced() {
 }
 
 #[test]
-fn lost_worker_is_replaced() {
+fn agent_outlives_the_connection_of_its_worker() {
     let mut bench = Bench::running(&["a", "b"], 0);
     bench.dispatcher.remove_worker(&id("a"), bench.now);
-    bench.wait(1);
-    bench.expect(&["worker-lost", "offer 1 to b"], JobState::Offered);
-    bench.accept("b");
-    bench.expect(&["remove agent"], JobState::Assigned);
-    bench.update();
-    bench.dispatcher.reclaim(&id("a again"), "1", bench.now);
-    bench
-        .dispatcher
-        .end_job(&id("a again"), "1", None, bench.now);
+    bench.wait(60);
+    for round in 0..100 {
+        let name = format!("a{round}");
+        bench.add_worker(&name, "helper", JobKind::Room);
+        bench.dispatcher.remove_worker(&id(&name), bench.now);
+        bench.wait(1);
+    }
     bench.expect(&[], JobState::Running);
 }
 
 #[test]
-fn returning_worker_keeps_its_agent() {
-    let mut bench = Bench::running(&["a"], 0);
+fn claim_cannot_end_a_job() {
+    let mut bench = Bench::running(&["a", "b"], 0);
     bench.dispatcher.remove_worker(&id("a"), bench.now);
-    bench.wait(10);
-    bench.add_worker("b", "helper", JobKind::Room);
-    bench.dispatcher.reclaim(&id("b"), "1", bench.now);
-    assert!(!bench.accept("b"));
-    bench.expect(&["worker-lost", "offer 1 to b"], JobState::Running);
+    bench.dispatcher.claim(&id("b"), "1");
+    for error in [None, Some("crashed".into())] {
+        bench.dispatcher.end_job(&id("b"), "1", error, bench.now);
+    }
+    bench.expect(&[], JobState::Running);
+    bench.leave("agent");
+    bench.wait(5);
+    bench.expect(&["end 1 at b"], JobState::Succeeded);
 }
 
 #[test]
-fn worker_keeps_its_job_after_a_gap_between_nodes() {
-    for (seconds, outputs) in [(0, &[][..]), (10, &["worker-lost"])] {
+fn lost_agent_is_replaced_at_once() {
+    for reason in [Departure::Lost, Departure::AgentError] {
         let mut bench = Bench::running(&["a"], 0);
-        bench.dispatcher.remove_worker(&id("a"), bench.now);
-        bench.wait(seconds);
-        bench.add_worker("a", "helper", JobKind::Room);
-        bench.wait(30);
-        bench.expect(outputs, JobState::Running);
+        bench.agent_departs(reason);
+        bench.expect(
+            &["end 1 at a", "agent-lost", "offer 1 to a"],
+            JobState::Offered,
+        );
+        assert!(bench.accept("a"));
+        assert!(bench.dispatcher.is_superseded("1", 1));
+        assert!(!bench.dispatcher.is_superseded("1", 2));
+        bench.join("agent", ParticipantKind::Agent);
+        bench.dispatcher.end_job(&id("a"), "1", None, bench.now);
+        bench.outputs();
+        use JobPhase::{Ended, Pending, Started};
+        assert_eq!(bench.phases, [Pending, Started, Pending, Started, Ended]);
     }
+}
+
+#[test]
+fn agent_that_is_told_to_rejoin_gets_time() {
+    let mut bench = Bench::running(&["a"], 0);
+    bench.agent_departs(Departure::Rejoining);
+    bench.wait(4);
+    bench.join("agent", ParticipantKind::Agent);
+    bench.wait(10);
+    bench.expect(&[], JobState::Running);
+    bench.agent_departs(Departure::Rejoining);
+    bench.wait(5);
+    bench.expect(
+        &["end 1 at a", "agent-lost", "offer 1 to a"],
+        JobState::Offered,
+    );
+}
+
+#[test]
+fn agent_may_join_after_its_worker_is_lost() {
+    let mut bench = Bench::new(&["a", "b"]);
+    bench.dispatch("helper", 0);
+    bench.accept("a");
+    bench.dispatcher.remove_worker(&id("a"), bench.now);
+    bench.wait(9);
+    bench.expect(&["offer 1 to a"], JobState::Assigned);
+    bench.wait(1);
+    bench.expect(&["worker-lost", "offer 1 to b"], JobState::Offered);
+    bench.join("agent", ParticipantKind::Agent);
+    assert!(!bench.accept("b"));
+    bench.expect(&[], JobState::Running);
+}
+
+#[test]
+fn job_that_has_dialled_is_not_repeated() {
+    let mut bench = Bench::running(&["a", "b"], 0);
+    bench.dial();
+    bench.leave("callee");
+    bench.agent_departs(Departure::Lost);
+    bench.wait(60);
+    bench.expect(&["end 1 at a", "lost-after-dialling"], JobState::Failed);
+    assert_eq!(bench.room.config().agents, [], "not on another node either");
+}
+
+#[test]
+fn agent_that_cannot_be_replaced_may_return() {
+    let mut bench = Bench::running(&["a", "b"], 0);
+    bench.dial();
+    bench.agent_departs(Departure::Lost);
+    bench.wait(4);
+    bench.join("agent", ParticipantKind::Agent);
+    bench.wait(60);
+    bench.expect(&[], JobState::Running);
+}
+
+#[test]
+fn call_before_the_job_does_not_prevent_a_restart() {
+    let mut bench = Bench::new(&["a"]);
+    bench.dial();
+    bench.dispatch("helper", 0);
+    bench.accept("a");
+    bench.join("agent", ParticipantKind::Agent);
+    bench.outputs();
+    bench.agent_departs(Departure::Lost);
+    bench.expect(
+        &["end 1 at a", "agent-lost", "offer 1 to a"],
+        JobState::Offered,
+    );
+}
+
+#[test]
+fn pause_of_the_node_starts_no_second_agent() {
+    let mut bench = Bench::running(&["a", "b"], 0);
+    bench.wait(1);
+    bench.now += Duration::from_secs(30);
+    bench.dispatcher.remove_worker(&id("a"), bench.now);
+    bench.agent_departs(Departure::Lost);
+    bench.wait(14);
+    bench.expect(&[], JobState::Left);
+    bench.join("agent", ParticipantKind::Agent);
+    bench.wait(60);
+    bench.expect(&[], JobState::Running);
 }
 
 #[test]

@@ -87,6 +87,8 @@ enum ServedBy {
     AnyNode,
     /// The leader, which decides all writes.
     Leader,
+    /// The node that another node has asked. For clients, the method does not exist.
+    Internal,
 }
 
 macro_rules! methods {
@@ -190,7 +192,7 @@ methods! {
         Leader "RequirePolicyTests" => require_policy_tests,
         AnyNode "ListCalls" => list_calls,
         AnyNode "GetCall" => get_call,
-        AnyNode "GetCallerNumber" => get_caller_number,
+        Internal "GetCallerNumber" => get_caller_number,
         AnyNode "HangUpCall" => hang_up_call,
         AnyNode "TraceCall" => trace_call,
         Leader "Apply" => apply,
@@ -226,8 +228,9 @@ methods! {
     }
 }
 
+/// Whether clients can call the method.
 pub(crate) fn exists(method: MethodName<'_>) -> bool {
-    served_by(method).is_some()
+    served_by(method).is_some_and(|node| node != ServedBy::Internal)
 }
 
 /// The methods that other nodes can call on this one.
@@ -288,7 +291,9 @@ impl Api {
         method: MethodName<'_>,
         call: Call,
     ) -> Option<Result<Reply, ApiError>> {
-        served_by(method)?;
+        if !exists(method) {
+            return None;
+        }
         let here = |call| self.serve_here(method, call);
         Some(self.forwarder.serve(method, call, here).await)
     }

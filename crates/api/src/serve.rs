@@ -297,7 +297,11 @@ fn new_api(
     Api {
         plane: forwarder.plane.clone(),
         forwarder,
-        agents: Agents::new(rooms.here().clone(), config.keys.clone()),
+        agents: Agents::new(
+            rooms.here().clone(),
+            config.keys.clone(),
+            notifier.livekit_events(),
+        ),
         rooms,
         recordings,
         reveal_secrets: config.reveal_secrets,

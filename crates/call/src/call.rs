@@ -1,5 +1,7 @@
 use std::time::Instant;
 
+use tandem_model::WaitPolicy;
+
 use crate::{InboundCall, Input, OutboundCall, Output};
 
 /// An inbound or outbound call.
@@ -16,6 +18,14 @@ impl Call {
         match self {
             Self::Inbound(call) => call.handle_input(input, now),
             Self::Outbound(call) => call.handle_input(input, now),
+        }
+    }
+
+    /// Applies a wait policy. Call it for [`Output::Enter`].
+    pub fn set_wait_policy(&mut self, policy: &WaitPolicy) {
+        match self {
+            Self::Inbound(call) => call.set_wait_policy(policy),
+            Self::Outbound(call) => call.set_wait_policy(policy),
         }
     }
 

@@ -3,8 +3,9 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{ReasonCode, WaitPolicy};
 
+use crate::ending::RequestedEnd;
 use crate::pin_entry::{Dialled, PinEntry};
-use crate::wait::Wait;
+use crate::wait::{Wait, WaitTimeout};
 use crate::{CallStatus, Input, Output, PinCheck, PinPrompt, RingOutcome};
 
 /// An admitted inbound call. Its room is known, or the caller must dial a PIN first.
@@ -23,6 +24,8 @@ pub struct InboundCall {
     /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
     wait: Option<Box<Wait>>,
     callees: Callees,
+    has_entered: bool,
+    requested_end: Option<RequestedEnd>,
 }
 
 /// The phones that are called for the caller.
@@ -58,7 +61,7 @@ pub struct CallConfig {
 /// When a call is answered.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum AnswerPolicy {
-    /// When another participant is in the room.
+    /// When the room has an audio track or another phone.
     #[default]
     WhenHeard,
     /// As soon as the caller has joined the room.
@@ -115,6 +118,8 @@ impl InboundCall {
             ends_at: now + config.max_duration,
             acked: false,
             wait: None,
+            has_entered: false,
+            requested_end: None,
             callees: Callees::None,
         };
         if config.asks_pin {
@@ -137,6 +142,8 @@ impl InboundCall {
             acked: true,
             callees: Callees::None,
             wait: None,
+            has_entered: false,
+            requested_end: None,
         }
     }
 
@@ -188,6 +195,10 @@ impl InboundCall {
             Input::PinChecked(check) => self.on_pin_checked(check),
             Input::MediaTimedOut => self.end(480, ReasonCode::MediaTimeout),
             Input::HangupRequested(reason) => self.end(486, reason),
+            Input::EndRequested(status) => {
+                self.requested_end
+                    .get_or_insert(RequestedEnd::new(status, now));
+            }
             Input::Transferred => self.end(480, ReasonCode::Transferred),
             Input::Rung(outcome) => self.on_rung(outcome),
             // Only outbound calls receive these.
@@ -200,6 +211,9 @@ impl InboundCall {
     pub fn handle_timeout(&mut self, now: Instant) {
         if now >= self.ends_at && !matches!(self.state, State::Closing(_) | State::Over) {
             self.end(480, ReasonCode::MaxDuration);
+        }
+        if let Some(end) = self.requested_end.take_if(|end| end.at <= now) {
+            self.end(end.status, ReasonCode::EndRequested);
         }
         self.handle_wait_timeout(now);
         match &mut self.state {
@@ -241,7 +255,11 @@ impl InboundCall {
             State::Closing(_) | State::Over => return None,
         };
         let of_wait = self.wait.as_deref().and_then(Wait::deadline);
-        Some(next.min(of_wait.unwrap_or(next)).min(self.ends_at))
+        let of_request = self.requested_end.map(|end| end.at);
+        [Some(next), Some(self.ends_at), of_wait, of_request]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// The next action to carry out.
@@ -266,6 +284,7 @@ impl InboundCall {
     }
 
     fn on_entered(&mut self, heard: bool, now: Instant) {
+        self.has_entered = true;
         let has_sound = self.wait.as_ref().is_some_and(|wait| wait.has_sound);
         if heard {
             self.end_wait();
@@ -279,7 +298,7 @@ impl InboundCall {
         match self.state {
             State::Ringing { .. } if has_sound || self.may_answer(heard) => self.answer(),
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
-            State::Active => self.outputs.push_back(Output::Status(CallStatus::Active)),
+            State::Active => self.activate(),
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Closing(_) | State::Over => {}
         }
     }
@@ -316,15 +335,13 @@ impl InboundCall {
     }
 
     fn handle_wait_timeout(&mut self, now: Instant) {
-        if let Some(wait) = &mut self.wait
-            && wait.deadline().is_some_and(|at| at <= now)
-            && !matches!(self.state, State::Closing(_) | State::Over)
-        {
-            wait.timeout = None;
-            match wait.has_fallback {
-                true => self.outputs.push_back(Output::FallBack),
-                false => self.end(480, ReasonCode::WaitTimeout),
-            }
+        if matches!(self.state, State::Closing(_) | State::Over) {
+            return;
+        }
+        match self.wait.as_mut().and_then(|wait| wait.handle_timeout(now)) {
+            Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
+            Some(WaitTimeout::End) => self.end(480, ReasonCode::WaitTimeout),
+            None => {}
         }
     }
 
@@ -338,9 +355,18 @@ impl InboundCall {
     }
 
     fn answer(&mut self) {
-        self.state = State::Active;
-        self.outputs.push_back(Output::Answer);
-        self.outputs.push_back(Output::Status(CallStatus::Active));
+        // A call that has been refused must not be answered, and billed, in its last moment.
+        if self.requested_end.is_none() {
+            self.state = State::Active;
+            self.outputs.push_back(Output::Answer);
+        }
+    }
+
+    /// Shows the call as active once the ACK proves that the caller has the answer. Agents greet on this status.
+    fn activate(&mut self) {
+        if self.acked && self.has_entered && matches!(self.state, State::Active) {
+            self.outputs.push_back(Output::Status(CallStatus::Active));
+        }
     }
 
     fn on_cancelled(&mut self) {
@@ -355,7 +381,9 @@ impl InboundCall {
     }
 
     fn on_acked(&mut self) {
-        self.acked = true;
+        if !std::mem::replace(&mut self.acked, true) {
+            self.activate();
+        }
         if let State::Closing(reason) = self.state {
             self.hang_up(reason);
         }

@@ -12,7 +12,7 @@ pub enum Input {
         /// Whether the condition of `Heard` is already met.
         heard: bool,
     },
-    /// A participant that can listen has joined the room. With a wait policy, an agent or a person publishes audio.
+    /// The room has an audio track or another phone. With a wait policy, an agent or a person publishes audio.
     Heard,
     /// The caller's agent has left the room.
     Unattended,
@@ -38,6 +38,9 @@ pub enum Input {
     MediaTimedOut,
     /// The participant was removed from the room, or the gateway ends the call.
     HangupRequested(ReasonCode),
+    /// A participant wants the call to end after its last word. An inbound call that still rings gets this status, 400 to
+    /// 699.
+    EndRequested(u16),
     /// The callee is being alerted.
     Ringing,
     /// A provisional response brought a usable SDP answer.

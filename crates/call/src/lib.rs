@@ -5,6 +5,7 @@
 //! and room participants. After every input, drain [`Call::poll_output`] until it returns `None`.
 
 mod call;
+mod ending;
 mod inbound;
 mod interface;
 mod liveness;

@@ -1,8 +1,10 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_model::{BranchRole, ReasonCode};
+use tandem_model::{BranchRole, ReasonCode, WaitPolicy};
 
+use crate::ending::RequestedEnd;
+use crate::wait::{Wait, WaitTimeout};
 use crate::{CallStatus, Input, Output};
 
 /// How long an answered standby branch waits to be settled. Its requester may have died.
@@ -19,6 +21,10 @@ pub struct OutboundCall {
     /// When the call reaches its maximum duration, ringing included.
     pub(crate) ends_at: Instant,
     role: Option<BranchRole>,
+    /// `None` if the request has no wait policy. The callee only waits once it is active.
+    wait: Option<Box<Wait>>,
+    is_heard: bool,
+    requested_end: Option<RequestedEnd>,
 }
 
 /// Timeouts of an outbound call, and whether it sends DTMF.
@@ -68,6 +74,9 @@ impl OutboundCall {
             outputs: VecDeque::from([Output::Enter]),
             ends_at: now + config.max_duration,
             role: None,
+            wait: None,
+            is_heard: false,
+            requested_end: None,
         }
     }
 
@@ -97,7 +106,15 @@ impl OutboundCall {
             outputs: VecDeque::new(),
             ends_at,
             role: None,
+            wait: None,
+            is_heard: false,
+            requested_end: None,
         }
+    }
+
+    /// Applies the wait policy of the call's request. Call it for [`Output::Enter`].
+    pub fn set_wait_policy(&mut self, policy: &WaitPolicy) {
+        self.wait = Some(Box::new(Wait::new(policy)));
     }
 
     /// Handles an event. Does nothing once the call is over.
@@ -110,7 +127,16 @@ impl OutboundCall {
             return;
         }
         match input {
-            Input::Entered { .. } => self.on_entered(now),
+            Input::Entered { heard } => {
+                self.is_heard = heard;
+                self.on_entered(now);
+            }
+            Input::Heard => self.is_heard = true,
+            Input::Unattended => self.is_heard = false,
+            Input::EndRequested(status) => {
+                self.requested_end
+                    .get_or_insert(RequestedEnd::new(status, now));
+            }
             Input::NotEntered(reason) | Input::HangupRequested(reason) => self.end(reason),
             Input::Ringing => self.on_ringing(),
             Input::EarlyMedia => self.on_early_media(),
@@ -125,9 +151,22 @@ impl OutboundCall {
             Input::AckTimedOut => self.end(ReasonCode::NoAck),
             Input::Transferred => self.end(ReasonCode::Transferred),
             // Only inbound calls receive these.
-            Input::Heard | Input::Unattended | Input::Cancelled | Input::Acked => {}
+            Input::Cancelled | Input::Acked => {}
             Input::TransportFailed | Input::Digit(_) => {}
             Input::PromptPlayed(_) | Input::PinChecked(_) | Input::Rung(_) => {}
+        }
+        self.follow_wait(now);
+    }
+
+    /// Begins or ends the wait of an active callee for an agent or a person.
+    fn follow_wait(&mut self, now: Instant) {
+        let Some(wait) = self.wait.as_mut().filter(|_| self.state == State::Active) else {
+            return;
+        };
+        if self.is_heard && wait.end() {
+            self.outputs.push_back(Output::EndWait);
+        } else if !self.is_heard && wait.begin(now) {
+            self.outputs.push_back(Output::BeginWait);
         }
     }
 
@@ -139,7 +178,20 @@ impl OutboundCall {
         if now >= self.ends_at {
             self.end(ReasonCode::MaxDuration);
         }
-        if self.poll_timeout().is_some_and(|at| now >= at) {
+        if self.requested_end.is_some_and(|end| end.at <= now) {
+            self.end(ReasonCode::EndRequested);
+        }
+        match self
+            .wait
+            .as_mut()
+            .filter(|_| self.state == State::Active)
+            .and_then(|wait| wait.handle_timeout(now))
+        {
+            Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
+            Some(WaitTimeout::End) => self.end(ReasonCode::WaitTimeout),
+            None => {}
+        }
+        if self.state_deadline().is_some_and(|at| now >= at) {
             self.end(match self.is_answered() {
                 true => ReasonCode::AskerGone,
                 false => ReasonCode::NoAnswer,
@@ -150,6 +202,16 @@ impl OutboundCall {
     /// The next instant at which [`Self::handle_timeout`] must run.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
+        let of_state = self.state_deadline()?;
+        let of_wait = self.wait.as_deref().and_then(Wait::deadline);
+        let of_request = self.requested_end.map(|end| end.at);
+        [Some(of_state), of_wait, of_request]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    fn state_deadline(&self) -> Option<Instant> {
         match self.state {
             State::Calling { gives_up_at, .. }
             | State::Refused { gives_up_at, .. }

@@ -8,10 +8,16 @@ use tandem_model::WaitPolicy;
 pub(crate) struct Wait {
     /// The call must be answered, so that the caller hears the rule's sounds.
     pub(crate) has_sound: bool,
-    pub(crate) has_fallback: bool,
+    has_fallback: bool,
     /// `None` once it has passed: a call has one fallback.
-    pub(crate) timeout: Option<Duration>,
+    timeout: Option<Duration>,
     state: State,
+}
+
+/// The consequence of waiting for too long.
+pub(crate) enum WaitTimeout {
+    FallBack,
+    End,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -47,6 +53,17 @@ impl Wait {
             std::mem::replace(&mut self.state, State::Attended),
             State::WaitingSince(_)
         )
+    }
+
+    /// Reports once that the wait has reached its timeout.
+    pub(crate) fn handle_timeout(&mut self, now: Instant) -> Option<WaitTimeout> {
+        self.deadline().filter(|at| *at <= now)?;
+        self.timeout = None;
+        Some(if self.has_fallback {
+            WaitTimeout::FallBack
+        } else {
+            WaitTimeout::End
+        })
     }
 
     pub(crate) fn deadline(&self) -> Option<Instant> {

@@ -77,7 +77,10 @@ pub fn entry(
         attempt.caller
     };
     let room = room_name(rule, attempt, suffix)?;
-    let identity = if is_hidden {
+    // Callers with the same identity replace each other.
+    let identity = if is_anonymous(attempt.caller) {
+        call_id.as_str()
+    } else if is_hidden {
         &hashed(attempt.caller)
     } else {
         attempt.caller
@@ -103,13 +106,14 @@ pub fn entry(
     Ok(Entry {
         room,
         identity: ["sip_", identity].concat().into(),
-        name: ["Phone ", shown].concat().into(),
+        name: ["Phone ", shown].concat().trim_end().into(),
         metadata: spec.metadata.clone(),
         attributes,
     })
 }
 
-/// The room of a call that a rule took. The name ends in the suffix if [`has_unique_room`].
+/// The room of a call that a rule took. The name ends in the suffix if [`has_unique_room`], and if strangers without a
+/// number would otherwise meet in an individual room.
 ///
 /// # Errors
 /// [`InvalidRoomName`] if prefix and number make no valid room name.
@@ -118,7 +122,9 @@ pub fn room_name(
     attempt: &Attempt<'_>,
     suffix: IdSuffix,
 ) -> Result<RoomName, InvalidRoomName> {
-    let suffix = has_unique_room(rule).then_some(suffix);
+    let is_individual = matches!(rule.spec.kind, RuleKind::Individual { .. });
+    let lacks_number = is_individual && is_anonymous(attempt.caller);
+    let suffix = (has_unique_room(rule) || lacks_number).then_some(suffix);
     let (prefix, number) = match &rule.spec.kind {
         RuleKind::Direct { room_name } => return Ok(room_name.clone()),
         RuleKind::Individual { room_prefix, .. } if hides(rule, attempt) => {
@@ -129,6 +135,21 @@ pub fn room_name(
         RuleKind::Random { room_prefix } => (room_prefix, ""),
     };
     RoomName::try_new(&joined(prefix, number, suffix))
+}
+
+/// Whether the user in From is missing, or is a word that carriers write in place of a withheld number (RFC 3323 §4.1.1.3).
+fn is_anonymous(caller: &str) -> bool {
+    const PLACEHOLDERS: [&str; 6] = [
+        "",
+        "anonymous",
+        "private",
+        "restricted",
+        "unavailable",
+        "unknown",
+    ];
+    PLACEHOLDERS
+        .iter()
+        .any(|word| caller.trim().eq_ignore_ascii_case(word))
 }
 
 fn hides(rule: &DispatchRule, attempt: &Attempt<'_>) -> bool {

@@ -10,7 +10,7 @@ use tandem_sip_trace::MediaFact;
 use tandem_control_plane::calls::{CallEvent, CallState};
 use tandem_control_plane::phones::DialogState;
 use tandem_model::ReasonCode;
-use tandem_rooms::{Departure, Entering, Join, ParticipantKind};
+use tandem_rooms::{Entering, Join, ParticipantKind};
 use tandem_rtp_io::{LegConfig, LegId, LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reliable};
@@ -18,7 +18,6 @@ use tandem_telemetry::{instruments, spans};
 
 use crate::forwarders::{media_cookie, sink};
 use crate::gateway::Gateway;
-use crate::incoming::inbound_entry;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 use crate::take_over::MAX_ENDED;
 use crate::{headers, record};
@@ -62,6 +61,7 @@ impl Gateway {
         self.find_peer_addresses(slot);
         self.save_soon(slot, now);
         if let Some(call) = self.calls.get_mut(slot) {
+            call.follow_hold(&self.services, &self.config);
             let of_invite = match &call.side {
                 Side::Inbound(inbound) => {
                     let reliable = inbound.reliable.as_ref();
@@ -79,6 +79,7 @@ impl Gateway {
                 .into_iter()
                 .flatten()
                 .chain(call.failover.poll_timeout())
+                .chain(call.announcement.poll_timeout())
                 .min();
             let next = next.filter(|_| call.closing.is_none());
             self.deadlines
@@ -106,8 +107,8 @@ impl Gateway {
             Output::CheckPin(pin) => {
                 return Some(Input::PinChecked(self.check_pin(slot, pin.as_deref())));
             }
-            Output::Status(status) => self.set_status(slot, status),
-            Output::BeginWait => self.begin_wait(slot),
+            Output::Status(status) => self.set_status(slot, status, now),
+            Output::BeginWait => self.set_waiting(slot, true),
             Output::EndWait => self.end_wait(slot, endpoint, now),
             Output::FallBack => self.fall_back(slot),
             Output::Invite => self.invite(slot, endpoint, now),
@@ -133,27 +134,18 @@ impl Gateway {
         if call.failover.entry.is_none() {
             call.apply_ring_policy();
         }
-        let from_headers = std::mem::take(&mut call.facts.from_headers);
-        let resumed = call.failover.entry.take().map(|entry| *entry);
-        let call = &*call;
         if let Some(leg) = call.media.leg.filter(|_| call.suppresses_noise()) {
             self.services.media.suppress_noise(leg);
         }
-        let (entry, room_config) = match &call.side {
-            Side::Inbound(inbound) => {
-                let config = inbound.rule.spec.room.config.clone();
-                (inbound_entry(&self.cluster, call, inbound), config)
-            }
-            Side::Outbound(outbound) => (Some(outbound.entry(&call.id)), None),
-        };
-        let Some(mut entry) = resumed.or(entry) else {
+        let Some(entry) = call.take_entry(&self.cluster, &self.config) else {
             return Some(Input::NotEntered(ReasonCode::BadRoomName));
         };
-        entry.attributes.extend(from_headers);
         self.services.plane.calls().update(&call.id, |record| {
             record.room = Some(entry.room.clone());
             record.identity = Some(entry.identity.clone());
+            record.hold = call.hold.reported();
         });
+        let room_config = call.room_config(&entry.attributes);
         let join = Join {
             room: entry.room,
             identity: entry.identity,
@@ -163,7 +155,7 @@ impl Gateway {
             kind: ParticipantKind::Sip,
             leg: call.media.leg,
             client: None,
-            room_config: room_config.filter(|_| !call.failover.has_moved),
+            room_config,
             sink,
             at: tandem_control_plane::now(),
         };
@@ -221,10 +213,8 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
-        let fields = self.services.fields(call, false);
-        let text = headers::reason(200, reason);
-        let mut headers = vec![("Reason".to_owned(), text)];
-        headers.extend(fields);
+        let fields = self.services.closing_fields(call);
+        let headers = headers::with_reason(fields, headers::reason(200, reason));
         let bye = DialogRequest {
             method: Method::Bye,
             headers,
@@ -248,10 +238,15 @@ impl Gateway {
         }
     }
 
-    fn set_status(&mut self, slot: Slot, status: CallStatus) {
+    fn set_status(&mut self, slot: Slot, status: CallStatus, now: Instant) {
         let Some(call) = self.calls.get_mut(slot) else {
             return;
         };
+        if status == CallStatus::Active {
+            call.announcement.call_activated(now);
+            // First, so that no greeting is released for a peer that has answered on hold.
+            call.follow_hold(&self.services, &self.config);
+        }
         self.services
             .set_attributes(call, &[("sip.callStatus", status.as_str())]);
         if status == CallStatus::Ringing {
@@ -302,13 +297,7 @@ impl Gateway {
                 outbound.end(reason);
             }
         }
-        match call.participant.take() {
-            Some(RoomParticipant::Local(handle)) => {
-                self.services.rooms.depart(&handle, departure(reason))
-            }
-            Some(RoomParticipant::Remote(handle)) => handle.depart(departure(reason)),
-            Some(RoomParticipant::Removed(_)) | None => {}
-        }
+        call.depart(reason, &self.services);
         call.media.reservation = None;
         call.closing = Some(reason);
         match call.media.leg.take() {
@@ -388,15 +377,29 @@ impl crate::Services {
         if rules.from_attributes.is_empty() {
             return headers::fields(rules, literal, &tandem_model::Attributes::new());
         }
-        let attributes = match &call.participant {
+        headers::fields(rules, literal, &self.attributes(call))
+    }
+
+    /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
+    pub(crate) fn closing_fields(&self, call: &LiveCall) -> Vec<(String, String)> {
+        let mut fields = self.fields(call, false);
+        for requested in call.requested_fields.iter().flatten() {
+            fields.retain(|(name, _)| !name.eq_ignore_ascii_case(&requested.0));
+            fields.push(requested.clone());
+        }
+        fields
+    }
+
+    /// The attributes of the participant; empty if the call has none.
+    pub(crate) fn attributes(&self, call: &LiveCall) -> tandem_model::Attributes {
+        match &call.participant {
             Some(RoomParticipant::Local(handle)) => {
                 self.rooms.attributes(handle).unwrap_or_default()
             }
             Some(RoomParticipant::Remote(handle)) => handle.attributes(),
             Some(RoomParticipant::Removed(attributes)) => attributes.clone(),
             None => tandem_model::Attributes::new(),
-        };
-        headers::fields(rules, literal, &attributes)
+        }
     }
 
     /// Changes attributes of the participant.
@@ -444,26 +447,5 @@ impl crate::Services {
             record.times.answered = Some(tandem_control_plane::now());
             record.final_status = Some(200);
         });
-    }
-}
-
-/// The end of a call as other participants learn it.
-#[expect(
-    clippy::wildcard_enum_match_arm,
-    reason = "LiveKit has no value for the other reasons"
-)]
-fn departure(reason: ReasonCode) -> Departure {
-    match reason {
-        ReasonCode::Busy | ReasonCode::Declined | ReasonCode::TrunkAuthFailed => {
-            Departure::Rejected
-        }
-        ReasonCode::NoAnswer | ReasonCode::CalleeUnknown | ReasonCode::TrunkSilent => {
-            Departure::Unavailable
-        }
-        ReasonCode::TrunkFailed
-        | ReasonCode::TrunkUnresolved
-        | ReasonCode::TrunkUntrusted
-        | ReasonCode::TrunkTlsFailed => Departure::TrunkFailed,
-        _ => Departure::Left,
     }
 }

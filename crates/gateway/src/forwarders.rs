@@ -3,12 +3,12 @@
 use std::sync::{Arc, OnceLock};
 
 use tandem_model::Attributes;
-use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate};
+use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate, RpcRequest};
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
+use crate::GatewayCommand;
 use crate::live::Slot;
-use crate::{FailoverOrder, GatewayCommand};
 
 /// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
 /// never that large.
@@ -63,18 +63,25 @@ impl ParticipantSink for RoomEventForwarder {
     }
 
     fn participant_updated(&self) {
-        // If the mailbox is full, the next event of the call saves the change.
-        let _ = self.command_sender.post(FailoverOrder::save(self.slot));
+        if self
+            .command_sender
+            .post(GatewayCommand::ParticipantUpdated(self.slot.number()))
+            .is_err()
+        {
+            tracing::error!("a change of a participant was lost");
+        }
     }
 
     fn room_update(&self, update: &RoomUpdate) {
-        if let RoomUpdate::Data(data) = update
-            && let Some(key) = data.key
-        {
-            // If the mailbox is full, the key is lost like a message on a bad connection.
-            let _ = self
-                .command_sender
-                .post(GatewayCommand::Key(self.slot.number(), key));
+        let RoomUpdate::Data(data) = update else {
+            return;
+        };
+        let cookie = self.slot.number();
+        let key = data.key.map(|key| GatewayCommand::Key(cookie, key));
+        let rpc = || Some(GatewayCommand::Rpc(cookie, Box::new(RpcRequest::of(data)?)));
+        if let Some(command) = key.or_else(rpc) {
+            // If the mailbox is full, the message is lost as on a bad connection.
+            let _ = self.command_sender.post(command);
         }
     }
 

@@ -13,8 +13,8 @@ use ahash::RandomState;
 use slotmap::SlotMap;
 use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Attributes, CallId, ReasonCode};
-use tandem_rooms::{Cluster, RoomEvent, Rooms};
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes, CallId, ReasonCode};
+use tandem_rooms::{Cluster, RoomEvent, Rooms, RpcRequest};
 use tandem_rtp_io::{Media, MediaEvent};
 use tandem_sip_io::{CommandSender, LookupResult, Resolver, TransactionUser};
 use tandem_sip_proto::digest::NonceKeeper;
@@ -99,6 +99,10 @@ pub enum GatewayCommand {
     RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
     /// Play a DTMF key that another participant has sent.
     Key(u64, char),
+    /// Another participant calls a method of this one.
+    Rpc(u64, Box<RpcRequest>),
+    /// An API client has changed a participant.
+    ParticipantUpdated(u64),
     /// The last attributes of a participant that is being removed from a room of this node.
     LastAttributes(u64, Attributes),
     /// Place a call.
@@ -403,6 +407,12 @@ impl TransactionUser for Gateway {
             }
             GatewayCommand::RoomMoved(cookie, state) => self.room_moved(Slot::of(cookie), state),
             GatewayCommand::Key(cookie, key) => self.play_key(Slot::of(cookie), key),
+            GatewayCommand::Rpc(cookie, request) => {
+                self.handle_rpc(Slot::of(cookie), &request, endpoint, now)
+            }
+            GatewayCommand::ParticipantUpdated(cookie) => {
+                self.participant_updated(Slot::of(cookie), now)
+            }
             GatewayCommand::LastAttributes(cookie, attributes) => {
                 if let Some(call) = self.calls.get_mut(Slot::of(cookie)) {
                     call.participant = Some(RoomParticipant::Removed(attributes));
@@ -427,7 +437,7 @@ impl TransactionUser for Gateway {
             GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
             GatewayCommand::CutOff(call, reason) => self.cut_off(&call, reason, endpoint, now),
             GatewayCommand::Ring(command) => self.handle_ring_command(*command, endpoint, now),
-            GatewayCommand::Move(order) => self.move_call(*order),
+            GatewayCommand::Move(order) => self.move_call(*order, endpoint, now),
             GatewayCommand::Failover(order) => self.handle_failover(*order, endpoint, now),
             GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
             GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),
@@ -476,6 +486,10 @@ impl TransactionUser for Gateway {
             if let Some(call) = self.calls.get_mut(slot) {
                 call.deadline = None;
                 call.state_machine.handle_timeout(now);
+                if call.announcement.handle_timeout(now) {
+                    self.services
+                        .set_attributes(call, &[(ANNOUNCEMENT_ATTRIBUTE, "")]);
+                }
                 if let Side::Outbound(outbound) = &mut call.side {
                     outbound.handle_timeout(endpoint, now);
                 }

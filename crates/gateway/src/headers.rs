@@ -28,6 +28,12 @@ pub(crate) fn attributes(
     attributes
 }
 
+/// An attribute with the current time, in milliseconds since 1970.
+pub(crate) fn time_attribute(name: &str) -> (Box<str>, Box<str>) {
+    let milliseconds = tandem_control_plane::now().unix_nanos / 1_000_000;
+    (name.into(), milliseconds.to_string().into())
+}
+
 /// Custom header fields of a trunk. A field made from an attribute replaces a literal one of the same name.
 pub(crate) fn fields(
     rules: &HeaderRules,
@@ -61,6 +67,23 @@ pub(crate) fn fields(
 /// The `Reason` field (RFC 3326) with the stable code.
 pub(crate) fn reason(status: u16, reason: tandem_model::ReasonCode) -> String {
     format!("SIP;cause={status};text=\"{reason}\"")
+}
+
+/// Puts our `Reason` before the fields of a message that ends a call, unless the application has set its own: a message
+/// may have only one for the protocol SIP (RFC 3326 §2).
+pub(crate) fn with_reason(mut fields: Vec<(String, String)>, own: String) -> Vec<(String, String)> {
+    let is_for_sip = |value: &str| {
+        value
+            .get(..3)
+            .is_some_and(|protocol| protocol.eq_ignore_ascii_case("SIP"))
+    };
+    if !fields
+        .iter()
+        .any(|(name, value)| name.eq_ignore_ascii_case("Reason") && is_for_sip(value))
+    {
+        fields.insert(0, ("Reason".to_owned(), own));
+    }
+    fields
 }
 
 /// Maximum recorded length of a peer's `Reason`, in characters.

@@ -128,11 +128,9 @@ impl Gateway {
             return;
         };
         let Some(invite) = call.invite() else { return };
-        let fields = self.services.fields(call, false);
-        let text = headers::reason(status, reason);
-        let mut reply = Reply::new(status)
-            .to_tag(headers::tag(&call.id))
-            .header("Reason", &text);
+        let fields = self.services.closing_fields(call);
+        let fields = headers::with_reason(fields, headers::reason(status, reason));
+        let mut reply = Reply::new(status).to_tag(headers::tag(&call.id));
         for (name, value) in &fields {
             reply = reply.header(name, value);
         }
@@ -168,6 +166,9 @@ impl Gateway {
             (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {
                 inbound.rule = rule;
                 inbound.trunk = decision.trunk;
+                call.facts
+                    .from_headers
+                    .push(headers::time_attribute("lk.sip.pinEnteredTime"));
                 PinCheck::Opens
             }
             (Verdict::Refuse(_) | Verdict::Challenge, _) | (_, Side::Outbound(_)) => {

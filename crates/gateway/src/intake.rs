@@ -14,13 +14,16 @@ use tandem_sip_proto::{
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
+use crate::announcement::Announcement;
 use crate::auth::CredentialCheck;
 use crate::call_spans::{CallSpans, note_decision};
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
+use crate::hold::CallHold;
 use crate::live::{CallMedia, Facts, Inbound, LiveCall, Side};
 use crate::offer::{RefusedOffer, accept_offer, session};
 use crate::outgoing::owner;
+use crate::remote_headers::RemoteHeaders;
 use crate::ringing::account_media;
 use crate::session::Session;
 use crate::take_over::has_replaces;
@@ -335,12 +338,12 @@ impl Gateway {
         let sip_call_id = intake.invite.call_id().unwrap_or_default();
         let standing = self.standing(&intake, decision);
         let rules = header_rules(decision.trunk.as_deref(), rule);
+        let mut from_headers =
+            headers::attributes(intake.invite, rules.as_deref(), intake.facts.is_private);
+        from_headers.push(headers::time_attribute("lk.sip.inviteTime"));
         let facts = Facts {
-            from_headers: headers::attributes(
-                intake.invite,
-                rules.as_deref(),
-                intake.facts.is_private,
-            ),
+            from_headers,
+            remote_headers: RemoteHeaders::of(intake.invite),
             ..intake.facts
         };
         let decided = Some(decision);
@@ -373,6 +376,9 @@ impl Gateway {
             session: prepared.session,
             dtmf: DtmfFilter::default(),
             participant: None,
+            hold: CallHold::default(),
+            announcement: Announcement::default(),
+            requested_fields: None,
             transfer: None,
             failover: Default::default(),
             referral: None,

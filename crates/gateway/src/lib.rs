@@ -5,20 +5,24 @@
 //! reads the catalog and never writes it. `intake.rs` admits or rejects an INVITE, `drive.rs` carries out the outputs
 //! of the state machine, and outbound calls begin in `originate.rs`.
 
+mod announcement;
 mod auth;
 mod binding;
 mod call_spans;
 mod captured;
 mod config;
+mod departure;
 mod dialog;
 mod drive;
 mod dtmf;
 mod edge;
+mod entering;
 mod failover;
 mod fallback_call;
 mod forwarders;
 mod gateway;
 mod headers;
+mod hold;
 mod incoming;
 mod intake;
 mod invitation;
@@ -38,10 +42,12 @@ mod record;
 mod redirect;
 mod refer;
 mod relocate;
+mod remote_headers;
 mod ringback;
 mod ringing;
 mod room_events;
 mod room_suffix;
+mod rpc;
 mod sender;
 mod session;
 mod shared;

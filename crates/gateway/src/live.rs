@@ -20,12 +20,15 @@ use tandem_sip_proto::{
     RequestOutcome, ServerTx,
 };
 
+use crate::announcement::Announcement;
 use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
 use crate::failover::CallFailover;
+use crate::hold::CallHold;
 use crate::media_peer::MediaHost;
 use crate::outgoing::Outbound;
 use crate::refer::LiveReferral;
+use crate::remote_headers::RemoteHeaders;
 use crate::ringing::account_media;
 use crate::session::Session;
 use crate::transfer::LiveTransfer;
@@ -49,6 +52,10 @@ pub(crate) struct LiveCall {
     /// The session timer.
     pub(crate) session: Session,
     pub(crate) participant: Option<RoomParticipant>,
+    pub(crate) hold: CallHold,
+    pub(crate) announcement: Announcement,
+    /// Header fields for the message that ends the call; `None` until a participant requests the end.
+    pub(crate) requested_fields: Option<Box<[(String, String)]>>,
     /// The last transfer of the peer, requested by an API client.
     pub(crate) transfer: Option<Box<LiveTransfer>>,
     /// The last call that the peer requested by REFER.
@@ -102,6 +109,7 @@ pub(crate) struct Facts {
     pub(crate) is_private: bool,
     /// Attributes made from header fields. Taken when the call enters its room.
     pub(crate) from_headers: Vec<(Box<str>, Box<str>)>,
+    pub(crate) remote_headers: RemoteHeaders,
     /// The account of the peer, as it was when the call began.
     pub(crate) account: Option<Arc<Account>>,
     /// The `gr` parameter of the URI that an account has dialled.

@@ -22,9 +22,11 @@ use tandem_telemetry::instruments;
 use tracing::Span;
 
 pub(crate) use self::owners::{owner, slot_of};
+use crate::announcement::Announcement;
 use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
+use crate::hold::CallHold;
 use crate::invitation;
 use crate::live::{CallMedia, Facts, LiveCall, Side, Slot, outbound_media};
 use crate::login::outbound_login;
@@ -316,6 +318,9 @@ impl Gateway {
             session: Session::default(),
             dtmf: DtmfFilter::default(),
             participant: None,
+            hold: CallHold::default(),
+            announcement: Announcement::default(),
+            requested_fields: None,
             transfer: None,
             failover: Default::default(),
             referral: None,
@@ -409,12 +414,18 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if let Some(call) = self.calls.get_mut(slot)
-            && let Side::Outbound(outbound) = &mut call.side
+        let Some(call) = self.calls.get_mut(slot) else {
+            return;
+        };
+        let fields = self.services.closing_fields(call);
+        if let Side::Outbound(outbound) = &mut call.side
             && let Some(uac) = outbound.invite()
         {
             if reason == ReasonCode::AnsweredElsewhere {
                 uac.mark_completed_elsewhere(endpoint);
+            }
+            for (name, value) in &fields {
+                uac.add_cancel_field(name, value, endpoint);
             }
             uac.cancel(endpoint, now);
             outbound.stage = Stage::Over;

@@ -92,6 +92,7 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
         media_encryption: None,
         media: None,
         notices: Vec::new(),
+        hold: None,
         former_sip_call_ids: Vec::new(),
     }
 }
@@ -182,6 +183,7 @@ pub(crate) fn ended(
 ) {
     record.final_status = Some(status);
     record.reason = Some(reason);
+    record.hold = None;
     record.media = report.map(media_report);
     if report.is_some_and(|report| report.foreign > 0) {
         record.notice(ReasonCode::ForeignMedia);

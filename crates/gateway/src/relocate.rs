@@ -5,8 +5,10 @@ use std::time::Instant;
 use tandem_control_plane::calls::{CallEvent, MoveStep};
 use tandem_control_plane::outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, ParticipantKind, RoomEvent};
+use tandem_sip_proto::Endpoint;
 use tokio::sync::oneshot;
 
+use crate::announcement::Announcement;
 use crate::forwarders::sink;
 use crate::gateway::Gateway;
 use crate::live::{RoomParticipant, Slot};
@@ -19,11 +21,11 @@ pub struct MoveOrder {
 }
 
 impl Gateway {
-    pub(crate) fn move_call(&mut self, order: MoveOrder) {
+    pub(crate) fn move_call(&mut self, order: MoveOrder, endpoint: &mut Endpoint, now: Instant) {
         let calls = self.services.plane.calls().clone();
         let id = order.request.call.clone();
         calls.tell(&id, CallEvent::Move(MoveStep::Initiated));
-        let moved = self.relocate(order.request);
+        let moved = self.relocate(order.request, endpoint, now);
         let step = match moved {
             Ok(()) => MoveStep::Completed,
             Err(_) => MoveStep::Failed,
@@ -33,13 +35,21 @@ impl Gateway {
         let _ = order.requester.send(moved);
     }
 
-    fn relocate(&mut self, request: MoveRequest) -> Result<(), MoveError> {
+    fn relocate(
+        &mut self,
+        request: MoveRequest,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> Result<(), MoveError> {
         let slot = self.slot_by_tag.get(request.call.as_str()).copied();
         let slot = slot.ok_or(MoveError::UnknownCall)?;
-        match self.calls.get(slot) {
-            Some(call) if !call.state_machine.is_answered() => Err(MoveError::NotEstablished),
-            Some(_) | None => self.change_room(slot, request),
+        let call = self.calls.get(slot).ok_or(MoveError::UnknownCall)?;
+        if !call.state_machine.is_answered() {
+            return Err(MoveError::NotEstablished);
         }
+        self.change_room(slot, request)?;
+        self.drive(slot, endpoint, now);
+        Ok(())
     }
 
     /// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
@@ -52,7 +62,7 @@ impl Gateway {
     ) -> Result<(), MoveError> {
         let sink = sink(slot, &self.command_sender);
         let call = self.calls.get_mut(slot).ok_or(MoveError::UnknownCall)?;
-        let attributes = match call.participant.as_ref().ok_or(MoveError::NotEstablished)? {
+        let mut attributes = match call.participant.as_ref().ok_or(MoveError::NotEstablished)? {
             RoomParticipant::Local(handle) => self
                 .services
                 .rooms
@@ -63,6 +73,9 @@ impl Gateway {
             }
             RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
         };
+        // The new room announces its own recording.
+        let is_announced = self.config.recording_announcement.is_some();
+        let announcement = Announcement::new(&mut attributes, is_announced);
         let join = Join {
             room: request.room.clone(),
             identity: request.identity,
@@ -90,16 +103,22 @@ impl Gateway {
             Entering::Later(handle) => RoomParticipant::Remote(handle),
         };
         match call.participant.replace(participant) {
-            Some(RoomParticipant::Local(old)) => {
-                self.services.rooms.leave_with_leg(&old);
-            }
+            Some(RoomParticipant::Local(old)) => match &call.participant {
+                Some(RoomParticipant::Local(new)) => self.services.rooms.hand_over_leg(&old, new),
+                Some(_) | None => self.services.rooms.leave_with_leg(&old),
+            },
             Some(RoomParticipant::Remote(old)) => old.leave_with_leg(),
             Some(RoomParticipant::Removed(_)) | None => {}
         }
         let calls = self.services.plane.calls();
         calls.update(&call.id, |record| record.room = Some(request.room));
         call.failover.has_moved = true;
-        self.save_soon(slot, Instant::now());
+        let now = Instant::now();
+        call.announcement = announcement;
+        if call.state_machine.is_answered() {
+            call.announcement.call_activated(now);
+        }
+        self.save_soon(slot, now);
         self.separate_fallback_calls(slot);
         Ok(())
     }

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_model::ReasonCode;
-use tandem_rooms::{Checkpoint, NotEntered, RemovalReason, RoomEvent};
+use tandem_rooms::{Checkpoint, NotEntered, RemovalReason, RoomEvent, RpcRequest};
 use tandem_sip_proto::Endpoint;
 
 use crate::forwarders::sink;
@@ -22,7 +22,7 @@ impl Gateway {
         let input = match event {
             RoomEvent::Heard => Input::Heard,
             RoomEvent::Unattended => Input::Unattended,
-            RoomEvent::Recorded => return self.announce_recording(slot),
+            RoomEvent::Recorded => return self.announce_recording(slot, endpoint, now),
             RoomEvent::Fault(reason) => return self.notice(slot, reason),
             RoomEvent::Entered { heard } => {
                 self.ringing.entered(slot);
@@ -47,6 +47,29 @@ impl Gateway {
         self.feed(slot, input, endpoint, now);
     }
 
+    pub(crate) fn handle_rpc(
+        &mut self,
+        slot: Slot,
+        request: &RpcRequest,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        if let Some(call) = self.calls.get_mut(slot) {
+            call.answer_rpc(request, &self.services, now);
+            self.drive(slot, endpoint, now);
+        }
+    }
+
+    /// Follows a change by an API client, which may have put the call on hold.
+    pub(crate) fn participant_updated(&mut self, slot: Slot, now: Instant) {
+        if let Some(call) = self.calls.get_mut(slot) {
+            let attributes = self.services.attributes(call);
+            call.hold.take_request(&attributes);
+            call.follow_hold(&self.services, &self.config);
+        }
+        self.save_soon(slot, now);
+    }
+
     /// Enters the call's room again, on the node that it has moved to.
     pub(crate) fn follow_room(&mut self, slot: Slot, checkpoint: Checkpoint) {
         let sink = sink(slot, &self.command_sender);
@@ -60,9 +83,13 @@ impl Gateway {
     }
 
     /// The gateway plays this, because its music for a waiting caller would replace a sound from the room's node.
-    fn announce_recording(&mut self, slot: Slot) {
-        if let Some(sound) = self.config.recording_announcement.clone() {
+    fn announce_recording(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(sound) = self.config.recording_announcement.clone()
+            && let Some(call) = self.calls.get_mut(slot)
+        {
+            call.announcement.began(&sound, now);
             self.with_leg(slot, |media, leg| media.announce(leg, sound));
+            self.drive(slot, endpoint, now);
         }
     }
 }

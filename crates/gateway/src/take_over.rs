@@ -16,6 +16,7 @@ use crate::intake::{Intake, Refused};
 use crate::live::{LiveCall, Side, Slot};
 use crate::offer::{accept_offer, session};
 use crate::outgoing::owner;
+use crate::remote_headers::RemoteHeaders;
 use crate::session::Session;
 
 /// How many ended calls are remembered, so that a late INVITE with Replaces gets 603 in place of 481.
@@ -234,6 +235,7 @@ impl Gateway {
         call.has_sought_peer = false;
         call.media.trust = Trust::Unconfirmed;
         self.services.trust_peer(call);
+        call.facts.remote_headers = RemoteHeaders::of(intake.invite);
         call.session = replacement.session;
         call.media.session = replacement.description;
         call.media.offer = None;

@@ -2,11 +2,8 @@
 
 use std::time::Instant;
 
-use tandem_audio::Sound;
-use tandem_call::Call;
 use tandem_control_plane::outbound::MoveRequest;
 use tandem_model::{Fallback, ReasonCode, RoomName, WaitPolicy};
-use tandem_rtp_io::Music;
 use tandem_sip_proto::Endpoint;
 use tandem_telemetry::instruments;
 
@@ -16,43 +13,33 @@ use crate::live::{LiveCall, RoomParticipant, Side, Slot};
 
 impl LiveCall {
     pub(crate) fn wait_policy(&self) -> Option<WaitPolicy> {
-        match &self.side {
-            // Only a rule that an earlier release has stored can be invalid.
-            Side::Inbound(inbound) => WaitPolicy::of(&inbound.rule.spec.attributes).ok()?,
-            Side::Outbound(_) => None,
-        }
+        let attributes = match &self.side {
+            Side::Inbound(inbound) => &inbound.rule.spec.attributes,
+            Side::Outbound(outbound) => &outbound.request.participant.attributes,
+        };
+        // Only a rule or a request that an earlier release has accepted can be invalid.
+        WaitPolicy::of(attributes).ok()?
     }
 
-    /// Passes the wait policy of the rule to the state machine.
+    /// Passes the wait policy of the rule or request to the state machine.
     pub(crate) fn apply_wait_policy(&mut self) {
-        if let (Some(policy), Call::Inbound(call)) = (self.wait_policy(), &mut self.state_machine) {
-            call.set_wait_policy(&policy);
+        if let Some(policy) = self.wait_policy() {
+            self.state_machine.set_wait_policy(&policy);
         }
     }
 }
 
 impl Gateway {
-    /// Starts the rule's sounds. Without music, a caller that is answered hears ringback.
-    pub(crate) fn begin_wait(&mut self, slot: Slot) {
-        let Some(policy) = self.calls.get(slot).and_then(|call| call.wait_policy()) else {
-            return;
-        };
-        let sounds = &self.config.sounds;
-        if policy.own_sounds().any(|name| !sounds.contains_key(name)) {
-            self.notice(slot, ReasonCode::UnknownSound);
+    /// Starts or stops the sounds of the wait policy.
+    pub(crate) fn set_waiting(&mut self, slot: Slot, is_waiting: bool) {
+        if let Some(call) = self.calls.get_mut(slot) {
+            call.hold.set_waiting(is_waiting);
+            call.follow_hold(&self.services, &self.config);
         }
-        let sound = |name: Option<Box<str>>, built_in: fn() -> Sound| {
-            Some(sounds.get(&*name?).cloned().unwrap_or_else(built_in))
-        };
-        let music = Music {
-            intro: sound(policy.announcement, Sound::please_hold),
-            repeated: sound(policy.music, Sound::music).unwrap_or_else(Sound::ringback),
-        };
-        self.with_leg(slot, |media, leg| media.set_music(leg, Some(music)));
     }
 
     pub(crate) fn end_wait(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
-        self.with_leg(slot, |media, leg| media.set_music(leg, None));
+        self.set_waiting(slot, false);
         self.stop_wait_fallback(slot);
         self.settle_fallback_call(slot, endpoint, now);
     }
@@ -98,14 +85,14 @@ impl Gateway {
 
     pub(crate) fn move_to_fallback(&mut self, slot: Slot, room: RoomName) -> Option<()> {
         let call = self.calls.get(slot)?;
-        let Side::Inbound(inbound) = &call.side else {
-            return None;
-        };
         // A caller that entered its own room again would replace itself, and be hung up.
         if self.services.plane.calls().get(&call.id)?.room? == room {
             return None;
         }
-        let entry = inbound_entry(&self.cluster, call, inbound)?;
+        let entry = match &call.side {
+            Side::Inbound(inbound) => inbound_entry(&self.cluster, call, inbound)?,
+            Side::Outbound(outbound) => outbound.entry(&call.id),
+        };
         let request = MoveRequest {
             call: call.id.clone(),
             room,

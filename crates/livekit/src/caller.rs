@@ -8,9 +8,12 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use futures::FutureExt as _;
 use serde_json::Value;
-use tandem_model::{AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, CallStatus, ParticipantSid};
+use tandem_model::{
+    AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, ParticipantSid, is_listening,
+};
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RemovalReason, RoomEvent};
 use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
 use tandem_telemetry::instruments;
@@ -26,8 +29,8 @@ use crate::{from_wire, to_wire};
 
 /// Packets of the caller that may wait for its task: half a second.
 const AUDIO_BOUND: usize = 25;
-/// Keys that may wait for a connection.
-const KEY_BOUND: usize = 64;
+/// Keys and answers to RPCs that may wait for a connection.
+const PACKET_BOUND: usize = 64;
 /// The attribute with the dispatch rule of an inbound call.
 pub(crate) const RULE_ID: &str = "sip.ruleID";
 
@@ -42,8 +45,8 @@ pub(crate) struct Caller {
     pub(crate) audio: mpsc::Receiver<TrackPacket>,
     /// Changes of attributes that the server has not shown yet.
     pub(crate) unconfirmed: BTreeMap<String, String>,
-    /// Keys that have not been sent yet.
-    pub(crate) keys: VecDeque<char>,
+    /// Data packets that have not been sent yet.
+    pub(crate) packets: VecDeque<Bytes>,
     /// Whether an API client has muted the caller.
     pub(crate) is_muted: bool,
     /// The start of the current interruption.
@@ -104,7 +107,7 @@ impl Caller {
             mix,
             audio,
             unconfirmed: BTreeMap::new(),
-            keys: VecDeque::new(),
+            packets: VecDeque::new(),
             is_muted: false,
             lost_at: None,
             has_new_agents: false,
@@ -189,15 +192,19 @@ impl Caller {
     pub(crate) fn apply(&mut self, change: Option<Change>) -> Result<(), End> {
         match change.unwrap_or(Change::Depart(Departure::Left)) {
             Change::Attributes(pairs) => self.unconfirmed.extend(pairs),
-            Change::Key(key) => {
-                self.keys.push_back(key);
-                self.keys.truncate(KEY_BOUND);
-            }
+            Change::Key(key) => self.queue(to_wire::key(key)),
+            Change::Packet(data) => self.queue(data.packet),
             Change::Agents(name, _) => self.replace_agents(name),
             Change::Depart(reason) => return Err(End::Left(reason)),
         }
         self.overlay_unconfirmed(&mut self.link.attributes());
         Ok(())
+    }
+
+    fn queue(&mut self, packet: Bytes) {
+        if self.packets.len() < PACKET_BOUND {
+            self.packets.push_back(packet);
+        }
     }
 
     /// The new agent gets the metadata and attributes of the first one, as in Tandem's own rooms.
@@ -238,6 +245,7 @@ impl Caller {
         if let Ok(sid) = ParticipantSid::try_new(own.sid) {
             self.link.participant.get_or_init(|| sid);
         }
+        self.join.sink.participant_updated();
     }
 
     fn overlay_unconfirmed(&self, attributes: &mut Attributes) {
@@ -245,9 +253,13 @@ impl Caller {
         attributes.retain(|_, value| !value.is_empty());
     }
 
-    /// Whether the call has been answered.
-    pub(crate) fn is_answered(&self) -> bool {
-        CallStatus::of(&self.link.attributes()).is_some_and(CallStatus::is_answered)
+    /// Whether the audio of the room reaches the phone.
+    pub(crate) fn is_listening(&self) -> bool {
+        is_listening(&self.link.attributes())
+    }
+
+    pub(crate) fn is_held(&self) -> bool {
+        Hold::of(&self.link.attributes()).is_some()
     }
 
     /// Reports that media flows.

@@ -11,7 +11,7 @@ use tandem_wire::livekit::participant_info::Kind;
 use tandem_wire::livekit::{self as wire, DisconnectReason as Reason};
 use tandem_wire::livekit_rtc::data_packet::Value;
 use tandem_wire::livekit_rtc::leave_request::Action;
-use tandem_wire::livekit_rtc::{DataPacket, LeaveRequest, RpcRequest, TrickleRequest};
+use tandem_wire::livekit_rtc::{DataPacket, LeaveRequest, TrickleRequest};
 
 use crate::caller::End;
 use crate::error::ServerError;
@@ -19,7 +19,7 @@ use crate::error::ServerError;
 /// A message of another participant that concerns a caller; `from` is its identity.
 pub(crate) enum Packet {
     Key(char),
-    RpcRequest { from: String, request: RpcRequest },
+    RpcRequest { from: String },
     RpcAck { from: String },
 }
 
@@ -28,10 +28,7 @@ pub(crate) fn packet(octets: Bytes) -> Option<Packet> {
     let from = packet.participant_identity;
     match packet.value {
         Some(Value::SipDtmf(dtmf)) => dtmf.key().map(Packet::Key),
-        Some(Value::RpcRequest(request)) => Some(Packet::RpcRequest {
-            from,
-            request: RpcRequest::decode(&*request).ok()?,
-        }),
+        Some(Value::RpcRequest(_)) => Some(Packet::RpcRequest { from }),
         Some(Value::RpcAck(_)) => Some(Packet::RpcAck { from }),
         Some(_) | None => None,
     }

@@ -1,6 +1,6 @@
 //! The other participants of a caller's room.
 //!
-//! A listener is an active participant that may subscribe and is not a recorder. An attendant publishes audio, and is
+//! An audible participant publishes audio, or is a phone. An attendant publishes audio, and is
 //! not a phone that rings or has a wait policy.
 
 use std::collections::BTreeMap;
@@ -23,7 +23,8 @@ pub(crate) struct Roster {
 struct Member {
     identity: String,
     version: u32,
-    is_listener: bool,
+    is_audible: bool,
+    has_encrypted_audio: bool,
     /// Whether its audio ends the wait of a caller. A phone that rings or waits itself does not.
     may_attend: bool,
     /// Its last bridge. Kept, because a call clears the attribute just before it leaves.
@@ -72,7 +73,7 @@ impl Roster {
                     input: None,
                 });
         }
-        let can_subscribe = info.permission.as_ref().is_none_or(|one| one.can_subscribe);
+        let is_audio = |track: &&wire::TrackInfo| track.r#type() == wire::TrackType::Audio;
         let attributes = from_wire::attributes(info.attributes.clone());
         let is_active = CallStatus::of(&attributes) == Some(CallStatus::Active);
         let bridge = attributes
@@ -85,9 +86,13 @@ impl Roster {
             may_attend: info.kind() != Kind::Sip || (is_active && !has_wait_policy(&attributes)),
             identity: info.identity.clone(),
             version: info.version,
-            is_listener: can_subscribe
-                && info.state() == State::Active
-                && info.kind() != Kind::Egress,
+            is_audible: info.kind() == Kind::Sip
+                || info.tracks.iter().any(|track| is_audio(&track)),
+            has_encrypted_audio: info
+                .tracks
+                .iter()
+                .filter(is_audio)
+                .any(|track| track.encryption != 0),
         };
         self.members.insert(sid.clone(), member);
     }
@@ -120,8 +125,14 @@ impl Roster {
             .any(|member| member.bridge.as_deref() == Some(bridge))
     }
 
-    pub(crate) fn has_listener(&self) -> bool {
-        self.members.values().any(|member| member.is_listener)
+    pub(crate) fn has_audible(&self) -> bool {
+        self.members.values().any(|member| member.is_audible)
+    }
+
+    pub(crate) fn has_encrypted_audio(&self) -> bool {
+        self.members
+            .values()
+            .any(|member| member.has_encrypted_audio)
     }
 
     /// Whether a participant can talk to a caller with a [`WaitPolicy`].

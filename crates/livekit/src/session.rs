@@ -4,8 +4,8 @@
 //! entered once ICE and DTLS connect. Only this side offers: the server requests `m=` sections for further tracks by
 //! `MediaSectionsRequirement`.
 //!
-//! A caller is *heard* once the room has a listener or, if the caller has a wait policy, an attendant. A listener is
-//! an active participant that may subscribe and is not a recorder. An attendant publishes audio, and is not a phone
+//! A caller is *heard* once the room has an audio track or another phone or, if the caller has a wait policy, an
+//! attendant. An attendant publishes audio, and is not a phone
 //! that rings or has a wait policy.
 
 use std::convert::Infallible;
@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::ParticipantSid;
+use tandem_model::{ParticipantSid, ReasonCode};
 use tandem_rooms::{Change, Data, Departure, RemovalReason, RoomEvent, RoomUpdate};
 use tandem_rtc_io::ClientEvent;
 use tandem_rtp_io::TrackPacket;
@@ -37,8 +37,6 @@ const TICK: Duration = Duration::from_millis(100);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a session outlasts its media. The server closes both at once, and the reason arrives by signalling.
 const LEAVE_DELAY: Duration = Duration::from_secs(2);
-/// The method with which other participants hang up, as in LiveKit's SIP service.
-const END_CALL: &str = "lk.sip.EndCall";
 
 /// One participation in a room. A caller that joins again has a new one.
 pub(crate) struct Session<'a> {
@@ -48,12 +46,14 @@ pub(crate) struct Session<'a> {
     roster: Roster,
     track: SentTrack,
     agents: Agents,
-    /// Whether only an attendant hears the caller, and not every listener.
+    /// Whether only an attendant hears the caller, and not every audible participant.
     needs_attendant: bool,
     /// When the session fails for lack of media; `None` while media flows.
     media_deadline: Option<Instant>,
     /// Whether the next update lists the whole room, as after a resume.
     expects_full_roster: bool,
+    /// Whether the track is muted because the call is on hold.
+    shows_hold: bool,
 }
 
 impl<'a> Session<'a> {
@@ -71,6 +71,7 @@ impl<'a> Session<'a> {
             needs_attendant: has_wait_policy(&caller.join.attributes),
             media_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
             expects_full_roster: false,
+            shows_hold: false,
             caller,
         };
         let Err(end) = session.serve().await;
@@ -171,8 +172,6 @@ impl<'a> Session<'a> {
                 self.transport.request_offer(needed.num_audios)
             }
             Response::Update(update) => self.update_participants(update.participants),
-            // Comes up to 3 s before the update that shows a participant without tracks.
-            Response::TrackSubscribed(_) if !self.needs_attendant => self.caller.set_heard(true),
             Response::Mute(request) => self.caller.is_muted = request.muted,
             Response::Leave(leave) => return Err(from_wire::end(&leave)),
             _ => {}
@@ -217,7 +216,9 @@ impl<'a> Session<'a> {
                 tracing::debug!(call = self.caller.call_id(), %sid, reason = ?info.disconnect_reason(), "a participant has left");
                 self.remove_participant(&sid, from_wire::has_failed(&info), now);
             } else if *info.identity == *self.caller.join.identity {
+                let track = info.tracks.first().map(|track| track.sid.clone());
                 self.caller.update(info);
+                self.show_hold(track);
             } else {
                 self.roster.update(&sid, &info);
                 if let Some(name) = from_wire::agent_name(&info) {
@@ -226,6 +227,10 @@ impl<'a> Session<'a> {
                     });
                 }
             }
+        }
+        if self.roster.has_encrypted_audio() {
+            self.caller
+                .report(RoomEvent::Fault(ReasonCode::EncryptedAudio));
         }
         if had_other_party && !self.has_other_party() {
             self.caller
@@ -238,6 +243,16 @@ impl<'a> Session<'a> {
         self.subscribe();
     }
 
+    /// Mutes the caller's track during a hold. The server then reports each change of the attributes, also our own.
+    fn show_hold(&mut self, track: Option<String>) {
+        let is_held = self.caller.is_held();
+        if let Some(track) = track.filter(|_| self.shows_hold != is_held) {
+            self.shows_hold = is_held;
+            self.signal
+                .send(to_wire::mute(track, is_held || self.caller.is_muted));
+        }
+    }
+
     fn has_other_party(&self) -> bool {
         self.caller
             .bridge()
@@ -247,7 +262,7 @@ impl<'a> Session<'a> {
     fn has_company(&self) -> bool {
         match self.needs_attendant {
             true => self.roster.has_attendant(),
-            false => self.roster.has_listener(),
+            false => self.roster.has_audible(),
         }
     }
 
@@ -257,9 +272,9 @@ impl<'a> Session<'a> {
             .supervise(|supervisor| supervisor.remove_agent(sid, has_failed, now));
     }
 
-    /// Subscribes only after the answer, because agents begin to speak when their track has a subscriber.
+    /// Subscribes only once the phone hears its room, because agents begin to speak when their track has a subscriber.
     fn subscribe(&mut self) {
-        if self.caller.is_answered() {
+        if self.caller.is_listening() {
             let tracks = self.roster.take_unrequested();
             if !tracks.is_empty() {
                 self.signal.send(to_wire::subscription(tracks));
@@ -300,7 +315,7 @@ impl<'a> Session<'a> {
     }
 
     fn handle_data(&mut self, octets: Bytes, now: Instant) {
-        match from_wire::packet(octets) {
+        match from_wire::packet(octets.clone()) {
             Some(Packet::Key(key)) => self
                 .caller
                 .join
@@ -309,22 +324,16 @@ impl<'a> Session<'a> {
             Some(Packet::RpcAck { from }) => self
                 .agents
                 .supervise(|supervisor| supervisor.probe_answered(&from, now)),
-            Some(Packet::RpcRequest { from, request }) => {
-                let ends_call = request.method == END_CALL;
-                for answer in to_wire::rpc_answers(&from, request.id, ends_call) {
-                    self.transport.connection.send_data(answer, now);
-                }
-                if ends_call {
-                    self.caller
-                        .report(RoomEvent::Removed(RemovalReason::ParticipantRemoved));
-                }
+            Some(Packet::RpcRequest { from }) => {
+                let request = RoomUpdate::Data(Arc::new(Data::for_caller(&from, octets)));
+                self.caller.join.sink.room_update(&request);
             }
             None => {}
         }
     }
 
     fn send_voice(&mut self, packet: TrackPacket) {
-        if self.media_deadline.is_none() && !self.caller.is_muted {
+        if self.media_deadline.is_none() && !self.caller.is_muted && !self.shows_hold {
             let now = Instant::now();
             self.transport
                 .connection
@@ -332,13 +341,13 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Sends waiting keys, and silence in a pause.
+    /// Sends waiting messages, and silence in a pause.
     fn send_due(&mut self, now: Instant) {
         if self.media_deadline.is_some() {
             return;
         }
-        for key in self.caller.keys.drain(..) {
-            self.transport.connection.send_data(to_wire::key(key), now);
+        for packet in self.caller.packets.drain(..) {
+            self.transport.connection.send_data(packet, now);
         }
         if let Some(silence) = self.track.poll_silence(now) {
             self.transport.connection.send_audio(silence, now);

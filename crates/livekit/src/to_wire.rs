@@ -6,7 +6,7 @@ use bytes::Bytes;
 use prost::Message as _;
 use serde_json::{Value, json};
 use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
-use tandem_rooms::{Departure, Join, RpcError};
+use tandem_rooms::{Departure, Join};
 use tandem_rtc_io::ClientConnection;
 use tandem_wire::livekit::RoomEgress;
 use tandem_wire::livekit::{self as wire, DisconnectReason};
@@ -144,6 +144,13 @@ pub(crate) fn attributes(attributes: BTreeMap<String, String>) -> Request {
     })
 }
 
+pub(crate) fn mute(track_sid: String, muted: bool) -> Request {
+    Request::Mute(rtc::MuteTrackRequest {
+        sid: track_sid,
+        muted,
+    })
+}
+
 /// The server only returns the timestamp, so none is needed.
 pub(crate) fn ping() -> Request {
     Request::PingReq(rtc::Ping::default())
@@ -151,9 +158,12 @@ pub(crate) fn ping() -> Request {
 
 pub(crate) fn leave(departure: Departure) -> Request {
     let reason = match departure {
-        Departure::Left | Departure::Removed(_) | Departure::Lost | Departure::Shutdown => {
-            DisconnectReason::ClientInitiated
-        }
+        Departure::Left
+        | Departure::Removed(_)
+        | Departure::Lost
+        | Departure::Rejoining
+        | Departure::AgentError
+        | Departure::Shutdown => DisconnectReason::ClientInitiated,
         Departure::Rejected => DisconnectReason::UserRejected,
         Departure::Unavailable => DisconnectReason::UserUnavailable,
         Departure::TrunkFailed => DisconnectReason::SipTrunkFailure,
@@ -177,30 +187,6 @@ pub(crate) fn probe(identity: &str) -> Bytes {
         version: 1,
     };
     packet(Some(identity), Content::RpcRequest(request.encode_to_vec()))
-}
-
-/// The acknowledgement of a request, and its response.
-pub(crate) fn rpc_answers(identity: &str, request_id: String, is_supported: bool) -> [Bytes; 2] {
-    let value = match is_supported {
-        true => rtc::rpc_response::Value::Payload("{}".to_owned()),
-        false => rtc::rpc_response::Value::Error(rtc::RpcError {
-            code: RpcError::UNSUPPORTED_METHOD,
-            message: "Method not supported at destination".to_owned(),
-            data: String::new(),
-        }),
-    };
-    let ack = rtc::RpcAck {
-        request_id: request_id.clone(),
-    };
-    let response = rtc::RpcResponse {
-        request_id,
-        value: Some(value),
-    };
-    [
-        Content::RpcAck(ack.encode_to_vec()),
-        Content::RpcResponse(response.encode_to_vec()),
-    ]
-    .map(|content| packet(Some(identity), content))
 }
 
 fn packet(to: Option<&str>, content: Content) -> Bytes {

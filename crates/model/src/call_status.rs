@@ -1,15 +1,27 @@
-use crate::Attributes;
+use crate::{Attributes, Hold};
+
+/// Set to `true` by the gateway while a peer only sends audio and has never accepted any, as a pager does. This is no hold:
+/// the room hears the peer.
+pub const SEND_ONLY_ATTRIBUTE: &str = "sip.sendOnly";
+
+/// Whether the audio of its room reaches the phone with these attributes now.
+#[must_use]
+pub fn is_listening(phone: &Attributes) -> bool {
+    CallStatus::of(phone) == Some(CallStatus::Active)
+        && Hold::of(phone).is_none()
+        && !phone.contains_key(SEND_ONLY_ATTRIBUTE)
+}
 
 /// The values of the attribute `sip.callStatus`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CallStatus {
     /// The INVITE is on its way.
     Dialing,
-    /// Not answered yet.
+    /// Not answered yet, or the ACK has not arrived.
     Ringing,
     /// Answered, and DTMF digits are being sent before the callee hears the room.
     Automation,
-    /// Answered, and in the room.
+    /// Answered and acknowledged, so that the peer hears its room.
     Active,
     /// About to leave the room.
     Hangup,

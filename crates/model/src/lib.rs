@@ -7,6 +7,7 @@ mod account;
 mod address;
 mod call_status;
 mod dialtone;
+mod hold;
 mod id;
 mod number;
 mod numbering;
@@ -30,8 +31,9 @@ mod webhook;
 
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
-pub use call_status::CallStatus;
+pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
+pub use hold::Hold;
 pub use id::{
     AccountId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
     ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
@@ -47,7 +49,10 @@ pub use revision::{Revision, Timestamp};
 pub use ring::{
     ACCOUNTS_TRUNK, BRIDGE_ATTRIBUTE, BranchRole, REFERRER_ATTRIBUTE, RingPolicy, RingStrategy,
 };
-pub use room::{AgentDispatch, InvalidRoomName, RECORDING_ATTRIBUTE, RoomConfig, RoomName};
+pub use room::{
+    AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, InvalidRoomName,
+    RECORDING_ATTRIBUTE, RoomConfig, RoomName,
+};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};

@@ -68,7 +68,7 @@ reasons! {
     /// The rule produces an invalid room name for this call.
     BadRoomName = "bad-room-name", "The rule produces an invalid room name for this call.", "Shorten the prefix, or give the room a name.";
     /// No participant of the room listened in time.
-    RingingTimeout = "ringing-timeout", "No participant in the room listened before the call stopped ringing.", "Check that an agent joins the room, raise ringing_timeout, or set sip.answer to at-once.";
+    RingingTimeout = "ringing-timeout", "No participant in the room published audio before the call stopped ringing.", "Check that an agent joins the room and publishes a track, raise ringing_timeout, or set sip.answer to at-once.";
     /// The caller hung up before the answer.
     Cancelled = "cancelled", "The caller hung up before the answer.", "Nothing to do.";
     /// The caller hung up.
@@ -202,6 +202,10 @@ reasons! {
     NoAgentWorker = "no-agent-worker", "No worker was available for the agent of the room.", "Start a worker with the rule's agent name; tandem agent list shows the workers.";
     /// A worker did not bring its agent into the room, or lost it.
     AgentFailed = "agent-failed", "A worker declined the job, stayed silent, failed, or did not bring its agent into the room.", "Read the worker's log; tandem agent jobs shows the fault while the call lasts.";
+    /// A participant has ended the call by `lk.sip.EndCall`.
+    EndRequested = "end-requested", "A participant ended or refused the call with lk.sip.EndCall.", "None: the application chose this.";
+    /// An audio track of the room has end-to-end encryption.
+    EncryptedAudio = "encrypted-audio", "A participant published audio with end-to-end encryption, which a phone cannot hear.", "Turn off end-to-end encryption for participants that talk to phones.";
     /// The caller waited for the rule's `tandem.wait.timeout`.
     WaitTimeout = "wait-timeout", "No agent or person joined the caller within the rule's tandem.wait.timeout.", "Add workers, raise the timeout, or set tandem.wait.fallback.";
     /// The rule's fallback could not be reached.

@@ -4,6 +4,11 @@ use crate::{Attributes, Sealed};
 
 /// The attribute of a caller that requests a recording of the call, with the value `true`.
 pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
+/// Set by the gateway while a caller may still hear the announcement of a recording. Greetings wait for its end.
+pub const ANNOUNCEMENT_ATTRIBUTE: &str = "sip.announcementPending";
+/// Set by the room on its phones once an agent has placed a call. It is saved with each call, so that a call which opens its
+/// room again after a restart does not request that agent a second time.
+pub const AGENT_DIALLED_ATTRIBUTE: &str = "sip.agentDialled";
 
 /// The name of a room: 1 to 256 bytes of text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -154,7 +154,8 @@ impl<'a> Register<'a> {
         if reg_id.is_some() && !self.has_outbound_hop() {
             return Err(Refusal::NO_OUTBOUND);
         }
-        let uri = from_utf8(contact.uri().as_target()).map_err(|_| Refusal::BAD_CONTACT)?;
+        let target = contact.uri().as_target();
+        let uri = from_utf8(&target).map_err(|_| Refusal::BAD_CONTACT)?;
         Ok(Contact {
             texts: ContactTexts::new(uri, &self.path, instance, user_agent(self.message))
                 .ok_or(Refusal::BAD_CONTACT)?,

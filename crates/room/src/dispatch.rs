@@ -1,8 +1,10 @@
 use std::sync::Arc;
 
-use tandem_model::{AgentDispatch, DispatchId, Timestamp};
+use tandem_model::{
+    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, ParticipantSid, Timestamp,
+};
 
-use crate::{ParticipantInfo, Room, RoomInfo};
+use crate::{Departure, ParticipantInfo, ParticipantKind, Profile, Room, RoomInfo};
 
 /// The most dispatches of a room.
 const MAX_DISPATCHES: usize = 64;
@@ -27,6 +29,59 @@ pub struct RoomSnapshot {
     pub info: RoomInfo,
     pub participants: Vec<ParticipantInfo>,
     pub dispatches: Vec<Arc<Dispatch>>,
+    /// The agents that have left by themselves and have not returned, oldest first; 64 at most.
+    pub departed_agents: Vec<AgentDeparture>,
+    /// The outbound calls that have begun in the room, including those that have ended.
+    pub dialled_calls: u64,
+}
+
+/// Why an agent is no longer in its room.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AgentDeparture {
+    pub identity: Box<str>,
+    pub reason: Departure,
+}
+
+/// Past events that decide whether an agent is started again. A snapshot may come too late to see them itself.
+#[derive(Default)]
+pub(crate) struct AgentHistory {
+    departures: Vec<AgentDeparture>,
+    dialled_calls: u64,
+    dialling_dispatches: Vec<DispatchId>,
+}
+
+impl AgentHistory {
+    pub(crate) fn note_join(&mut self, profile: &mut Profile) {
+        self.departures
+            .retain(|gone| gone.identity != profile.identity);
+        if profile.kind != ParticipantKind::Sip {
+            return;
+        }
+        // A call that is moved into the room, or continued after a failover, has been answered.
+        if CallStatus::of(&profile.attributes) == Some(CallStatus::Dialing) {
+            self.dialled_calls += 1;
+        }
+        if !self.dialling_dispatches.is_empty() {
+            profile
+                .attributes
+                .insert(AGENT_DIALLED_ATTRIBUTE.into(), "true".into());
+        }
+    }
+
+    pub(crate) fn note_departure(&mut self, profile: &Profile, reason: Departure) {
+        if profile.kind != ParticipantKind::Agent {
+            return;
+        }
+        if self.departures.len() == MAX_DISPATCHES {
+            self.departures.remove(0);
+        }
+        let identity = profile.identity.clone();
+        self.departures.push(AgentDeparture { identity, reason });
+    }
+
+    pub(crate) fn has_dialled(&self, dispatch: &DispatchId) -> bool {
+        self.dialling_dispatches.contains(dispatch)
+    }
 }
 
 /// The room cannot request another agent.
@@ -51,6 +106,25 @@ impl Room {
     pub fn remove_dispatch(&mut self, id: &str) {
         self.dispatches
             .retain(|dispatch| dispatch.id.as_str() != id);
+    }
+
+    /// Notes that the agent of a dispatch has placed a call. [`Self::config`] then leaves it out, because on the room's
+    /// next node it would dial again. Returns the phones, which now have [`AGENT_DIALLED_ATTRIBUTE`].
+    pub fn mark_dialled(&mut self, id: &DispatchId) -> Vec<ParticipantSid> {
+        let marked = &mut self.agent_history.dialling_dispatches;
+        marked.retain(|other| other != id && self.dispatches.iter().any(|one| one.id == *other));
+        marked.push(id.clone());
+
+        let profiles = self.participants.iter().map(|one| &one.profile);
+        let phones: Vec<_> = profiles
+            .filter(|profile| profile.kind == ParticipantKind::Sip)
+            .map(|profile| profile.sid.clone())
+            .collect();
+        for phone in &phones {
+            self.set_attributes(phone, &[(AGENT_DIALLED_ATTRIBUTE, "true")])
+                .expect("the phone is in the room");
+        }
+        phones
     }
 
     /// Withdraws all requests for agents, except for `agent_name`. If that agent is new, it is requested with `id`, and
@@ -93,6 +167,8 @@ impl Room {
             info: self.info(),
             participants: self.participants(),
             dispatches: self.dispatches.clone(),
+            departed_agents: self.agent_history.departures.clone(),
+            dialled_calls: self.agent_history.dialled_calls,
         }
     }
 }

@@ -9,7 +9,9 @@ mod bridge;
 mod dispatch;
 mod info;
 mod lifecycle;
+mod listeners;
 mod media;
+mod muting;
 mod output;
 mod participant;
 mod room;
@@ -19,7 +21,7 @@ mod track;
 mod waiting;
 
 pub use audience::{Audience, TrackPermission};
-pub use dispatch::{Dispatch, RoomSnapshot, TooManyDispatches};
+pub use dispatch::{AgentDeparture, Dispatch, RoomSnapshot, TooManyDispatches};
 pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};

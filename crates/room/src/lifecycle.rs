@@ -55,6 +55,7 @@ impl Room {
             for position in 0..self.participants[index].tracks.len() {
                 self.report_published(index, position);
             }
+            self.notify_subscribed();
         }
     }
 

@@ -3,8 +3,6 @@
 //! The mix is the sum of the room's audio tracks, for phones and recorders. Clients receive single tracks. `index` is
 //! a participant's place in the room, and `position` a track's place among those of its publisher.
 
-use std::collections::BTreeSet;
-
 use tandem_model::{ParticipantSid, TrackId};
 
 use crate::participant::Participant;
@@ -43,9 +41,9 @@ pub enum SubscribeError {
     /// The participant's permissions do not allow subscriptions.
     #[error("participant may not subscribe")]
     NotPermitted,
-    /// The participant receives all audio in one stream.
-    #[error("participant hears the mixed audio of the room")]
-    HearsMix,
+    /// The subscriber is a phone, and the track is not audio.
+    #[error("a phone can only subscribe to audio tracks")]
+    NotAudio,
 }
 
 /// The participant does not publish this track.
@@ -112,14 +110,12 @@ impl Room {
         let info = &mut participant.tracks[position].info;
         if std::mem::replace(&mut info.is_muted, is_muted) != is_muted {
             participant.version += 1;
-            let track = track.clone();
-            self.outputs.push(Output::SetMuted { track, is_muted });
             self.announce_change(index);
         }
         Ok(())
     }
 
-    /// Subscribes a participant to a track, or ends its subscription.
+    /// Subscribes a participant to a track, or ends its subscription. A phone hears each track unless it is unsubscribed.
     ///
     /// # Errors
     /// [`SubscribeError`].
@@ -132,13 +128,8 @@ impl Room {
         let index = self
             .position(subscriber)
             .ok_or(SubscribeError::UnknownParticipant)?;
-        let profile = &self.participants[index].profile;
-        match profile.reception {
-            Reception::Mix => return Err(SubscribeError::HearsMix),
-            Reception::Tracks { .. } if !profile.permissions.can_subscribe => {
-                return Err(SubscribeError::NotPermitted);
-            }
-            Reception::Tracks { .. } => {}
+        if !self.participants[index].can_subscribe() {
+            return Err(SubscribeError::NotPermitted);
         }
         let mut publishers = self.participants.iter().enumerate();
         let found = publishers.find_map(|(publisher, participant)| {
@@ -150,8 +141,17 @@ impl Room {
             ((publisher == index) == self.is_echo()).then_some((publisher, position))
         });
         let (publisher, position) = found.ok_or(SubscribeError::UnknownTrack)?;
+        let is_audio = self.participants[publisher].tracks[position].info.kind == TrackKind::Audio;
+        if is_subscribed && !is_audio && !self.participants[index].sees_room() {
+            return Err(SubscribeError::NotAudio);
+        }
+        if self.participants[index].hears_mix {
+            self.set_heard_in_mix(subscriber, publisher, position, is_subscribed);
+            return Ok(());
+        }
         if is_subscribed {
             self.subscribe(index, publisher, position);
+            self.notify_subscribed();
             return Ok(());
         }
         let published = &mut self.participants[publisher].tracks[position];
@@ -163,6 +163,29 @@ impl Room {
             ));
         }
         Ok(())
+    }
+
+    fn set_heard_in_mix(
+        &mut self,
+        phone: &ParticipantSid,
+        publisher: usize,
+        position: usize,
+        is_heard: bool,
+    ) {
+        let track = &mut self.participants[publisher].tracks[position];
+        let has_changed = if is_heard {
+            track.unheard_by.remove(phone)
+        } else {
+            track.unheard_by.insert(phone.clone())
+        };
+        if has_changed {
+            self.outputs.push(Output::SetUnheard {
+                track: track.info.id.clone(),
+                phone: phone.clone(),
+                is_unheard: !is_heard,
+            });
+            self.notify_subscribed();
+        }
     }
 
     /// Restricts the participants that receive a publisher's tracks. Callers share one mix, so they hear a track only if all
@@ -251,7 +274,6 @@ impl Room {
         }
         if can_subscribe && !old.can_subscribe {
             self.start_receiving(index);
-            self.notify_heard(index);
         } else if !can_subscribe && old.can_subscribe {
             self.stop_receiving(index);
         }
@@ -320,6 +342,13 @@ impl Room {
         let participants = self.participants.iter_mut();
         for track in participants.flat_map(|participant| &mut participant.tracks) {
             track.denied.remove(&sid);
+            if track.unheard_by.remove(&sid) {
+                self.outputs.push(Output::SetUnheard {
+                    track: track.info.id.clone(),
+                    phone: sid.clone(),
+                    is_unheard: false,
+                });
+            }
             if track.subscribers.remove(&sid) {
                 let path = MediaPath::TrackToParticipant(track.info.id.clone(), sid.clone());
                 self.outputs.disconnect(path);
@@ -366,6 +395,7 @@ impl Room {
                 }
             }
         }
+        self.notify_subscribed();
     }
 
     /// Whether a track is plain audio that all participants with the mix may hear. Recorders need no permission,
@@ -385,15 +415,11 @@ impl Room {
 
     /// Adds a track and connects it to the participants that subscribe automatically.
     fn add_track(&mut self, index: usize, info: TrackInfo) {
-        let (kind, muted) = (info.kind, info.is_muted.then(|| info.id.clone()));
+        let kind = info.kind;
+        self.has_had_client_track |= self.participants[index].sees_room();
         let tracks = &mut self.participants[index].tracks;
         let position = tracks.len();
-        tracks.push(Track {
-            info,
-            subscribers: BTreeSet::new(),
-            denied: BTreeSet::new(),
-            is_mixed: false,
-        });
+        tracks.push(Track::new(info));
         self.report_published(index, position);
         for subscriber in 0..self.participants.len() {
             let publisher = &self.participants[index].profile.sid;
@@ -401,12 +427,7 @@ impl Room {
                 self.subscribe(subscriber, index, position);
             }
         }
-        if let Some(track) = muted {
-            self.outputs.push(Output::SetMuted {
-                track,
-                is_muted: true,
-            });
-        }
+        self.update_muting(index);
     }
 
     /// Closes the paths of a track that has been removed from its publisher.
@@ -416,6 +437,13 @@ impl Room {
         if track.is_mixed {
             let path = MediaPath::TrackToMix(id.clone());
             self.outputs.disconnect(path);
+        }
+        for phone in track.unheard_by {
+            self.outputs.push(Output::SetUnheard {
+                track: id.clone(),
+                phone,
+                is_unheard: false,
+            });
         }
         for subscriber in track.subscribers {
             let path = MediaPath::TrackToParticipant(id.clone(), subscriber);

@@ -13,6 +13,14 @@ pub enum Output {
     Disconnect(MediaPath),
     /// Stop or resume a track's media where it enters. Its paths stay connected. New tracks are not muted.
     SetMuted { track: TrackId, is_muted: bool },
+    /// Stop or resume a caller's track for clients only. The mix keeps it.
+    SetWithheld { track: TrackId, is_withheld: bool },
+    /// Leave a track out of the mix that one phone hears, or put it back.
+    SetUnheard {
+        track: TrackId,
+        phone: ParticipantSid,
+        is_unheard: bool,
+    },
     /// Show this state of a participant to all who see the room, and to the participant itself. Not sent if nobody
     /// does, as in a room of phones.
     Changed(Box<ParticipantInfo>),
@@ -43,9 +51,13 @@ pub enum MediaPath {
 /// An event for one participant.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notification {
-    /// The first other participant that may subscribe is in the room. For a caller with a wait policy: an agent or a
+    /// The room has something to hear: an audio track, or another phone. For a caller with a wait policy: an agent or a
     /// person publishes audio.
     Heard,
+    /// The participant's track has its first listener: a visible client, or a phone that the audio reaches.
+    Subscribed(TrackId),
+    /// The room has audio with end-to-end encryption, which this phone cannot hear.
+    EncryptedAudio,
     /// The agent of a caller with a wait policy has left. [`Self::Heard`] may follow again.
     Unattended,
     /// The participant's permissions no longer allow this track, which has been unpublished.
@@ -74,9 +86,13 @@ pub enum Departure {
     Removed(RemovalReason),
     /// The connection of a client has failed.
     Lost,
+    /// A client has been told to join again, because its session cannot go on.
+    Rejoining,
+    /// An agent has left because of an error of its own.
+    AgentError,
     /// The room's node is stopping.
     Shutdown,
-    /// The callee was busy or declined.
+    /// The callee was busy, declined, or shares no codec.
     Rejected,
     /// The callee is unknown or did not answer.
     Unavailable,

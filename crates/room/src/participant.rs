@@ -1,7 +1,7 @@
 use tandem_model::{Attributes, ParticipantSid, Timestamp};
 
 use crate::track::Track;
-use crate::{Audience, ParticipantInfo, ParticipantKind, TrackKind, TrackSource};
+use crate::{Audience, ParticipantInfo, ParticipantKind, TrackInfo, TrackKind, TrackSource};
 
 /// A participant as it joins a room.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -119,7 +119,7 @@ pub(crate) struct Participant {
     pub(crate) tracks: Vec<Track>,
     pub(crate) audience: Audience,
     pub(crate) version: u32,
-    /// Whether another participant that may subscribe has been in the room at the same time.
+    /// Whether the participant has had something to hear.
     pub(crate) is_heard: bool,
     /// Whether the caller has a wait policy. Then `is_heard` requires an attendant: an agent or a person with audio.
     pub(crate) needs_attendant: bool,
@@ -127,6 +127,8 @@ pub(crate) struct Participant {
     pub(crate) hears_mix: bool,
     /// Whether the participant's media can flow. A client is in the room before that.
     pub(crate) is_connected: bool,
+    /// Whether the participant has had [`Notification::EncryptedAudio`](crate::Notification::EncryptedAudio).
+    pub(crate) knows_encryption: bool,
 }
 
 impl Participant {
@@ -140,6 +142,7 @@ impl Participant {
             is_heard,
             hears_mix: false,
             is_connected: false,
+            knows_encryption: false,
         }
     }
 
@@ -154,11 +157,6 @@ impl Participant {
 
     pub(crate) fn is_recorder(&self) -> bool {
         self.profile.kind == ParticipantKind::Egress
-    }
-
-    /// Whether a ringing call is answered for this participant.
-    pub(crate) fn is_listener(&self) -> bool {
-        self.can_subscribe() && !self.is_recorder()
     }
 
     pub(crate) fn can_subscribe(&self) -> bool {
@@ -182,6 +180,11 @@ impl Participant {
 
     pub(crate) fn info(&self) -> ParticipantInfo {
         let profile = &self.profile;
+        let is_held = self.hold().is_some();
+        let shown = |track: &Track| TrackInfo {
+            is_muted: track.info.is_muted || is_held,
+            ..track.info.clone()
+        };
         ParticipantInfo {
             sid: profile.sid.clone(),
             identity: profile.identity.clone(),
@@ -193,7 +196,7 @@ impl Participant {
             version: self.version,
             permissions: profile.permissions.clone(),
             client: profile.client.clone(),
-            tracks: self.tracks.iter().map(|track| track.info.clone()).collect(),
+            tracks: self.tracks.iter().map(shown).collect(),
         }
     }
 }

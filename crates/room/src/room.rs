@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp};
 
+use crate::dispatch::AgentHistory;
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
@@ -25,6 +26,7 @@ pub struct Room {
     timeouts: Timeouts,
     pub(crate) participants: Vec<Participant>,
     pub(crate) dispatches: Vec<Arc<Dispatch>>,
+    pub(crate) agent_history: AgentHistory,
     pub(crate) egress: Option<Sealed>,
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
     /// A subject is the target of a recording, such as the room, a participant or a track.
@@ -32,6 +34,7 @@ pub struct Room {
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
     pub(crate) has_been_entered: bool,
+    pub(crate) has_had_client_track: bool,
     has_ended: bool,
     /// Whether the room emits lifecycle events, for webhooks.
     pub(crate) is_observed: bool,
@@ -77,10 +80,12 @@ impl Room {
             timeouts: Timeouts::from_config(config, defaults),
             participants: Vec::new(),
             dispatches: Vec::new(),
+            agent_history: AgentHistory::default(),
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
             empty_since: Some(now),
             has_been_entered: false,
+            has_had_client_track: false,
             has_ended: false,
             is_observed: false,
             outputs: Outputs::default(),
@@ -89,13 +94,17 @@ impl Room {
 
     /// Adds a participant, and publishes those of its `tracks` that its permissions allow.
     ///
-    /// Returns whether another participant that may subscribe is already in the room. If not, [`Notification::Heard`]
-    /// follows when the first one joins. In the room `echo`, every participant is heard, and participants with the same
+    /// Returns whether the room has something to hear: an audio track, or another phone. If not, [`Notification::Heard`]
+    /// follows with the first one. In the room `echo`, every participant is heard, and participants with the same
     /// identity do not replace each other.
     ///
     /// # Errors
     /// [`JoinError::Full`].
-    pub fn join(&mut self, profile: Profile, tracks: Vec<TrackInfo>) -> Result<bool, JoinError> {
+    pub fn join(
+        &mut self,
+        mut profile: Profile,
+        tracks: Vec<TrackInfo>,
+    ) -> Result<bool, JoinError> {
         let replaced = self
             .position_by_identity(&profile.identity)
             .filter(|_| !self.is_echo());
@@ -116,9 +125,10 @@ impl Room {
         let is_heard = self.is_echo()
             || match profile.has_wait_policy() {
                 true => self.has_attendant(),
-                false => self.participants.iter().any(Participant::is_listener),
+                false => self.participants.iter().any(Participant::is_audible),
             };
         let index = self.participants.len();
+        self.agent_history.note_join(&mut profile);
         self.participants.push(Participant::new(profile, is_heard));
         if !is_dependent {
             self.empty_since = None;
@@ -127,7 +137,6 @@ impl Room {
         self.start_receiving(index);
         self.publish_allowed(index, tracks);
         self.update_mix();
-        self.notify_heard(index);
         self.announce_change(index);
         if self.participants[index].is_recorder() {
             self.show_room();
@@ -142,6 +151,8 @@ impl Room {
     pub fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
         if let Some(index) = self.position(participant) {
             let participant = self.take(index);
+            self.agent_history
+                .note_departure(&participant.profile, reason);
             self.show_left(&participant, reason);
             self.report_left(&participant, reason);
             // Other calls have left their bridge already, or keep it in another room.
@@ -318,7 +329,11 @@ impl Room {
     #[must_use]
     pub fn config(&self) -> RoomConfig {
         let info = self.info();
-        let agents = self.dispatches.iter().map(|dispatch| &dispatch.agent);
+        let repeatable = self
+            .dispatches
+            .iter()
+            .filter(|dispatch| !self.agent_history.has_dialled(&dispatch.id));
+        let agents = repeatable.map(|dispatch| &dispatch.agent);
         RoomConfig {
             empty_timeout_s: info.empty_timeout_s,
             departure_timeout_s: info.departure_timeout_s,
@@ -395,26 +410,13 @@ impl Room {
         participants.position(|participant| &*participant.profile.identity == identity)
     }
 
-    /// Notifies participants that are alone so far of one that may subscribe.
-    pub(crate) fn notify_heard(&mut self, listener: usize) {
-        if !self.participants[listener].is_listener() {
-            return;
-        }
-        for (index, participant) in self.participants.iter_mut().enumerate() {
-            if index != listener
-                && !participant.needs_attendant
-                && !std::mem::replace(&mut participant.is_heard, true)
-            {
-                let sid = participant.profile.sid.clone();
-                self.outputs.notify(sid, Notification::Heard);
-            }
-        }
-    }
-
-    /// Sends the state of a participant to all clients, or only to itself if it is hidden. Also ends the wait of
-    /// callers if the participant can now talk to them.
+    /// Sends the state of a participant to all clients, or only to itself if it is hidden. Also notifies
+    /// the participants that have waited for this change.
     pub(crate) fn announce_change(&mut self, index: usize) {
+        self.update_muting(index);
+        self.notify_heard(index);
         self.end_waits(index);
+        self.notify_encrypted();
         let participant = &self.participants[index];
         let is_hidden = participant.profile.permissions.is_hidden;
         if is_hidden {
@@ -425,6 +427,7 @@ impl Room {
             let info = participant.info();
             self.outputs.push(Output::Changed(Box::new(info)));
         }
+        self.notify_subscribed();
     }
 
     fn show_left(&mut self, participant: &Participant, reason: Departure) {

@@ -100,6 +100,11 @@ impl Room {
         subjects
     }
 
+    /// Whether a recorder is in the room, or is about to join.
+    pub(crate) fn expects_recorder(&self) -> bool {
+        self.egress.is_some() || self.has_recorder() || self.has_recorded_call()
+    }
+
     fn has_recorder(&self) -> bool {
         self.participants.iter().any(Participant::is_recorder)
     }

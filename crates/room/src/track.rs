@@ -11,7 +11,7 @@ pub struct TrackInfo {
     pub name: Box<str>,
     pub kind: TrackKind,
     pub source: TrackSource,
-    /// Whether its media is stopped for all subscribers.
+    /// Whether its media is stopped for all subscribers. The track of a call is also shown as muted during a hold.
     pub is_muted: bool,
     /// The size of a video in pixels, as its publisher states it; 0 for audio.
     pub width: u32,
@@ -54,4 +54,27 @@ pub(crate) struct Track {
     pub(crate) denied: BTreeSet<ParticipantSid>,
     /// Whether the room's mix contains the track.
     pub(crate) is_mixed: bool,
+    /// Phones that hear the mix without this track.
+    pub(crate) unheard_by: BTreeSet<ParticipantSid>,
+    /// Whether the publisher has been told of a subscriber.
+    pub(crate) has_had_listener: bool,
+    /// Whether the media is stopped for all.
+    pub(crate) is_stopped: bool,
+    /// Whether the media is stopped for clients.
+    pub(crate) is_withheld: bool,
+}
+
+impl Track {
+    pub(crate) fn new(info: TrackInfo) -> Self {
+        Self {
+            info,
+            subscribers: BTreeSet::new(),
+            denied: BTreeSet::new(),
+            is_mixed: false,
+            unheard_by: BTreeSet::new(),
+            has_had_listener: false,
+            is_stopped: false,
+            is_withheld: false,
+        }
+    }
 }

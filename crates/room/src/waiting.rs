@@ -3,7 +3,7 @@
 use tandem_model::{CallStatus, ParticipantSid, WaitPolicy};
 
 use crate::participant::Participant;
-use crate::{Notification, ParticipantKind, Profile, Room, TrackKind};
+use crate::{Notification, ParticipantKind, Profile, Room};
 
 impl Profile {
     /// Whether this is a caller whose rule has a [`WaitPolicy`].
@@ -20,10 +20,7 @@ impl Participant {
         let status = CallStatus::of(&profile.attributes);
         !self.needs_attendant
             && !profile.permissions.is_hidden
-            && self
-                .tracks
-                .iter()
-                .any(|track| track.info.kind == TrackKind::Audio)
+            && self.has_audio_track()
             && (profile.kind != ParticipantKind::Sip || status == Some(CallStatus::Active))
     }
 }

@@ -2,11 +2,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{Attributes, InvalidId, ParticipantSid, Timestamp, TrackId};
+use tandem_model::{Attributes, InvalidId, ParticipantSid, ReasonCode, Timestamp, TrackId};
 use tandem_room::{
-    ClientFeatures, Departure, JoinError, MediaPath, Notification, Output, ParticipantKind,
-    Permissions, Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures,
-    TrackInfo, TrackKind, TrackSource,
+    ClientFeatures, Departure, JoinError, Notification, Output, ParticipantKind, Permissions,
+    Profile, PublishError, Publishing, Reception, Room, Subject, TrackFeatures, TrackInfo,
+    TrackKind, TrackSource,
 };
 use tokio::sync::watch;
 
@@ -148,6 +148,17 @@ impl HostedRoom {
         self.leave(participant, Departure::Left, now);
     }
 
+    /// Lifts the restrictions of a caller's leg before it moves to a room of another node.
+    pub(crate) fn release_leg(&mut self, participant: &ParticipantSid) {
+        self.router.release(participant);
+    }
+
+    /// Gives the leg of a caller that has come from another room of this node the restrictions of this room.
+    pub(crate) fn adopt_leg(&mut self, participant: &ParticipantSid) {
+        let is_muted = self.state.is_silenced(participant);
+        self.router.adopt(participant, is_muted);
+    }
+
     /// Ends the room if its timeout has passed. Other rooms do not count as changed.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         if self.state.is_over(now) {
@@ -163,13 +174,18 @@ impl HostedRoom {
             .add(self.state.name(), named_agent || self.state.names_agent());
         while let Some(output) = self.state.poll_output() {
             match output {
-                Output::Connect(path) => {
-                    self.router.connect(&path);
-                    self.notify_subscribed(&path);
-                }
+                Output::Connect(path) => self.router.connect(&path),
                 Output::Disconnect(path) => self.router.disconnect(&path),
                 Output::Notify(participant, event) => self.notify(&participant, event),
                 Output::SetMuted { track, is_muted } => self.router.set_muted(&track, is_muted),
+                Output::SetWithheld { track, is_withheld } => {
+                    self.router.set_withheld(&track, is_withheld)
+                }
+                Output::SetUnheard {
+                    track,
+                    phone,
+                    is_unheard,
+                } => self.router.set_unheard(&phone, &track, is_unheard),
                 Output::Changed(info) => self.show(&RoomUpdate::Changed(Arc::new(*info))),
                 Output::RoomChanged => {
                     let info = Arc::new(self.state.info());
@@ -256,6 +272,10 @@ impl HostedRoom {
         };
         match notification {
             Notification::Heard => sink.room_event(RoomEvent::Heard),
+            Notification::Subscribed(track) => sink.room_update(&RoomUpdate::Subscribed(track)),
+            Notification::EncryptedAudio => {
+                sink.room_event(RoomEvent::Fault(ReasonCode::EncryptedAudio))
+            }
             Notification::Unattended => sink.room_event(RoomEvent::Unattended),
             Notification::Removed { reason, attributes } => {
                 sink.last_attributes(&attributes);
@@ -307,16 +327,6 @@ impl HostedRoom {
         }
     }
 
-    /// Tells the publisher of a track that somebody receives it. LiveKit's agents say nothing before.
-    fn notify_subscribed(&mut self, path: &MediaPath) {
-        let (MediaPath::TrackToMix(track) | MediaPath::TrackToParticipant(track, _)) = path else {
-            return;
-        };
-        if let Some(publisher) = self.router.publisher(track) {
-            self.show_to(publisher, &RoomUpdate::Subscribed(track.clone()));
-        }
-    }
-
     /// Replaces the permissions of a participant. A caller cannot publish again by itself, so that is done for it.
     pub(crate) fn set_permissions(
         &mut self,
@@ -330,15 +340,14 @@ impl HostedRoom {
         let Some(info) = info.filter(|_| self.router.has_leg(participant)) else {
             return;
         };
-        let is_muted = match info.tracks.first() {
-            Some(track) => track.is_muted,
-            None => {
-                let mut track =
-                    caller_track(participant, &info.identity).expect("a generated id is short");
-                track.id = TrackId::from_random(rand::random());
-                self.publish(participant, track).is_err()
-            }
-        };
+        if info.tracks.is_empty() {
+            let mut track =
+                caller_track(participant, &info.identity).expect("a generated id is short");
+            track.id = TrackId::from_random(rand::random());
+            // Fails if the caller still may not publish, and then stays silenced.
+            let _ = self.publish(participant, track);
+        }
+        let is_muted = self.state.is_silenced(participant);
         self.router
             .restrict(participant, is_muted, !info.permissions.can_subscribe);
     }
@@ -421,6 +430,7 @@ impl HostedRoom {
     }
 
     fn forget(&mut self, participant: &ParticipantSid) {
+        self.router.release(participant);
         self.router.remove(participant);
         self.sink_by_participant.remove(participant);
     }

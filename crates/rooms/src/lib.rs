@@ -28,7 +28,7 @@ pub use registry::{
     Rooms,
 };
 pub use router::{Bridge, Engines};
-pub use rpc::RpcError;
+pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
@@ -38,8 +38,8 @@ pub use tandem_room::{
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,
-    PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport, RelayedEvent, Rtc,
-    RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
+    PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
+    RelayedEvent, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
 

@@ -1,6 +1,7 @@
 mod checkpoint;
 mod dispatches;
 mod observer;
+mod playout;
 pub(crate) mod recording;
 
 use std::collections::HashMap;
@@ -121,8 +122,7 @@ pub struct Joined {
     pub room_sid: RoomSid,
     /// Identifies the participant in further calls.
     pub handle: ParticipantHandle,
-    /// Whether another participant who can listen is already in the room. If not,
-    /// [`RoomEvent::Heard`](crate::RoomEvent::Heard) follows when the first one joins.
+    /// Whether the room already has something to hear. If not, [`RoomEvent::Heard`](crate::RoomEvent::Heard) follows.
     pub heard: bool,
 }
 
@@ -190,12 +190,21 @@ impl Rooms {
         });
     }
 
-    /// Leaves a room but keeps the leg, which has moved to another room.
+    /// Leaves a room but keeps the leg, which has moved to a room of another node.
     pub fn leave_with_leg(&self, handle: &ParticipantHandle) {
         let now = Instant::now();
         self.change(&handle.room, |room| {
+            room.release_leg(&handle.participant);
             room.leave_with_leg(&handle.participant, now);
         });
+    }
+
+    /// Leaves a room after the leg has joined another room of this node. A leg that both rooms mute is never heard between
+    /// them.
+    pub fn hand_over_leg(&self, old: &ParticipantHandle, new: &ParticipantHandle) {
+        let now = Instant::now();
+        self.change(&old.room, |room| room.leave_with_leg(&old.participant, now));
+        self.change(&new.room, |room| room.adopt_leg(&new.participant));
     }
 
     /// Merges attributes into a participant's. An empty value removes the attribute. Does nothing if the participant
@@ -251,7 +260,7 @@ impl Rooms {
         .unwrap_or(Err(UnknownTrack))
     }
 
-    /// Subscribes a client to a track, or ends its subscription.
+    /// Subscribes a participant to a track, or ends its subscription.
     ///
     /// # Errors
     /// [`SubscribeError`].

@@ -29,6 +29,8 @@ pub trait Bridge: Send + Sync + 'static {
     fn mute(&self, _leg: LegId, _is_muted: bool) {}
     /// Stops or resumes the mix for a leg.
     fn deafen(&self, _leg: LegId, _is_deaf: bool) {}
+    /// Leaves these legs, and no others, out of the mix for a leg.
+    fn set_unheard(&self, _leg: LegId, _others: &[LegId]) {}
     /// Makes the audio of a leg available as a track; `None` ends that.
     fn set_track(&self, _leg: LegId, _track: Option<&TrackId>) {}
 
@@ -70,6 +72,10 @@ impl Bridge for Media {
         Media::deafen(self, leg, is_deaf);
     }
 
+    fn set_unheard(&self, leg: LegId, others: &[LegId]) {
+        Media::set_unheard(self, leg, others.into());
+    }
+
     fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         Media::record(self, leg, sink);
     }
@@ -101,6 +107,10 @@ impl Bridge for Engines {
 
     fn deafen(&self, leg: LegId, is_deaf: bool) {
         self.media.deafen(leg, is_deaf);
+    }
+
+    fn set_unheard(&self, leg: LegId, others: &[LegId]) {
+        self.media.set_unheard(leg, others.into());
     }
 
     fn set_track(&self, leg: LegId, track: Option<&TrackId>) {
@@ -164,6 +174,10 @@ struct RoutedLeg {
     has_been_track: bool,
     /// Whether it has been muted or deafened, which must end when it moves to another room.
     is_restricted: bool,
+    /// Whether clients get none of its audio.
+    is_withheld: bool,
+    /// The tracks that are left out of its mix.
+    unheard: Vec<TrackId>,
 }
 
 impl MediaRouter {
@@ -186,6 +200,8 @@ impl MediaRouter {
             subscribers: 0,
             has_been_track: false,
             is_restricted: false,
+            is_withheld: false,
+            unheard: Vec::new(),
         };
         self.publisher_by_track.insert(track, participant.clone());
         self.leg_by_participant.insert(participant, leg);
@@ -208,15 +224,29 @@ impl MediaRouter {
         }
     }
 
-    /// Forgets a participant. Its leg stays where it is.
-    pub(crate) fn remove(&mut self, participant: &ParticipantSid) {
-        if self
-            .leg_by_participant
-            .get(participant)
-            .is_some_and(|leg| leg.is_restricted)
-        {
+    /// Lifts this room's restrictions of a leg, which may live on in a room of another node.
+    pub(crate) fn release(&mut self, participant: &ParticipantSid) {
+        let Some(leg) = self.leg_by_participant.get(participant) else {
+            return;
+        };
+        if !leg.unheard.is_empty() {
+            self.bridge.set_unheard(leg.id, &[]);
+        }
+        if leg.is_restricted {
             self.restrict(participant, false, false);
         }
+    }
+
+    /// Replaces the restrictions that another room of this node has left on a leg.
+    pub(crate) fn adopt(&mut self, participant: &ParticipantSid, is_muted: bool) {
+        self.restrict(participant, is_muted, false);
+        if let Some(leg) = self.leg_by_participant.get(participant) {
+            self.apply_unheard(leg);
+        }
+    }
+
+    /// Forgets a participant. Its leg stays where it is.
+    pub(crate) fn remove(&mut self, participant: &ParticipantSid) {
         let leg = self.leg_by_participant.remove(participant);
         let is_known = leg.is_none_or(|leg| leg.has_been_track);
         self.peer_by_participant.remove(participant);
@@ -247,23 +277,56 @@ impl MediaRouter {
     pub(crate) fn audio_legs(&self) -> impl Iterator<Item = (&ParticipantSid, &TrackId, LegId)> {
         self.publisher_by_track
             .iter()
-            .filter_map(|(track, publisher)| {
-                let of_caller = self.leg_by_participant.get(publisher).map(|leg| &leg.id);
-                Some((
-                    publisher,
-                    track,
-                    *of_caller.or(self.leg_by_track.get(track))?,
-                ))
-            })
+            .filter_map(|(track, publisher)| Some((publisher, track, self.leg_of_track(track)?)))
+    }
+
+    /// The leg of a caller's track, or of a client's track that is in the mix.
+    fn leg_of_track(&self, track: &TrackId) -> Option<LegId> {
+        let of_caller = self
+            .leg_by_participant
+            .get(self.publisher_by_track.get(track)?);
+        of_caller
+            .map(|leg| leg.id)
+            .or(self.leg_by_track.get(track).copied())
     }
 
     pub(crate) fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         self.bridge.record(leg, sink);
     }
 
-    /// The participant that publishes a track.
-    pub(crate) fn publisher(&self, track: &TrackId) -> Option<&ParticipantSid> {
-        self.publisher_by_track.get(track)
+    /// Stops or resumes a caller's track for clients.
+    pub(crate) fn set_withheld(&mut self, track: &TrackId, is_withheld: bool) {
+        let publisher = self.publisher_by_track.get(track);
+        if let Some(leg) = publisher.and_then(|sid| self.leg_by_participant.get_mut(sid)) {
+            leg.is_withheld = is_withheld;
+            self.bridge.set_muted(track, is_withheld);
+        }
+    }
+
+    /// Leaves a track out of the mix for one phone, or puts it back.
+    pub(crate) fn set_unheard(
+        &mut self,
+        phone: &ParticipantSid,
+        track: &TrackId,
+        is_unheard: bool,
+    ) {
+        let Some(leg) = self.leg_by_participant.get_mut(phone) else {
+            return;
+        };
+        leg.unheard.retain(|other| other != track);
+        if is_unheard {
+            leg.unheard.push(track.clone());
+        }
+        self.apply_unheard(&self.leg_by_participant[phone]);
+    }
+
+    fn apply_unheard(&self, leg: &RoutedLeg) {
+        let others = leg
+            .unheard
+            .iter()
+            .filter_map(|track| self.leg_of_track(track));
+        let others: Vec<_> = others.collect();
+        self.bridge.set_unheard(leg.id, &others);
     }
 
     /// Stops or resumes the media of a track where it enters.
@@ -321,6 +384,14 @@ impl MediaRouter {
                         Some(leg) => self.leg_by_track.insert(track.clone(), leg),
                         None => self.leg_by_track.remove(track),
                     };
+                    // The track has another leg each time that it enters the mix.
+                    for leg in self
+                        .leg_by_participant
+                        .values()
+                        .filter(|leg| leg.unheard.contains(track))
+                    {
+                        self.apply_unheard(leg);
+                    }
                 }
                 is_client
             }
@@ -370,6 +441,14 @@ impl MediaRouter {
         }
         if is_subscribed {
             self.bridge.subscribe(peer, publisher, track);
+            // The engine knows a caller's track only while it has subscribers.
+            if self
+                .leg_by_participant
+                .get(publisher)
+                .is_some_and(|leg| leg.is_withheld)
+            {
+                self.bridge.set_muted(track, true);
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-//! Calls of API clients to methods of participants, by messages on their data channels.
+//! Calls to methods of participants, by messages on their data channels: from API clients, and to phones.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,19 +29,95 @@ pub struct RpcError {
 }
 
 impl RpcError {
+    pub const APPLICATION_ERROR: u32 = 1500;
     pub const UNSUPPORTED_METHOD: u32 = 1400;
     pub const RECIPIENT_NOT_FOUND: u32 = 1401;
     pub const PAYLOAD_TOO_LARGE: u32 = 1402;
     pub const CONNECTION_TIMEOUT: u32 = 1501;
     pub const RESPONSE_TIMEOUT: u32 = 1502;
+    pub const RESPONSE_TOO_LARGE: u32 = 1504;
 
-    fn new(code: u32, message: &str) -> Self {
+    /// An error without `data`.
+    #[must_use]
+    pub fn new(code: u32, message: &str) -> Self {
         Self {
             code,
             message: message.to_owned(),
             data: String::new(),
         }
     }
+}
+
+/// A call to a method of a phone.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RpcRequest {
+    /// The identity that receives the answer.
+    requester: Box<str>,
+    id: String,
+    pub method: String,
+    pub payload: String,
+}
+
+impl RpcRequest {
+    /// The request in a message; `None` if it has none.
+    #[must_use]
+    pub fn of(data: &Data) -> Option<Self> {
+        // Transcripts and other messages to all are frequent, and no request is among them.
+        if data.to.is_empty() {
+            return None;
+        }
+        let Value::RpcRequest(octets) = wire::DataPacket::decode(data.packet.clone()).ok()?.value?
+        else {
+            return None;
+        };
+        let request = wire::RpcRequest::decode(&*octets).ok()?;
+        Some(Self {
+            requester: data.from.identity.clone(),
+            id: request.id,
+            method: request.method,
+            payload: request.payload,
+        })
+    }
+
+    /// The acknowledgement and the response, which the phone with this identity sends in this order.
+    #[must_use]
+    pub fn answers(&self, identity: &str, result: Result<String, RpcError>) -> [Data; 2] {
+        let ack = wire::RpcAck {
+            request_id: self.id.clone(),
+        };
+        let response = wire::RpcResponse {
+            request_id: self.id.clone(),
+            value: Some(response_value(result)),
+        };
+        let values = [
+            Value::RpcAck(ack.encode_to_vec()),
+            Value::RpcResponse(response.encode_to_vec()),
+        ];
+        values.map(|value| {
+            let packet = wire::DataPacket {
+                participant_identity: identity.to_owned(),
+                destination_identities: vec![self.requester.to_string()],
+                value: Some(value),
+                ..wire::DataPacket::default()
+            };
+            Data::to_one(&self.requester, packet.encode_to_vec().into())
+        })
+    }
+}
+
+fn response_value(result: Result<String, RpcError>) -> wire::rpc_response::Value {
+    let error = match result {
+        Ok(payload) if payload.len() <= LONGEST_PAYLOAD => {
+            return wire::rpc_response::Value::Payload(payload);
+        }
+        Ok(_) => RpcError::new(RpcError::RESPONSE_TOO_LARGE, "Response payload too large"),
+        Err(error) => error,
+    };
+    wire::rpc_response::Value::Error(wire::RpcError {
+        code: error.code,
+        message: error.message,
+        data: error.data,
+    })
 }
 
 /// Receives the messages that answer a request.
@@ -152,6 +228,9 @@ fn payload(response: &[u8]) -> Result<String, RpcError> {
             data: error.data,
         }),
         Ok(None) => Ok(String::new()),
-        Err(_) => Err(RpcError::new(1500, "Application error in method handler")),
+        Err(_) => Err(RpcError::new(
+            RpcError::APPLICATION_ERROR,
+            "Application error in method handler",
+        )),
     }
 }

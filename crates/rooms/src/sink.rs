@@ -39,7 +39,7 @@ pub enum RoomUpdate {
     Muted(TrackId, bool),
     /// The receiver's track was unpublished, because it is no longer permitted.
     Unpublished(TrackId),
-    /// The receiver's track has its first subscriber.
+    /// The receiver's track has its first listener.
     Subscribed(TrackId),
     /// The publisher of a track denies it to the receiver, or allows it again.
     SubscriptionAllowed {
@@ -61,7 +61,7 @@ pub struct Data {
     pub packet: Bytes,
     /// Whether it must arrive.
     pub is_reliable: bool,
-    /// The DTMF key of the message. Callers hear it, and get nothing else of a message.
+    /// The DTMF key of the message. Callers hear it. Of other messages, they only get RPCs.
     pub key: Option<char>,
     /// The identities or ids of the receivers; empty for all others.
     pub to: Vec<Box<str>>,
@@ -77,6 +77,26 @@ pub struct Sender {
 }
 
 impl Data {
+    /// A reliable message for one participant.
+    #[must_use]
+    pub fn to_one(identity: &str, packet: Bytes) -> Self {
+        Self {
+            from: Sender::default(),
+            packet,
+            is_reliable: true,
+            key: None,
+            to: vec![identity.into()],
+        }
+    }
+
+    /// A reliable message from this participant to a caller.
+    #[must_use]
+    pub fn for_caller(sender: &str, packet: Bytes) -> Self {
+        let mut data = Self::to_one("", packet);
+        data.from.identity = sender.into();
+        data
+    }
+
     /// A key that a caller has pressed, for all others.
     #[must_use]
     pub fn key(key: char) -> Self {
@@ -93,7 +113,7 @@ impl Data {
 /// An event in a room, for one of its participants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RoomEvent {
-    /// The first other participant who can listen has joined.
+    /// The room has something to hear: an audio track, or another phone.
     Heard,
     /// The agent of a caller with a wait policy has left.
     Unattended,
@@ -105,7 +125,7 @@ pub enum RoomEvent {
     Removed(RemovalReason),
     /// Another node has admitted the participant.
     Entered {
-        /// Whether another participant who can listen is already in the room.
+        /// Whether the room already has something to hear.
         heard: bool,
     },
     /// The participant could not join a room on another node.

@@ -19,8 +19,15 @@ pub struct Description {
     text: Box<str>,
     pub(crate) peer: WebRtcPeer,
     pub(crate) sections: Vec<Section>,
+    pub(crate) options: AnswerOptions,
+}
+
+/// Options that our answer to a description turns on.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) struct AnswerOptions {
     /// Whether header extensions may have numbers above 14 (RFC 8285 §6).
     pub(crate) allows_mixed_extensions: bool,
+    pub(crate) requests_dtx: bool,
 }
 
 /// A description cannot be used.
@@ -78,8 +85,25 @@ impl Description {
             text: sdp.into(),
             peer: peer([bundle, session])?,
             sections,
-            allows_mixed_extensions: session.has("a=extmap-allow-mixed"),
+            options: AnswerOptions {
+                allows_mixed_extensions: session.has("a=extmap-allow-mixed"),
+                requests_dtx: false,
+            },
         })
+    }
+
+    /// Sets whether the answer asks the client to send hardly any audio packets during silence (`usedtx`, RFC 7587 §6.1).
+    /// Off by default.
+    #[must_use]
+    pub fn with_dtx(mut self, requests_dtx: bool) -> Self {
+        self.options.requests_dtx = requests_dtx;
+        self
+    }
+
+    /// See [`Self::with_dtx`].
+    #[must_use]
+    pub fn requests_dtx(&self) -> bool {
+        self.options.requests_dtx
     }
 
     /// The text that was read, for the node that has the connection.

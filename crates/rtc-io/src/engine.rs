@@ -12,6 +12,7 @@ use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
 use crate::peers::Peers;
+use crate::playout::EndedInputs;
 use crate::port::{Port, Readable};
 use crate::relay::{End, Link, Links};
 use crate::rtc_handle::Command;
@@ -41,6 +42,7 @@ pub(crate) struct Engine {
     peers: Peers,
     links: Links,
     tracks: HashMap<TrackId, Track, RandomState>,
+    ended_inputs: EndedInputs,
     speakers_due: Instant,
     quality_due: Instant,
     is_stopped: bool,
@@ -55,6 +57,7 @@ impl Engine {
             peers: Peers::default(),
             links: Links::default(),
             tracks: HashMap::default(),
+            ended_inputs: EndedInputs::default(),
             speakers_due: now,
             quality_due: now,
             is_stopped: false,
@@ -89,6 +92,10 @@ impl Engine {
             .peers
             .next_timeout()
             .map_or(self.quality_due, |due| due.min(self.speakers_due));
+        let due = self
+            .ended_inputs
+            .poll_timeout()
+            .map_or(due, |at| at.min(due));
         // A timer that a library leaves in the past must not keep the thread busy.
         let mut timeout = due.saturating_duration_since(Instant::now()).max(TICK);
         if !self.links.by_peer.is_empty() {
@@ -102,6 +109,7 @@ impl Engine {
             self.peers.receive(datagram, route, now)
         });
         self.peers.handle_timeouts(now);
+        self.ended_inputs.handle_timeout(now);
         for (id, received) in self.peers.take_received() {
             match received {
                 Received::Media(track, packet) => self.forward(&track, &packet, false, now),
@@ -138,12 +146,15 @@ impl Engine {
             Command::Datagram(peer, datagram) => self.receive_relayed(peer, datagram, now),
             Command::SetMix(track, input) => {
                 if let Some(track) = self.tracks.get_mut(&track) {
-                    track.mix = input;
+                    let former = std::mem::replace(&mut track.mix, input);
+                    self.ended_inputs.add(former, now);
                 }
             }
             Command::SetMuted(track, is_muted) => {
                 if let Some(publisher) = self.publisher(&track) {
                     self.command(publisher, PeerCommand::SetMuted(track, is_muted), now);
+                } else if let Some(of_caller) = self.tracks.get_mut(&track) {
+                    of_caller.is_muted = is_muted;
                 }
             }
             Command::Packet(track, packet) => self.forward(&track, &packet.into(), false, now),
@@ -196,6 +207,7 @@ impl Engine {
                 let track = self.track(header);
                 track.subscribers.push(id);
                 header.kind = track.kind;
+                header.is_encrypted = track.is_encrypted;
             }
             PeerCommand::Unsubscribe(track) => self.remove_subscriber(track, id),
             PeerCommand::SetPaused(track, false) if self.peers.get(id).is_some() => {
@@ -208,7 +220,8 @@ impl Engine {
             | PeerCommand::RequestPicture(_)
             | PeerCommand::LimitBitrate(..)
             | PeerCommand::SetPaused(..)
-            | PeerCommand::SlowDown => {}
+            | PeerCommand::SlowDown
+            | PeerCommand::ExpectTraffic => {}
         }
         self.deliver(id, command, now);
         if let Some(sender) = sender.filter(|_| self.is_congested(id)) {
@@ -409,6 +422,7 @@ impl Engine {
         let Some(track) = self.tracks.remove(id) else {
             return;
         };
+        self.ended_inputs.add(track.mix, now);
         for subscriber in track.subscribers {
             self.deliver(subscriber, PeerCommand::Unsubscribe(id.clone()), now);
         }

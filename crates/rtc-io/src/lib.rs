@@ -12,12 +12,14 @@ mod client;
 mod description;
 mod engine;
 mod feedback;
+mod filler;
 mod local_description;
 mod media;
 mod negotiation;
 mod peer;
 mod peer_command;
 mod peers;
+mod playout;
 mod port;
 mod quality;
 mod relay;
@@ -43,3 +45,4 @@ pub use rtc_handle::{
     Answer, COMMAND_BOUND, Channel, MAX_PEERS, Offer, OfferedTrack, Offerer, PeerEvent, PeerEvents,
     PeerId, Rtc, RtcConfig, RtcOwner, Speaker, start,
 };
+pub use transport::PROBE_TIMEOUT;

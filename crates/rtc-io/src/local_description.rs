@@ -4,7 +4,8 @@ use std::sync::LazyLock;
 
 use tandem_rtp_proto::sdp::IceCredentials;
 
-use crate::media::Media;
+use crate::description::AnswerOptions;
+use crate::media::{Media, MediaKind};
 use crate::sctp::LONGEST_MESSAGE;
 use crate::section::{Content, Section};
 use crate::subscription::Subscription;
@@ -32,7 +33,7 @@ pub(crate) struct LocalDescription<'a> {
     pub(crate) ice: &'a IceCredentials,
     /// The value of `a=setup`.
     pub(crate) setup: &'static str,
-    pub(crate) allows_mixed_extensions: bool,
+    pub(crate) options: AnswerOptions,
     pub(crate) sections: &'a [Section],
     pub(crate) subscriptions: &'a [Subscription],
 }
@@ -52,7 +53,7 @@ impl fmt::Display for LocalDescription<'_> {
         };
         accepted().try_for_each(|section| write!(f, " {}", section.mid))?;
         f.write_str("\r\n")?;
-        if self.allows_mixed_extensions {
+        if self.options.allows_mixed_extensions {
             f.write_str("a=extmap-allow-mixed\r\n")?;
         }
         let first = accepted().next().map(|section| &section.mid);
@@ -91,7 +92,7 @@ impl LocalDescription<'_> {
                 "a=sctp-port:5000\r\na=max-message-size:{LONGEST_MESSAGE}\r\n"
             )?,
             Content::Media(media) => {
-                write_codec(f, media)?;
+                write_codec(f, media, self.options)?;
                 write_layers(f, media)?;
                 self.write_direction(f, mid, media)?;
             }
@@ -146,7 +147,7 @@ impl LocalDescription<'_> {
     }
 }
 
-fn write_codec(f: &mut Formatter<'_>, media: &Media) -> fmt::Result {
+fn write_codec(f: &mut Formatter<'_>, media: &Media, options: AnswerOptions) -> fmt::Result {
     let (codec, format) = (media.kind.codec(), media.payload_type);
     write!(f, "a=rtpmap:{format} {}/{}", codec.name, codec.clock_rate)?;
     if codec.channels > 0 {
@@ -157,7 +158,10 @@ fn write_codec(f: &mut Formatter<'_>, media: &Media) -> fmt::Result {
         f.write_str("a=rtcp-rsize\r\n")?;
     }
     if !codec.parameters.is_empty() {
-        write!(f, "a=fmtp:{format} {}\r\n", codec.parameters)?;
+        // In all sections alike, because bundled sections must agree on their payload types (RFC 9143 §9.1.1).
+        let has_dtx = options.requests_dtx && media.kind == MediaKind::Audio;
+        let dtx = if has_dtx { ";usedtx=1" } else { "" };
+        write!(f, "a=fmtp:{format} {}{dtx}\r\n", codec.parameters)?;
     }
     for feedback in &media.feedback {
         write!(f, "a=rtcp-fb:{format} {feedback}\r\n")?;

@@ -9,7 +9,7 @@ use std::time::Instant;
 use tandem_model::TrackId;
 use tandem_rtp_proto::sdp::DtlsRole;
 
-use crate::description::MAX_SECTIONS;
+use crate::description::{AnswerOptions, MAX_SECTIONS};
 use crate::local_description::{Candidates, LocalDescription};
 use crate::media::MediaKind;
 use crate::peer::Peer;
@@ -78,7 +78,7 @@ impl Peer {
             DtlsRole::Client => "active",
             DtlsRole::Server => "passive",
         };
-        let sdp = self.describe(setup, offer.allows_mixed_extensions);
+        let sdp = self.describe(setup, offer.options);
         let published = self.published().filter_map(|media| {
             Some(OfferedTrack {
                 client_id: media.published()?.to_owned(),
@@ -168,7 +168,7 @@ impl Peer {
         };
         Offer {
             id,
-            sdp: self.describe("actpass", false),
+            sdp: self.describe("actpass", AnswerOptions::default()),
             track_by_mid: self.track_by_mid(),
         }
     }
@@ -204,9 +204,8 @@ impl Peer {
             if let Some((mid, media)) =
                 free.find_map(|one| Some((&one.mid, one.slot(waiting.kind)?)))
             {
-                let sent = SentTrack::new(mid, media, self.negotiation.is_offering());
-                self.rtp.add_sent(sent.ssrc, media);
-                waiting.sent = Some(sent);
+                let ssrc = waiting.place(mid, media, self.negotiation.is_offering());
+                self.rtp.add_sent(ssrc, media);
                 used.insert(mid.clone());
             }
         }
@@ -251,7 +250,7 @@ impl Peer {
         sent.collect()
     }
 
-    fn describe(&mut self, setup: &'static str, allows_mixed_extensions: bool) -> String {
+    fn describe(&mut self, setup: &'static str, options: AnswerOptions) -> String {
         let negotiation = &mut self.negotiation;
         negotiation.version += 1;
         let description = LocalDescription {
@@ -260,7 +259,7 @@ impl Peer {
             candidates: negotiation.candidates,
             ice: &self.transport.local,
             setup,
-            allows_mixed_extensions,
+            options,
             sections: &negotiation.sections,
             subscriptions: &self.subscriptions,
         };

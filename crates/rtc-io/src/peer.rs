@@ -4,7 +4,7 @@ use bytes::Bytes;
 use rtc::interceptor::Packet;
 use rtc::sdp::extmap::AUDIO_LEVEL_URI;
 use rtc::shared::marshal::Unmarshal as _;
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::TrackId;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::channels::Channels;
@@ -18,7 +18,7 @@ use crate::stun::{is_media, is_rtcp};
 use crate::subscription::Subscription;
 use crate::track::MediaPacket;
 use crate::transport::Transport;
-use crate::{Budget, PeerCommand, PeerEvent};
+use crate::{Budget, PeerCommand, PeerEvent, TrackHeader};
 
 /// The octets of datagrams that a client may send in a second, 67 Mbit/s, and the time for which it may send them at once.
 const OCTETS_PER_SECOND: u32 = 8 << 20;
@@ -88,12 +88,13 @@ impl Peer {
                 self.send_feedback(&track, Feedback::PictureLost, now)
             }
             PeerCommand::LimitBitrate(track, limit) => self.limit_bitrate(&track, limit, now),
-            PeerCommand::Subscribe(track) => self.subscribe(track.publisher, track.id, track.kind),
+            PeerCommand::Subscribe(track) => self.subscribe(track),
             PeerCommand::Unsubscribe(track) => self.unsubscribe(&track),
             PeerCommand::SetPaused(track, is_paused) => self.set_paused(&track, is_paused),
             PeerCommand::Send {
                 channel, octets, ..
             } => self.channels.send(channel, octets, now),
+            PeerCommand::ExpectTraffic => self.transport.expect_traffic(now),
             PeerCommand::SlowDown => self.channels.slow_down(now),
         }
         None
@@ -110,9 +111,8 @@ impl Peer {
         sent.filter(|media| media.published().is_some())
     }
 
-    fn subscribe(&mut self, publisher: ParticipantSid, track: TrackId, kind: MediaKind) {
-        self.subscriptions
-            .push(Subscription::new(publisher, track, kind));
+    fn subscribe(&mut self, track: TrackHeader) {
+        self.subscriptions.push(Subscription::new(track));
         self.negotiation.needs_offer = true;
     }
 
@@ -204,8 +204,9 @@ impl Peer {
         is_muted: bool,
         now: Instant,
     ) {
-        if let Some(subscription) = self.subscription(track)
-            && let Some(packet) = subscription.rewrite(packet, is_muted)
+        if self.transport.protector().is_some()
+            && let Some(subscription) = self.subscription(track)
+            && let Some(packet) = subscription.rewrite(packet, is_muted, now)
             && let Some(protector) = self.transport.protector()
             && protector.is_unused(packet.header.ssrc, packet.header.sequence_number)
         {
@@ -261,8 +262,17 @@ impl Peer {
             .or_else(|| self.poll_negotiation())
     }
 
-    /// Hands the due packets of SCTP and RTCP to the transport.
+    /// Hands the due packets of SCTP, of RTCP and of silent tracks to the transport.
     pub(crate) fn transmit(&mut self, now: Instant) {
+        if self.transport.protector().is_some() {
+            for packet in self
+                .subscriptions
+                .iter_mut()
+                .filter_map(|one| one.poll_filler(now))
+            {
+                self.rtp.send(Packet::Rtp(packet), now);
+            }
+        }
         if let Some(sctp) = &mut self.channels.sctp {
             sctp.transmit(now, |packet| self.transport.send_sctp(packet, now));
         }
@@ -275,7 +285,8 @@ impl Peer {
             self.rtp.poll_timeout(),
             self.channels.poll_timeout(now),
         ];
-        timeouts.into_iter().flatten().min()
+        let fillers = self.subscriptions.iter().map(Subscription::poll_timeout);
+        timeouts.into_iter().chain(fillers).flatten().min()
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {

@@ -47,6 +47,9 @@ pub enum PeerCommand {
     },
     /// Reads the client's messages more slowly for a second.
     SlowDown,
+    /// Fails the connection unless the client sends anything within [`PROBE_TIMEOUT`](crate::PROBE_TIMEOUT). A message
+    /// should go with it, which the client must acknowledge.
+    ExpectTraffic,
 }
 
 /// The constant properties of a track.
@@ -55,4 +58,6 @@ pub struct TrackHeader {
     pub id: TrackId,
     pub publisher: ParticipantSid,
     pub kind: MediaKind,
+    /// Whether its payloads have end-to-end encryption.
+    pub is_encrypted: bool,
 }

@@ -292,6 +292,7 @@ impl Rtc {
                 id,
                 publisher,
                 kind,
+                is_encrypted: false,
             }),
         );
     }

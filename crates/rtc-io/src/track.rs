@@ -18,6 +18,7 @@ pub(crate) struct Track {
     /// The publisher's connection; `None` for a caller, and for a track that comes from the node of its room.
     pub(crate) peer: Option<PeerId>,
     pub(crate) kind: MediaKind,
+    pub(crate) is_encrypted: bool,
     pub(crate) subscribers: Vec<PeerId>,
     /// The room's mix, if it contains the track.
     pub(crate) mix: Option<TrackInput>,
@@ -47,6 +48,7 @@ impl Track {
             publisher: header.publisher.clone(),
             peer: None,
             kind: header.kind,
+            is_encrypted: header.is_encrypted,
             subscribers: Vec::new(),
             mix: None,
             is_muted: false,

@@ -12,8 +12,11 @@ use crate::description::MAX_SECTIONS;
 use crate::port::Route;
 use crate::stun::is_rtcp;
 
-/// Silence of the client until its connection is lost (RFC 7675 §5.1).
-const CONSENT_TIMEOUT: Duration = Duration::from_secs(30);
+/// Silence of the client until its connection is lost. RFC 7675 §5.1 allows 30 s; applications expect the 20 s after which
+/// LiveKit's server removes a killed client.
+const CONSENT_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a client may take to answer a probe: four attempts, or several round trips between continents.
+pub const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The most SRTP sources in each direction: three layers in each section, and some for RTCP.
 const MAX_SOURCES: NonZero<usize> = NonZero::new(4 * MAX_SECTIONS).expect("there are sections");
 
@@ -133,6 +136,9 @@ impl Transport {
             }
             other @ (State::New | State::Failed) => self.state = other,
         }
+        if !packets.is_empty() {
+            self.renew_consent(now);
+        }
         self.transmit_dtls(now);
         packets
     }
@@ -180,6 +186,11 @@ impl Transport {
             dtls.write(packet, now);
             self.transmit_dtls(now);
         }
+    }
+
+    /// Shortens the time that the client may stay silent, until its next packet.
+    pub(crate) fn expect_traffic(&mut self, now: Instant) {
+        self.fails_at = self.fails_at.map(|at| at.min(now + PROBE_TIMEOUT));
     }
 
     /// Tells the client that the connection has ended.

@@ -40,6 +40,8 @@ pub(crate) enum Command {
     Mute(LegId, bool),
     /// Stop or resume the mix for the peer.
     Deafen(LegId, bool),
+    /// Leave these legs out of the mix for the peer, and no others.
+    SetUnheard(LegId, Box<[LegId]>),
     /// Also encode the peer's audio as a track, or stop that.
     SetTrack(LegId, Option<Arc<dyn TrackSink>>),
     Record(LegId, Weak<dyn VoiceSink>),
@@ -80,6 +82,7 @@ impl Command {
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
             | Self::Deafen(leg, _)
+            | Self::SetUnheard(leg, _)
             | Self::Record(leg, _)
             | Self::Close(leg)
             | Self::Await(leg)

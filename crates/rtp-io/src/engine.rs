@@ -255,6 +255,7 @@ impl Engine {
             Command::SuppressNoise(leg) => self.with(leg, |leg| leg.transcoder.suppress_noise()),
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.is_muted = is_muted),
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.is_deaf = is_deaf),
+            Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
             Command::SetTrack(leg, sink) => self.with(leg, |leg| leg.set_track(sink)),
             Command::Record(leg, sink) => {
                 self.with(leg, |leg| leg.transcoder.recorder = Some(sink))

@@ -114,6 +114,7 @@ impl KeptCommands {
             | Kind::Track
             | Kind::Record
             | Kind::Mute
+            | Kind::Unheard
             | Kind::Deafen => {
                 let stay = self.commands.split_off(self.stay);
                 // The new command replaces earlier ones of the same kind.
@@ -155,6 +156,7 @@ enum Kind {
     Record,
     Mute,
     Deafen,
+    Unheard,
     /// Begins a stay on this shard.
     Stay,
     /// Ends a stay on this shard.
@@ -180,6 +182,7 @@ impl Kind {
             Command::Record(..) => Self::Record,
             Command::Mute(..) => Self::Mute,
             Command::Deafen(..) => Self::Deafen,
+            Command::SetUnheard(..) => Self::Unheard,
             Command::Attach(..) => Self::Relay,
             Command::Await(_) => Self::Stay,
             Command::Open(..)
@@ -231,6 +234,7 @@ mod tests {
             | Command::Record(..)
             | Command::Mute(..)
             | Command::Deafen(..)
+            | Command::SetUnheard(..)
             | Command::Attach(..)
             | Command::Relayed(..)
             | Command::Datagram(..)

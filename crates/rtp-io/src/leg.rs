@@ -105,12 +105,23 @@ pub(crate) struct Leg {
     pub(crate) is_muted: bool,
     /// The peer hears silence instead of the mix.
     pub(crate) is_deaf: bool,
+    /// `None` if the peer hears all other legs of its mix, as nearly all do.
+    pub(crate) unheard: Option<Box<Unheard>>,
     /// The audio that arrives now has waited during a pause of this node, and is dropped.
     pub(crate) has_backlog: bool,
     clock: Clock,
     stats: LegStats,
     /// The last payload type reported as not negotiated.
     other_payload_type: Option<u8>,
+}
+
+/// The legs of a mix that one peer does not hear.
+pub(crate) struct Unheard(Box<[LegId]>);
+
+impl Unheard {
+    pub(crate) fn contains(&self, leg: LegId) -> bool {
+        self.0.contains(&leg)
+    }
 }
 
 /// Where the audio of a leg goes.
@@ -176,6 +187,7 @@ impl Leg {
             is_open: false,
             is_muted: false,
             is_deaf: false,
+            unheard: None,
             has_backlog: false,
             clock: Clock::new(
                 config.media_timeout,
@@ -216,6 +228,7 @@ impl Leg {
             is_open: true,
             is_muted: false,
             is_deaf: false,
+            unheard: None,
             has_backlog: false,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),
@@ -226,6 +239,10 @@ impl Leg {
     /// Also sends the peer's audio to `sink`; `None` stops that.
     pub(crate) fn set_track(&mut self, sink: Option<Arc<dyn TrackSink>>) {
         self.track = sink.map(|sink| Box::new(TrackEncoder::new(sink, self.stream.codec)));
+    }
+
+    pub(crate) fn set_unheard(&mut self, others: Box<[LegId]>) {
+        self.unheard = (!others.is_empty()).then(|| Box::new(Unheard(others)));
     }
 
     /// Whether the room's mix must be encoded for this leg.

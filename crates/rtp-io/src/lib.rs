@@ -50,6 +50,6 @@ pub use relay::{
     DatagramSession, DatagramSink, NoSession, RELAY_TIMEOUT, Relay, RelayConfig, RelayCounters,
     RelayKeys, RelayOwner, RelaySession, RelaySide, SESSION_BOUND,
 };
-pub use track::{TrackInput, TrackPacket, TrackSink};
+pub use track::{MAX_PLAYOUT_DELAY, TrackInput, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
 pub use webrtc::{Dtls, IceCheck, dtls_fingerprint};

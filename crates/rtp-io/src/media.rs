@@ -459,6 +459,11 @@ impl Media {
         self.send(leg, Command::Deafen(leg, is_deaf));
     }
 
+    /// Leaves these legs, and no others, out of the mix that the peer hears.
+    pub fn set_unheard(&self, leg: LegId, unheard: Box<[LegId]>) {
+        self.send(leg, Command::SetUnheard(leg, unheard));
+    }
+
     /// Also sends the peer's audio to `sink`, while the leg is in a mix. `None` stops that.
     pub fn set_track(&self, leg: LegId, sink: Option<Arc<dyn TrackSink>>) {
         self.send_lazily(leg, Command::SetTrack(leg, sink));

@@ -24,6 +24,7 @@ impl Mixer {
     /// Processes a leg without partners: it hears its own echo or silence.
     pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
         if leg.place == Place::Relayed {
+            leg.relay_signal(now);
             leg.end_frame();
             return;
         }
@@ -51,6 +52,8 @@ impl Mixer {
             && codec != Codec::Opus
             && one.track.is_none()
             && other.track.is_none()
+            && one.unheard.is_none()
+            && other.unheard.is_none()
             && !(one.is_deaf || other.is_deaf);
         let is_busy = |transcoder: &Transcoder| {
             transcoder.is_prompting() || transcoder.is_altered() || transcoder.is_recorded()
@@ -83,6 +86,37 @@ impl Mixer {
             self.voices.push(voice);
         }
         self.send_mix(legs);
+        for index in 0..legs.len() {
+            self.send_own_mix(legs, index);
+        }
+    }
+
+    /// Mixes anew for a peer that does not hear all other legs.
+    fn send_own_mix(&mut self, legs: &mut [&mut Leg], index: usize) {
+        let listener = &legs[index];
+        let Some(unheard) = &listener.unheard else {
+            return;
+        };
+        if listener.transcoder.is_prompting() {
+            return;
+        }
+        self.mix.clear();
+        for (other, voice) in legs.iter().zip(&self.voices) {
+            if let Some(voice) = voice
+                && other.id != listener.id
+                && !unheard.contains(other.id)
+            {
+                self.mix.add(voice);
+            }
+        }
+        let listener = &mut legs[index];
+        if self.mix.voices() == 0 || listener.is_deaf {
+            return listener.send_frame(None);
+        }
+        let mut hears = [0; ROOM_FRAME];
+        self.mix.minus(None, &mut hears);
+        let payload = listener.transcoder.encode_for_peer(&hears);
+        listener.send_frame(Some(&payload));
     }
 
     /// Frees the common encoders of a mix.
@@ -97,7 +131,7 @@ impl Mixer {
         {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
-                if leg.hears_mix() {
+                if leg.hears_mix() && leg.unheard.is_none() {
                     audience.add(&mut leg.transcoder, own.as_ref());
                 }
             }
@@ -105,7 +139,7 @@ impl Mixer {
         }
         for (leg, own) in legs.iter_mut().zip(&self.voices) {
             // The peer hears the prompt instead of the room.
-            if leg.transcoder.is_prompting() || !leg.hears_mix() {
+            if leg.transcoder.is_prompting() || !leg.hears_mix() || leg.unheard.is_some() {
                 continue;
             }
             let own = own.as_ref().filter(|_| leg.place != Place::Echo);

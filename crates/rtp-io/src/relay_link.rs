@@ -15,6 +15,8 @@ pub(crate) struct RelayLink {
     received_at: Instant,
     sent_at: Instant,
     is_lost: bool,
+    /// Frames of a signal that have been sent in place of the caller's audio.
+    signal_frames: u32,
 }
 
 impl RelayLink {
@@ -29,6 +31,7 @@ impl RelayLink {
             received_at: now,
             sent_at: now,
             is_lost: false,
+            signal_frames: 0,
         }
     }
 
@@ -55,6 +58,20 @@ impl RelayLink {
             ..frame(format, packet.header)
         };
         self.send(&frame, packet.payload);
+    }
+
+    /// Relays 20 ms of a signal for the room, as a stream of its own that ends before the caller's begins.
+    pub(crate) fn relay_signal(&mut self, format: MediaFormat, payload: &[u8], now: Instant) {
+        self.sent_at = now;
+        self.signal_frames += 1;
+        let header = RtpHeader {
+            sequence: self.signal_frames as u16,
+            timestamp: self
+                .signal_frames
+                .wrapping_mul(format.codec.frame_ticks().into()),
+            ..EMPTY_HEADER
+        };
+        self.send(&frame(format, header), payload);
     }
 
     /// Sends a packet of the room to the caller's gateway. An empty payload means 20 ms of silence.

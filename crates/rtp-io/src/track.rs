@@ -1,7 +1,7 @@
 //! Single audio tracks, exchanged with the WebRTC participants of this node.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_audio::{
     Downsampler, EDGE_FRAME, Encoder, ROOM_FRAME, ROOM_RATE, encoder_rate, level_below,
@@ -19,6 +19,10 @@ const FRAME_TICKS: u32 = 960;
 const SILENCE_BELOW: u8 = 70;
 /// Silent frames that are still sent after sound. They carry the end of a fading word, and the FEC for its last packet.
 const HANGOVER_FRAMES: u8 = 10;
+
+/// The longest time from the arrival of audio at this node until it has left for a phone: 120 ms in the jitter buffer, 20 ms
+/// until the next mix, and a packet of 60 ms.
+pub const MAX_PLAYOUT_DELAY: Duration = Duration::from_millis(200);
 
 /// An Opus packet of a track.
 #[derive(Clone, PartialEq, Eq, Debug)]

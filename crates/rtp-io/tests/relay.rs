@@ -16,7 +16,7 @@ use tandem_audio::tone::Sine;
 use tandem_audio::{EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaEvent, MediaOwner, MixId, NoSession, Relay, RelayConfig,
-    RelayKeys, RelayOwner, RelaySession,
+    RelayKeys, RelayOwner, RelaySession, Toward,
 };
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 use tandem_rtp_proto::{Codec, OpusFrames, opus_ms};
@@ -109,6 +109,33 @@ fn callers_on_different_nodes_hear_each_other() {
         gateway.stop();
         host.stop();
     }
+}
+
+#[test]
+fn room_on_another_node_hears_the_signal_of_a_ringing_callee() {
+    let host = Node::start(24_900..=24_949, 1);
+    let gateway = Node::start(24_950..=24_999, 1);
+    let mut phones = [Phone::call(&host.media, Codec::Pcmu, 1000.0, 1)];
+    host.media.join(phones[0].leg, MixId(5));
+    let reservation = gateway.media.reserve(*HOST, *HOST).expect("a port");
+    let config = LegConfig {
+        stream: None,
+        signalling: tandem_rtp_proto::Signalling::admitted(*HOST),
+        media_timeout: None,
+        detects_dtmf: false,
+        drops_audio_during_dtmf: false,
+        cookie: 2,
+    };
+    let callee = gateway.media.open(reservation, config);
+    attach(78, (Codec::Pcmu, callee), &gateway, &host, MixId(5));
+    gateway
+        .media
+        .signal(callee, Toward::Room, Some(Signal::Dial));
+    talk_until("the room hears the signal", &mut phones, |phones| {
+        phones[0].louder(425.0, 1000.0) > 20.0
+    });
+    gateway.stop();
+    host.stop();
 }
 
 /// A caller that sends a tone in packets of `ms` milliseconds.

@@ -399,7 +399,7 @@ pub(crate) fn contact_of(user: &str, flow: Flow, is_secure: bool, host: &HostNam
 /// first Record-Route, or, without Record-Route, its Contact.
 fn is_secure(invite: &Message, flow: Flow) -> bool {
     let named = |value: Result<NameAddr<'_>, HeaderError>| {
-        value.is_ok_and(|value| is_sips(value.uri().as_target()))
+        value.is_ok_and(|value| is_sips(&value.uri().as_target()))
     };
     let last_hop = || match invite.list(HeaderName::RecordRoute).next() {
         Some(route) => named(NameAddr::parse(route)),

@@ -30,7 +30,8 @@ impl<'a> NameAddr<'a> {
     /// Parses one value. Without angle brackets, parameters belong to the header field, not to the URI.
     ///
     /// Some syntax errors are tolerated: in the display name, as long as every parser finds the same URI after it (RFC
-    /// 4475 §3.1.2.15), spaces around the URI (§3.1.2.14), and empty parameters.
+    /// 4475 §3.1.2.15), spaces around the URI (§3.1.2.14), empty parameters, and a user that is empty or has
+    /// blanks, which counts as no user.
     ///
     /// # Errors
     /// [`HeaderError`] if the URI or the parameters are malformed, or another parser could find another URI.
@@ -49,7 +50,9 @@ impl<'a> NameAddr<'a> {
                 uri
             }
         };
-        let uri = Uri::parse(trim(written))?;
+        let parsed = Uri::parse(trim(written));
+        let has_bad_user = parsed.is_err();
+        let uri = parsed.or_else(|error| Uri::parse_without_user(trim(written)).ok_or(error))?;
         let (mut tag, mut tags, mut has_empty) = (None, 0_u8, false);
         let params = Params::parse_each(&mut cursor, |parameter| match parameter {
             Some((name, value)) if name.eq_ignore_ascii_case(b"tag") => {
@@ -68,7 +71,10 @@ impl<'a> NameAddr<'a> {
             params: span(params.0),
             tag: tag.flatten().map(span),
             tags,
-            is_repaired: display.is_repaired || written.len() > uri.raw.len() || has_empty,
+            is_repaired: display.is_repaired
+                || written.len() > uri.raw.len()
+                || has_empty
+                || has_bad_user,
         };
         Ok(Self { text, parts })
     }
@@ -215,6 +221,27 @@ fn has_one_reading(name: &[u8], behind_bracket: &[u8]) -> bool {
 mod tests {
     use super::*;
 
+    #[test]
+    fn empty_or_blank_user_is_no_user() {
+        for value in [
+            "<sip:@h;a>",
+            "sip:@h",
+            "\"A\" <sip: @h;a>;tag=1",
+            "<sip:no number@h;a>",
+        ] {
+            let address = NameAddr::parse(value.as_bytes()).expect(value);
+            assert_eq!(
+                (address.uri().user(), address.uri().host()),
+                (&b""[..], &b"h"[..])
+            );
+            assert!(address.uri().as_target().starts_with(b"sip:h"), "{value}");
+            assert!(address.is_repaired());
+        }
+        for value in ["<sip:@>", "<sip: @h h>", "<sip:a <b@h>", "<tel: @h>"] {
+            assert!(NameAddr::parse(value.as_bytes()).is_err(), "{value}");
+        }
+    }
+
     fn tag(text: &str) -> Result<Option<Vec<u8>>, HeaderError> {
         NameAddr::parse(text.as_bytes()).map(|value| value.tag().map(<[u8]>::to_vec))
     }
@@ -246,7 +273,7 @@ mod tests {
             "A \"<sip:c@d>\" <sip:a@b>",
             "A & B <sip:a@b> <sip:c@d>",
             "\"A\\\" <sip:a@b>",
-            "<sip:a @b>",
+            "<sip:a@ b>",
             "sip:a@b?Route=%3Csip:x%3E",
             "<sip:a@b>;;,;,,",
             "<sip:a@b",

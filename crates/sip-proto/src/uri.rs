@@ -56,6 +56,32 @@ impl<'a> Uri<'a> {
         Ok(uri)
     }
 
+    /// Parses a SIP URI whose user is empty or has blanks, as some PBXs write it for a withheld number. The result has no
+    /// user. `None` if the URI has another fault.
+    pub(crate) fn parse_without_user(raw: &'a [u8]) -> Option<Self> {
+        let scheme = scheme(raw).ok()?;
+        let rest = &raw[scheme.len() + 1..];
+        let (user, host) = rest.split_at(memchr::memchr(b'@', rest)?);
+        let is_foreign = |octet: &u8| FOREIGN[usize::from(*octet)];
+        let is_blank = user.is_empty() || user.contains(&b' ');
+        if !is_blank
+            || user
+                .iter()
+                .filter(|octet| **octet != b' ')
+                .chain(host)
+                .any(is_foreign)
+        {
+            return None;
+        }
+        let parts = UriParts {
+            scheme: Span::within(raw, scheme),
+            ..UriParts::default()
+        };
+        let mut uri = Self { raw, parts };
+        uri.read_host(&host[1..]).ok()?;
+        uri.is_sip().then_some(uri)
+    }
+
     fn read_sip(&mut self, rest: &'a [u8]) -> Result<(), HeaderError> {
         let rest = match rest.iter().position(|octet| *octet == b'@') {
             Some(0) => return Err(HeaderError("a SIP URI has an empty user")),
@@ -70,6 +96,11 @@ impl<'a> Uri<'a> {
             }
             None => rest,
         };
+        self.read_host(rest)
+    }
+
+    /// Reads the host, and everything after it.
+    fn read_host(&mut self, rest: &'a [u8]) -> Result<(), HeaderError> {
         let (host, rest) = split_host(rest).ok_or(HeaderError("a SIP URI has no valid host"))?;
         self.parts.host = Span::within(self.raw, host);
         let (port, rest) = match rest.strip_prefix(b":") {
@@ -103,10 +134,18 @@ impl<'a> Uri<'a> {
         self.raw
     }
 
-    /// The URI without its header fields, which a Request-URI must not have (RFC 3261 §19.1.1).
+    /// The URI without the parts that a Request-URI must not have: header fields (RFC 3261 §19.1.1), and a user that is
+    /// empty or has blanks.
     #[must_use]
-    pub fn as_target(&self) -> &'a [u8] {
-        &self.raw[..self.raw.len() - self.parts.headers.length()]
+    pub fn as_target(&self) -> Cow<'a, [u8]> {
+        let target = &self.raw[..self.raw.len() - self.parts.headers.length()];
+        if self.parts.user.length() == 0
+            && self.is_sip()
+            && let Some(at) = memchr::memchr(b'@', target)
+        {
+            return [self.scheme(), b":", &target[at + 1..]].concat().into();
+        }
+        target.into()
     }
 
     /// The scheme, as written.

@@ -92,6 +92,10 @@ pub(crate) fn call(record: &CallRecord) -> wire::Call {
             .map(|verdict| verdict.code.to_owned())
             .unwrap_or_default(),
         trunk_id: trunk.map(ToString::to_string).unwrap_or_default(),
+        held_by: record
+            .hold
+            .map_or("", tandem_model::Hold::as_str)
+            .to_owned(),
         sip_account_id: account.map(ToString::to_string).unwrap_or_default(),
         rule_id: rule.map(ToString::to_string).unwrap_or_default(),
         considered: trunk_chosen.into_iter().chain(rule_chosen).collect(),

@@ -12,6 +12,7 @@ mod service;
 mod socket;
 mod to_wire;
 pub(crate) mod warnings;
+mod webhooks;
 
 pub(crate) use registry::Agents;
 pub(crate) use socket::{connect, serve_for_node};

@@ -13,9 +13,10 @@ use tokio::sync::{mpsc, watch};
 use wire::server_message::Message;
 use wire::worker_message::Message as WorkerMessage;
 
-use super::to_wire;
+use super::{to_wire, webhooks};
 use crate::Keys;
 use crate::serve::until;
+use crate::webhooks::EventQueue;
 
 /// How often the timeouts of jobs are checked.
 const TICK: Duration = Duration::from_millis(250);
@@ -29,6 +30,8 @@ const LONGEST_ERROR: usize = 1_024;
 pub(crate) struct Agents {
     rooms: Rooms,
     keys: Keys,
+    /// `None` without receivers of webhooks.
+    events: Option<EventQueue>,
     state: Arc<Mutex<State>>,
 }
 
@@ -54,10 +57,11 @@ pub(super) struct RegisteredWorker {
 }
 
 impl Agents {
-    pub(crate) fn new(rooms: Rooms, keys: Keys) -> Self {
+    pub(crate) fn new(rooms: Rooms, keys: Keys, events: Option<EventQueue>) -> Self {
         Self {
             rooms,
             keys,
+            events,
             state: Arc::default(),
         }
     }
@@ -97,6 +101,11 @@ impl Agents {
 
     pub(super) fn read<T>(&self, read: impl FnOnce(&Dispatcher) -> T) -> T {
         self.change(|state, _| read(&state.dispatcher))
+    }
+
+    /// Whether the agent of this assignment of a job has a successor.
+    pub(crate) fn is_superseded(&self, job: &str, assignment: u64) -> bool {
+        self.read(|dispatcher| dispatcher.is_superseded(job, assignment))
     }
 
     /// Adds a worker, whose messages go to `sender`. `None` if there are too many, or it is registered already.
@@ -155,6 +164,13 @@ impl Agents {
                 Output::Remove(room, identity) => {
                     drop(self.rooms.remove_participant(&room, &identity))
                 }
+                Output::NewPhase(job) => {
+                    tracing::debug!(job = %job.id, phase = ?job.phase(), "a job has a new phase");
+                    if let Some(events) = &self.events {
+                        events.send(webhooks::report(&job));
+                    }
+                }
+                Output::Dialled(room, dispatch) => self.rooms.mark_dialled(&room, &dispatch),
                 Output::Report(id, fault) => {
                     let job = state.dispatcher.job(id.as_str());
                     if let Some(job) = job {
@@ -224,7 +240,7 @@ impl RegisteredWorker {
             }
             WorkerMessage::MigrateJob(request) => {
                 for job in &request.job_ids {
-                    agents.change(|state, now| state.dispatcher.reclaim(id, job, now));
+                    agents.change(|state, _| state.dispatcher.claim(id, job));
                 }
             }
             WorkerMessage::Register(_) | WorkerMessage::Ping(_) => {}

@@ -62,6 +62,10 @@ pub(super) fn claims(
             crate::signal::ROOM_SIDS,
             json!({ job.room.name.as_str(): job.room.sid.as_str() }),
         ),
+        (
+            crate::signal::JOB,
+            json!({"id": job.id.as_str(), "assignment": job.assignments}),
+        ),
         ("video", json!(video)),
     ];
     claims
@@ -82,17 +86,17 @@ pub(super) fn job(job: &Job) -> wire::Job {
     let updated_at = unix_nanos(job.updated_at);
     let (status, ended_at) = match job.state {
         JobState::Pending | JobState::Offered => (wire::JobStatus::JsPending, 0),
-        JobState::Assigned | JobState::Running | JobState::Left | JobState::Orphaned => {
-            (wire::JobStatus::JsRunning, 0)
-        }
+        JobState::Assigned | JobState::Running | JobState::Left => (wire::JobStatus::JsRunning, 0),
         JobState::Succeeded => (wire::JobStatus::JsSuccess, updated_at),
         JobState::Failed => (wire::JobStatus::JsFailed, updated_at),
     };
     let state = wire::JobState {
         status: status.into(),
+        // The fault of an earlier attempt does not belong to one that is running.
         error: job
             .fault
             .as_ref()
+            .filter(|_| !job.is_assigned())
             .map(ToString::to_string)
             .unwrap_or_default(),
         started_at: unix_nanos(job.created_at),

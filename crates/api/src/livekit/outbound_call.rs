@@ -10,7 +10,7 @@ use tandem_control_plane::outbound::{
 use tandem_dispatch::hashed;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, CallId, CountryCode, DispatchRuleId, IncludeHeaders, MediaConfig,
-    MediaEncryption, OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId,
+    MediaEncryption, OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId, WaitPolicy,
     international_prefix,
 };
 use tandem_provisioning::{check_call, check_inline_trunk, texts};
@@ -196,6 +196,8 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), Fault> {
     if no_trunk {
         return Err(ApiError::invalid("missing sip trunk id and sip number"));
     }
+    WaitPolicy::of(&map(request.participant_attributes.clone()))
+        .map_err(|error| ApiError::invalid(format!("participant_attributes: {error}")))?;
     let called = &request.sip_call_to;
     if called.is_empty() {
         return Err(ApiError::invalid("missing sip callee number"));

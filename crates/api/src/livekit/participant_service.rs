@@ -6,7 +6,7 @@ use prost::Message;
 use tandem_model::{RoomName, TrackId};
 use tandem_rooms::{
     Data, ParticipantHandle, ParticipantInfo, ParticipantKind, Permissions, Publishing, RpcError,
-    Sender, TrackSource, UnknownParticipant,
+    Sender, SubscribeError, TrackSource, UnknownParticipant,
 };
 use tandem_wire::livekit as wire;
 use tandem_wire::livekit_rtc as rtc_wire;
@@ -119,7 +119,7 @@ impl Api {
                 .rooms
                 .here()
                 .set_subscribed(&handle, &track, request.subscribe);
-            changed.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+            changed.map_err(|error| subscription_failed(track_sid, &error))?;
         }
         Ok(wire::UpdateSubscriptionsResponse {}.into())
     }
@@ -291,6 +291,17 @@ pub(crate) fn permissions(permission: &wire::ParticipantPermission) -> Permissio
         can_publish_data: permission.can_publish_data,
         can_update_metadata: permission.can_update_metadata,
         is_hidden: permission.hidden,
+    }
+}
+
+fn subscription_failed(track_sid: &str, error: &SubscribeError) -> ApiError {
+    match error {
+        SubscribeError::NotAudio => {
+            ApiError::invalid(format!("track_sids has {track_sid:?}: {error}"))
+        }
+        SubscribeError::UnknownParticipant
+        | SubscribeError::UnknownTrack
+        | SubscribeError::NotPermitted => ApiError::new(Code::NotFound, error.to_string()),
     }
 }
 

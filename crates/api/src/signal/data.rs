@@ -86,6 +86,15 @@ pub(super) fn packet(data: &Data) -> Bytes {
     packet.encode_to_vec().into()
 }
 
+/// A lossy packet without content, which clients ignore.
+pub(super) fn probe() -> Bytes {
+    let packet = wire::DataPacket {
+        kind: 1,
+        ..wire::DataPacket::default()
+    };
+    packet.encode_to_vec().into()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -21,6 +21,7 @@ mod session;
 mod to_wire;
 mod token;
 mod tracks;
+mod watchdog;
 
 pub(crate) use connection::Transport;
 pub use ice_servers::IceServers;
@@ -42,3 +43,5 @@ const LONGEST_MESSAGE: usize = 2 << 20;
 
 /// The claim that binds an agent's token to the instance of the room that has its job: a map from name to sid.
 pub(crate) const ROOM_SIDS: &str = "tandemRoomSids";
+/// The claim that binds an agent's token to one assignment of its job: `{"id": …, "assignment": …}`.
+pub(crate) const JOB: &str = "tandemJob";

@@ -27,6 +27,7 @@ use super::session::{Peers, Session, Shown};
 use super::to_wire;
 use super::token::TokenRenewal;
 use super::tracks::Tracks;
+use super::watchdog::Watchdog;
 use super::{IceServers, RelayedParticipants};
 use crate::serve::until;
 use crate::{Api, ApiConfig, Keys};
@@ -123,6 +124,7 @@ impl Signal {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
         self.check_room_instance(&joiner)?;
+        self.check_assignment(&joiner)?;
         if message.reconnect {
             return Ok(Accepted::Returns {
                 sid: message.participant_sid.as_str().into(),
@@ -147,6 +149,20 @@ impl Signal {
         // Not 401: the agent should keep trying, as the room's node may only be paused.
         let text = "the room of this agent's job has ended, or its node does not answer";
         Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()))
+    }
+
+    /// Keeps an agent that comes too late from displacing its successor, which has the same identity.
+    fn check_assignment(&self, joiner: &Joiner) -> Result<(), Refusal> {
+        let job = joiner.claims.get(super::JOB).unwrap_or(&Value::Null);
+        if let (Some(id), Some(assignment)) = (job["id"].as_str(), job["assignment"].as_u64())
+            && self.api.agents.is_superseded(id, assignment)
+        {
+            return Err((
+                StatusCode::UNAUTHORIZED,
+                "another agent has taken over this job".to_owned(),
+            ));
+        }
+        Ok(())
     }
 
     /// Joins a client to a room of this node.
@@ -211,6 +227,7 @@ impl Signal {
             shown: Shown::default(),
             last_sequence: 0,
             candidates: 0,
+            watchdog: Watchdog::new(),
         })
     }
 

@@ -2,11 +2,11 @@
 
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Audience, Description, MediaKind, PeerCommand, TrackFeatures, TrackHeader, TrackInfo,
-    TrackKind, TrackPermission,
+    Audience, Departure, Description, MediaKind, PeerCommand, TrackFeatures, TrackHeader,
+    TrackInfo, TrackKind, TrackPermission,
 };
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
-use tandem_wire::livekit::TrackType;
+use tandem_wire::livekit::{AudioTrackFeature, DisconnectReason, TrackType};
 use tandem_wire::livekit_rtc as wire;
 use wire::request_response::{Reason, Request as Answered};
 use wire::signal_request::Message as Request;
@@ -34,6 +34,7 @@ impl Session {
         request: Request,
         connection: &mut Connection,
     ) -> Result<(), End> {
+        self.watchdog.heard();
         if matches!(
             request,
             Request::AddTrack(_)
@@ -47,6 +48,7 @@ impl Session {
         match request {
             Request::Offer(offer) => {
                 let sdp = self.description(&offer.sdp, connection)?;
+                let sdp = sdp.with_dtx(self.tracks.allows_dtx());
                 self.rtc.command(
                     self.peers.publishing,
                     PeerCommand::Offer { id: offer.id, sdp },
@@ -94,15 +96,16 @@ impl Session {
                 };
                 connection.send(Message::PongResp(pong)).await;
             }
-            Request::Leave(_) => return Err(End::Left),
+            Request::Leave(leave) => return Err(End::Left(departure(leave.reason()))),
             Request::PublishDataTrack(request) => {
-                connection
-                    .send(response(
-                        Reason::NotAllowed,
-                        0,
-                        Answered::PublishDataTrack(request),
-                    ))
-                    .await;
+                let refusal = wire::RequestResponse {
+                    request_id: 0,
+                    reason: Reason::UnsupportedType.into(),
+                    message: "data tracks are not supported: use data packets or streams"
+                        .to_owned(),
+                    request: Some(Answered::PublishDataTrack(request)),
+                };
+                connection.send(Message::RequestResponse(refusal)).await;
             }
             // A resumed session has kept its state, and subscribers need no later audio features.
             Request::SyncState(_) | Request::UpdateAudioTrack(_) => {}
@@ -139,6 +142,14 @@ impl Session {
             Ok(kind) => kind,
             Err(reason) => return response(reason, 0, Answered::AddTrack(request)),
         };
+        if kind == TrackKind::Audio
+            && (request.disable_dtx
+                || request
+                    .audio_features()
+                    .any(|one| one == AudioTrackFeature::TfNoDtx))
+        {
+            self.tracks.forbid_dtx();
+        }
         request.audio_features.truncate(MAX_FEATURES);
         let info = TrackInfo {
             id: TrackId::from_random(rand::random()),
@@ -171,6 +182,7 @@ impl Session {
                     TrackKind::Audio => MediaKind::Audio,
                     TrackKind::Video => MediaKind::Video,
                 },
+                is_encrypted: track.features.encryption != 0,
             };
             let command = PeerCommand::Publish {
                 track: header,
@@ -278,6 +290,21 @@ impl Session {
             request.request_id,
             Answered::UpdateMetadata(request),
         )
+    }
+}
+
+/// The reasons that a client may give for leaving. The others are verdicts of a server, which a client must not fake.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "LiveKit's server passes on the same four"
+)]
+fn departure(reason: DisconnectReason) -> Departure {
+    match reason {
+        DisconnectReason::UserUnavailable => Departure::Unavailable,
+        DisconnectReason::UserRejected => Departure::Rejected,
+        DisconnectReason::SipTrunkFailure => Departure::TrunkFailed,
+        DisconnectReason::AgentError => Departure::AgentError,
+        _ => Departure::Left,
     }
 }
 

@@ -22,6 +22,7 @@ use super::events::{Event, EventSink};
 use super::ice_servers::TurnAccess;
 use super::token::TokenRenewal;
 use super::tracks::Tracks;
+use super::watchdog::Watchdog;
 use super::{data, to_wire};
 use crate::livekit::to_wire::{participant, room};
 use crate::serve::until;
@@ -59,6 +60,7 @@ pub(crate) struct Session {
     pub(super) last_sequence: u32,
     /// Candidates since the last description.
     pub(super) candidates: usize,
+    pub(super) watchdog: Watchdog,
 }
 
 /// The connections of a client.
@@ -111,7 +113,7 @@ pub(super) struct Shown {
 pub(super) enum End {
     /// The client receives the reason.
     Leave(DisconnectReason, Action),
-    Left,
+    Left(Departure),
     /// The client has vanished.
     Gone,
 }
@@ -120,7 +122,7 @@ impl End {
     /// The cause, for metrics.
     fn label(&self) -> &'static str {
         match self {
-            Self::Left => "left",
+            Self::Left(_) => "left",
             Self::Leave(DisconnectReason::DuplicateIdentity, _) => "replaced",
             Self::Leave(DisconnectReason::JoinFailure, _) => "rejected",
             Self::Leave(DisconnectReason::Migration, _) => "moved",
@@ -150,8 +152,10 @@ impl Session {
         };
         instruments::webrtc_ended(end.label());
         let departure = match end {
-            End::Left | End::Leave(DisconnectReason::Migration, _) => Departure::Left,
+            End::Left(reason) => reason,
+            End::Leave(DisconnectReason::Migration, _) => Departure::Left,
             End::Leave(DisconnectReason::ServerShutdown, _) => Departure::Shutdown,
+            End::Leave(_, Action::Reconnect) if !self.watchdog.has_waited() => Departure::Rejoining,
             End::Gone | End::Leave(..) => Departure::Lost,
         };
         self.rooms.depart(&self.handle, departure);
@@ -171,6 +175,7 @@ impl Session {
         let mut resumes_by = Instant::now();
         while !self.sink.has_lost_event() {
             let was_open = connection.is_open();
+            let is_watched = self.has_connected && self.own.kind == ParticipantKind::Agent;
             tokio::select! {
                 request = connection.receive() => match request {
                     Some(request) => self.handle_request(request, connection).await?,
@@ -183,6 +188,7 @@ impl Session {
                     connection.ping().await;
                     self.show_room(connection).await;
                 }
+                () = sleep_until(self.watchdog.next_probe(was_open)), if is_watched => self.probe(),
                 _ = renewals.tick() => self.renew_token(connection).await,
                 () = sleep_until(connects_by), if !self.has_connected => return Err(self.failed()),
                 () = sleep_until(resumes_by), if !was_open => return Err(End::Gone),
@@ -200,6 +206,19 @@ impl Session {
             DisconnectReason::StateMismatch,
             Action::Reconnect,
         ))
+    }
+
+    /// Sends a message without content. The connection fails unless the client acknowledges one in time.
+    fn probe(&mut self) {
+        self.watchdog.probed();
+        let peer = self.peers.receiving();
+        let message = PeerCommand::Send {
+            channel: Channel::Lossy,
+            octets: data::probe(),
+            from: None,
+        };
+        self.rtc.command(peer, message);
+        self.rtc.command(peer, PeerCommand::ExpectTraffic);
     }
 
     /// Answers the request to join, with its tracks and its offer.
@@ -238,6 +257,10 @@ impl Session {
         let gone = gone.map(|(left, reason)| to_wire::left(left, *reason));
         let update = to_wire::update(all.iter().map(participant).chain(gone).collect());
         connection.send(update).await;
+        // An agent that has missed this message would never speak.
+        for track in &self.shown.subscribed {
+            connection.send(to_wire::subscribed(track)).await;
+        }
         self.shown.room = None;
         self.show_room(connection).await;
         if let Some(receiving) = self.peers.receiving {
@@ -269,6 +292,7 @@ impl Session {
             Event::RoomMoved => Err(End::Leave(DisconnectReason::Migration, Action::Reconnect)),
             Event::Resumed(transport) => {
                 connection.resume(*transport);
+                self.watchdog.heard();
                 self.resume(connection).await;
                 Ok(())
             }
@@ -381,10 +405,9 @@ impl Session {
                     .push_front((Arc::clone(&info), reason));
                 to_wire::update(vec![to_wire::left(&info, reason)])
             }
-            RoomUpdate::Subscribed(track) if self.shown.subscribed.insert(track.clone()) => {
-                Message::TrackSubscribed(wire::TrackSubscribed {
-                    track_sid: track.to_string(),
-                })
+            RoomUpdate::Subscribed(track) => {
+                self.shown.subscribed.insert(track.clone());
+                to_wire::subscribed(&track)
             }
             RoomUpdate::SubscriptionAllowed {
                 publisher,
@@ -404,12 +427,13 @@ impl Session {
             }),
             RoomUpdate::Unpublished(track) => {
                 self.tracks.forget(&track);
+                self.shown.subscribed.remove(&track);
                 Message::TrackUnpublished(wire::TrackUnpublishedResponse {
                     track_sid: track.to_string(),
                 })
             }
             RoomUpdate::Moved(destination) => return self.move_to(&destination, connection).await,
-            RoomUpdate::Subscribed(_) | RoomUpdate::Data(_) => return Ok(()),
+            RoomUpdate::Data(_) => return Ok(()),
         };
         connection.send(message).await;
         Ok(())

@@ -99,12 +99,19 @@ pub(super) fn update(participants: Vec<WireParticipant>) -> Message {
     Message::Update(wire::ParticipantUpdate { participants })
 }
 
+pub(super) fn subscribed(track: &TrackId) -> Message {
+    Message::TrackSubscribed(wire::TrackSubscribed {
+        track_sid: track.to_string(),
+    })
+}
+
 /// A participant that has left.
 pub(crate) fn left(info: &ParticipantInfo, reason: Departure) -> WireParticipant {
     let reason = match reason {
         Departure::Left => DisconnectReason::ClientInitiated,
         Departure::Removed(reason) => disconnect_reason(reason),
-        Departure::Lost => DisconnectReason::ConnectionTimeout,
+        Departure::Lost | Departure::Rejoining => DisconnectReason::ConnectionTimeout,
+        Departure::AgentError => DisconnectReason::AgentError,
         Departure::Shutdown => DisconnectReason::ServerShutdown,
         Departure::Rejected => DisconnectReason::UserRejected,
         Departure::Unavailable => DisconnectReason::UserUnavailable,

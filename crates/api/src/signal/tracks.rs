@@ -16,11 +16,21 @@ pub(super) struct Tracks {
     published: HashMap<String, TrackId>,
     /// The tracks of the last offer.
     offered: Vec<OfferedTrack>,
+    forbids_dtx: bool,
 }
 
 impl Tracks {
     pub(super) fn is_full(&self) -> bool {
         self.pending.len() >= MAX_PENDING
+    }
+
+    /// Notes a track that must be sent without pauses, such as music. All audio of a connection has the same setting.
+    pub(super) fn forbid_dtx(&mut self) {
+        self.forbids_dtx = true;
+    }
+
+    pub(super) fn allows_dtx(&self) -> bool {
+        !self.forbids_dtx
     }
 
     pub(super) fn announce(&mut self, client_id: String, track: TrackInfo) {

@@ -27,6 +27,7 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct NotifierOwner {
     pub(crate) events: EventQueue,
     pub(crate) webhooks: Webhooks,
+    has_urls: bool,
     webhooks_owner: WebhooksOwner,
     stop: watch::Sender<()>,
     task: JoinSet<()>,
@@ -70,10 +71,16 @@ impl NotifierOwner {
         Ok(Self {
             events,
             webhooks,
+            has_urls,
             webhooks_owner,
             stop,
             task,
         })
+    }
+
+    /// The queue, if events in LiveKit's form have any receiver.
+    pub(crate) fn livekit_events(&self) -> Option<EventQueue> {
+        self.has_urls.then(|| self.events.clone())
     }
 
     /// Stores the waiting events and the ends of the remaining rooms, then delivers for at most `timeout`.

@@ -95,6 +95,8 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
         CallEvent::Rings if !is_inbound => "call_ringing",
         CallEvent::Answered => "call_answered",
         CallEvent::Dtmf(_) => "call_dtmf",
+        CallEvent::Hold if call.hold.is_some() => "call_held",
+        CallEvent::Hold => "call_unheld",
         CallEvent::Transfer(TransferStep::Completed) => "call_transferred",
         CallEvent::Transfer(TransferStep::Failed) => "call_transfer_failed",
         CallEvent::Ended => "call_ended",

@@ -109,12 +109,21 @@ async fn read_grant_allows_no_writes_and_no_secrets() {
         "tandem.admin.v1.Admin/Apply",
         "tandem.admin.v1.Admin/Rollback",
         "tandem.admin.v1.Admin/HangUpCall",
-        "tandem.admin.v1.Admin/GetCallerNumber",
         "tandem.admin.v1.Admin/Explain",
     ] {
         let reply = ask(&servers, method, Some(&bearer), &json!({"pin": "1"})).await;
         assert_eq!(reply.status.as_u16(), 401, "{method}");
     }
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn internal_method_has_no_route() {
+    let servers = Servers::start().await;
+    let bearer = format!("Bearer {}", token(&json!({"sip": {"call": true}})));
+    let method = "tandem.admin.v1.Admin/GetCallerNumber";
+    let reply = ask(&servers, method, Some(&bearer), &json!({})).await;
+    assert!(reply.text().contains("bad_route"), "{}", reply.text());
     servers.stop().await;
 }
 

@@ -76,11 +76,9 @@ fn rings_until_another_participant_enters() {
         script.wait(Duration::from_secs(3)),
         [Output::Ring, Output::Ring, Output::Ring]
     );
-    let answered = script.after(Input::Heard);
-    assert_eq!(
-        answered,
-        [Output::Answer, Output::Status(CallStatus::Active)]
-    );
+    assert_eq!(script.after(Input::Heard), [Output::Answer]);
+    let acked = script.after(Input::Acked);
+    assert_eq!(acked, [Output::Status(CallStatus::Active)]);
     assert_eq!(script.wait(Duration::from_secs(10)), []);
     let over = script.after(Input::Bye);
     let expected = [
@@ -103,10 +101,7 @@ fn answers_at_once_if_configured() {
     });
     script.outputs();
     let answered = script.after(Input::Entered { heard: false });
-    assert_eq!(
-        answered,
-        [Output::Answer, Output::Status(CallStatus::Active)]
-    );
+    assert_eq!(answered, [Output::Answer]);
 }
 
 #[test]
@@ -316,8 +311,39 @@ fn no_180_before_an_immediate_answer() {
     assert_eq!(call.poll_output(), Some(Output::Enter));
     call.handle_input(Input::Entered { heard: true }, now);
     let outputs: Vec<_> = std::iter::from_fn(|| call.poll_output()).collect();
+    assert_eq!(outputs, [Output::Answer]);
+}
+
+#[test]
+fn call_is_active_only_with_its_ack() {
+    let mut script = Script::new(CONFIG);
+    script.outputs();
     assert_eq!(
-        outputs,
-        [Output::Answer, Output::Status(CallStatus::Active)]
+        script.after(Input::Entered { heard: true }),
+        [Output::Answer]
+    );
+    assert_eq!(
+        script.after(Input::Acked),
+        [Output::Status(CallStatus::Active)]
+    );
+    assert_eq!(script.after(Input::Acked), [], "the ACK of a re-INVITE");
+}
+
+#[test]
+fn refused_call_is_not_answered_in_its_last_moment() {
+    let mut script = Script::new(CONFIG);
+    script.after(Input::Entered { heard: false });
+    assert_eq!(script.after(Input::EndRequested(603)), []);
+    assert_eq!(script.after(Input::Heard), []);
+    let reason = ReasonCode::EndRequested;
+    assert_eq!(
+        script.wait(Duration::from_millis(200)),
+        [
+            Output::Refuse {
+                status: 603,
+                reason
+            },
+            Output::Release(reason)
+        ]
     );
 }

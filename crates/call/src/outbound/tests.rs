@@ -162,3 +162,22 @@ fn refused_lead_stays_until_settled() {
     call.handle_input(Input::HangupRequested(ReasonCode::AnsweredElsewhere), now);
     assert_eq!(outputs(&mut call), [Output::Release(ReasonCode::Busy)]);
 }
+
+#[test]
+fn callee_without_an_agent_follows_the_wait_policy() {
+    let (mut call, _) = after(false, &[]);
+    let (now, timeout) = (Instant::now(), Duration::from_secs(5));
+    call.set_wait_policy(&WaitPolicy {
+        timeout: Some(timeout),
+        ..WaitPolicy::default()
+    });
+    for input in [ENTERED, Input::Heard, Input::Answered] {
+        call.handle_input(input, now);
+    }
+    assert!(!outputs(&mut call).contains(&Output::BeginWait));
+    call.handle_input(Input::Unattended, now);
+    assert_eq!(outputs(&mut call), [Output::BeginWait]);
+    assert_eq!(call.poll_timeout(), Some(now + timeout));
+    call.handle_timeout(now + timeout);
+    assert!(outputs(&mut call).contains(&Output::Hangup(ReasonCode::WaitTimeout)));
+}

@@ -186,6 +186,7 @@ impl<'a> Ended<'a> {
             media_encryption: compact.media_encryption,
             media: compact.media,
             notices: compact.notices.to_vec(),
+            hold: None,
             former_sip_call_ids: compact.former_sip_call_ids.to_vec(),
         }
     }
@@ -226,6 +227,7 @@ mod tests {
                 ..MediaReport::default()
             }),
             notices: vec![ReasonCode::ForeignMedia],
+            hold: None,
             former_sip_call_ids: vec!["a@b".into(), "c@d".into()],
             ..bare.clone()
         };

@@ -19,6 +19,8 @@ pub enum CallEvent {
     Changed,
     /// The peer pressed this key while it was in a room. Keys of a PIN come earlier, and cause no event.
     Dtmf(char),
+    /// The call was put on hold, or taken back. Its record has the new state.
+    Hold,
     /// The call has ended.
     Ended,
     /// This process continues the call of a failed one.

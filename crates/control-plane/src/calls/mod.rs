@@ -15,7 +15,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tandem_model::{
-    AccountId, CallId, DispatchRuleId, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
+    AccountId, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
     Timestamp, TrunkId,
 };
 
@@ -70,6 +70,8 @@ pub struct CallRecord {
     pub media_encryption: Option<KeyExchange>,
     /// The media statistics, once the media leg is closed.
     pub media: Option<MediaReport>,
+    /// The side that holds the call; `None` once it has ended.
+    pub hold: Option<Hold>,
     /// Irregularities that did not end the call, each listed once.
     pub notices: Vec<ReasonCode>,
     /// The last `Call-ID`s that the call had before another dialog replaced its own (RFC 3891), oldest first.

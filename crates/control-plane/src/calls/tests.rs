@@ -31,6 +31,7 @@ pub(super) fn record(number: u64) -> CallRecord {
         peer_reason: None,
         media: None,
         notices: Vec::new(),
+        hold: None,
         former_sip_call_ids: Vec::new(),
     }
 }

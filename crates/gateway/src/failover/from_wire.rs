@@ -23,6 +23,7 @@ use tandem_wire::internal as wire;
 
 use super::SavedCall;
 use crate::live::Facts;
+use crate::remote_headers::RemoteHeaders;
 use crate::{headers, record};
 
 /// The verdicts of answered calls, besides the refusal of a PIN.
@@ -54,6 +55,7 @@ pub(super) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             caller_host: call.caller_host.into(),
             is_private: call.record?.is_private,
             from_headers: pairs(call.header_attributes),
+            remote_headers: RemoteHeaders::from_octets(call.remote_headers),
             instance: None,
             // The gateway finds the account in its catalog.
             account: None,
@@ -107,6 +109,8 @@ fn call_record(id: &CallId, call: &wire::SavedCall, dialog: &SavedDialog) -> Opt
             .iter()
             .filter_map(|code| ReasonCode::of_code(code))
             .collect(),
+        // The attributes of the participant have it.
+        hold: None,
         former_sip_call_ids: saved
             .former_sip_call_ids
             .iter()

@@ -23,7 +23,7 @@ use tandem_sip_proto::{Endpoint, Flow};
 
 use self::resume::Reinvite;
 use self::saved_call::SavedCall;
-use crate::gateway::{Gateway, GatewayCommand};
+use crate::gateway::Gateway;
 use crate::live::Slot;
 
 pub use resumer::Resumer;
@@ -34,7 +34,6 @@ pub struct FailoverOrder(Order);
 
 #[derive(Debug)]
 enum Order {
-    Save(Slot),
     Resume(Box<SavedCall>, Flow),
     /// Calls to drop, and the end of the new lease.
     Fence(Vec<CallId>, Instant),
@@ -67,13 +66,6 @@ pub(crate) struct CallFailover {
     pub(crate) entry: Option<Box<Entry>>,
 }
 
-impl FailoverOrder {
-    /// The command to save a call that another thread has changed.
-    pub(crate) fn save(slot: Slot) -> GatewayCommand {
-        GatewayCommand::Failover(Box::new(Self(Order::Save(slot))))
-    }
-}
-
 impl Gateway {
     pub(crate) fn handle_failover(
         &mut self,
@@ -82,7 +74,6 @@ impl Gateway {
         now: Instant,
     ) {
         match order.0 {
-            Order::Save(slot) => self.save_soon(slot, now),
             Order::Resume(saved, flow) => self.restore(*saved, flow, endpoint, now),
             Order::Fence(superseded, lease) => self.fence(&superseded, lease, endpoint, now),
         }

@@ -15,9 +15,11 @@ use tracing::Span;
 
 use super::resumer::abandon;
 use super::{CallFailover, Reinvite, SavedCall};
+use crate::announcement::Announcement;
 use crate::call_spans::CallSpans;
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
+use crate::hold::CallHold;
 use crate::live::{CallMedia, Inbound, LiveCall, Side};
 use crate::login::outbound_login;
 use crate::outgoing::{Outbound, owner};
@@ -150,6 +152,9 @@ impl Gateway {
             dtmf: DtmfFilter::default(),
             session: Session::default(),
             participant: None,
+            hold: CallHold::default(),
+            announcement: Announcement::default(),
+            requested_fields: None,
             transfer: None,
             referral: None,
             began,

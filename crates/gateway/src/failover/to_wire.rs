@@ -40,6 +40,7 @@ pub(super) fn call(call: SavedCall) -> Bytes {
         called: call.facts.called.into(),
         caller_host: call.facts.caller_host.into(),
         header_attributes: map(call.facts.from_headers),
+        remote_headers: call.facts.remote_headers.into_octets(),
         tls_name: call.tls_name,
         peer_addresses: texts(&call.peer_addresses),
         has_login: call.has_login,

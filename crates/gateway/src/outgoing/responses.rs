@@ -12,6 +12,7 @@ use super::{Stage, owner};
 use crate::headers;
 use crate::live::{LiveCall, Side, Slot};
 use crate::offer::reason_of;
+use crate::remote_headers::RemoteHeaders;
 use crate::session::Session;
 
 impl crate::Services {
@@ -44,6 +45,8 @@ impl crate::Services {
         } = answered;
         let mut made = header_attributes(|| message.all_headers(), call.header_rules());
         made.insert("sip.callTag".into(), headers::text(dialog.remote_tag()));
+        made.extend([headers::time_attribute("lk.sip.answerTime")]);
+        call.facts.remote_headers = RemoteHeaders::of(&message);
         call.requests = DialogClient::new(owner(slot), digest, rand::random());
         call.session = Session::of_answer(&message, now);
         call.flow = flow;

@@ -5,8 +5,10 @@ mod list;
 
 use std::io::Write;
 
+use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use serde_json::json;
+use tandem_model::{Hold, WaitPolicy};
 
 use super::args::{Common, TraceArgs};
 use super::input::from_options;
@@ -33,6 +35,23 @@ pub enum CallCommand {
     Create(Box<create::CreateArgs>),
     /// Transfer a call to another SIP or telephone URI
     Transfer(TransferArgs),
+    /// Put a call on hold: its peer hears music, and nobody hears the peer
+    Hold {
+        /// Id of the call
+        id: String,
+        /// Name of a sound of the nodes' configuration
+        #[arg(long, value_name = "SOUND", default_value = WaitPolicy::BUILT_IN_SOUND, value_parser = NonEmptyStringValueParser::new())]
+        music: String,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Take a call back from hold
+    Unhold {
+        /// Id of the call
+        id: String,
+        #[command(flatten)]
+        common: Common,
+    },
     /// End calls, answered or not
     #[command(visible_alias = "end")]
     Hangup {
@@ -80,6 +99,8 @@ pub(super) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
         ),
         CallCommand::Create(args) => create::run(args, out),
         CallCommand::Transfer(args) => transfer(args, out),
+        CallCommand::Hold { id, music, common } => set_hold(id, Some(music), common, out),
+        CallCommand::Unhold { id, common } => set_hold(id, None, common, out),
         CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),
     }
@@ -96,6 +117,38 @@ fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), Fault> {
         client.call_until_answered("livekit.SIP/TransferSIPParticipant", &request)
     })?;
     show(&args.common.output, &answer, out, record)
+}
+
+/// `music` is `None` to end the hold.
+fn set_hold(
+    id: &str,
+    music: Option<&str>,
+    common: &Common,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let call = Client::new(&common.connection)?.admin("GetCall", &json!({ "call_id": id }))?;
+    let room = call["room_name"].as_str().unwrap_or_default();
+    // The room may have another call with the same identity by now.
+    if call["state"] == "ended" || room.is_empty() {
+        return Err(Fault::Input(format!(
+            "the call {id} is in no room: see tandem call list --state live"
+        )));
+    }
+    let request = json!({
+        "room": room,
+        "identity": call["participant_identity"],
+        "attributes": {Hold::APPLICATION_ATTRIBUTE: music.unwrap_or_default()},
+    });
+    let client = Client::for_room(&common.connection, room)?;
+    let participant = client.call("livekit.RoomService/UpdateParticipant", &request)?;
+    let done = if music.is_some() {
+        "on hold:"
+    } else {
+        "back from hold:"
+    };
+    show_item(&common.output, &participant, out, |_| {
+        format!("{done} {id}\n")
+    })
 }
 
 fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), Fault> {

@@ -269,6 +269,31 @@ fn files_for_speakers_with_announcement_and_webhooks() {
     expect("egress_ended", "sip_bert");
 }
 
+/// The attribute keeps an agent in the new room from greeting during the announcement.
+#[test]
+fn announcement_is_pending_again_after_a_move() {
+    const PENDING: &str = "sip.announcementPending";
+    let dir = tempdir().expect("a folder");
+    let receiver = Receiver::start();
+    let lines = format!(
+        "announcement = 'recording'\n[webhooks]\nurls = [{:?}]\ninclude_events = ['participant_joined']",
+        receiver.url()
+    );
+    let node = recording_node(dir.path(), "29300-29319", "meeting", &lines);
+    let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
+    let request = json!({"room": "meeting", "identity": "sip_anna", "destination_room": "office"});
+    talk_until("the announcement is over", &mut [&mut anna], |_| {
+        let (_, participant) = node.post("/twirp/livekit.RoomService/GetParticipant", &request);
+        participant["identity"] == "sip_anna" && participant["attributes"][PENDING].is_null()
+    });
+    node.post("/twirp/livekit.RoomService/MoveParticipant", &request);
+    let joined = std::iter::repeat_with(|| receiver.next())
+        .find(|event| event["room"]["name"] == "office")
+        .expect("events never end");
+    assert_eq!(joined["participant"]["attributes"][PENDING], "true");
+    anna.bye();
+}
+
 #[test]
 fn waiting_callers_are_not_in_each_others_files() {
     if !tool(PYTHON) {

@@ -1,6 +1,7 @@
 //! Participants, tracks and timeouts of one room.
 
 mod lifecycle;
+mod listeners;
 mod model;
 mod support;
 
@@ -52,7 +53,11 @@ fn waiting_callers_need_an_audio_track() {
         .expect("allowed");
     assert_eq!(
         room.notifications(),
-        [1, 2].map(|id| (sid(id), Notification::Heard))
+        [
+            (sid(3), Notification::Subscribed(track(3))),
+            (sid(1), Notification::Heard),
+            (sid(2), Notification::Heard)
+        ]
     );
     room.leave(&sid(3));
     assert_eq!(

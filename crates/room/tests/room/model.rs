@@ -48,6 +48,8 @@ struct Model {
     people: Vec<Person>,
     /// Subscriptions to single tracks.
     subscriptions: BTreeSet<(TrackId, ParticipantSid)>,
+    /// Tracks that a phone has unsubscribed from.
+    unheard: BTreeSet<(TrackId, ParticipantSid)>,
     notifications: Vec<(ParticipantSid, Notification)>,
     ends_at: Option<Instant>,
     has_ended: bool,
@@ -82,11 +84,10 @@ impl Model {
 
     fn notify_heard(&mut self) {
         for index in 0..self.people.len() {
-            let mut others = self.people.iter().enumerate();
-            let has_listener = others
-                .any(|(other, person)| other != index && person.profile.permissions.can_subscribe);
+            // All participants of the model count as phones, whatever they receive.
+            let has_other_phone = self.people.len() > 1;
             let person = &mut self.people[index];
-            if has_listener && !person.is_heard {
+            if has_other_phone && !person.is_heard {
                 person.is_heard = true;
                 let heard = (person.profile.sid.clone(), Notification::Heard);
                 self.notifications.push(heard);
@@ -100,8 +101,10 @@ impl Model {
         let people = self.people.iter();
         let receivers = people.filter(|person| person.profile.permissions.can_subscribe);
         let receivers: BTreeSet<_> = receivers.map(|person| person.profile.sid.clone()).collect();
-        self.subscriptions
-            .retain(|(track, receiver)| tracks.contains(track) && receivers.contains(receiver));
+        for pairs in [&mut self.subscriptions, &mut self.unheard] {
+            pairs
+                .retain(|(track, receiver)| tracks.contains(track) && receivers.contains(receiver));
+        }
     }
 
     fn remove(&mut self, is_it: impl Fn(&Person) -> bool, reason: Option<RemovalReason>) -> bool {
@@ -132,8 +135,7 @@ impl Model {
         if replaces {
             self.remove(is_same, Some(RemovalReason::DuplicateIdentity));
         }
-        let mut people = self.people.iter();
-        let is_heard = self.is_echo || people.any(|one| one.profile.permissions.can_subscribe);
+        let is_heard = self.is_echo || !self.people.is_empty();
         let allowed = tracks
             .into_iter()
             .filter(|track| profile.permissions.allow_source(track.source));
@@ -348,27 +350,31 @@ fn run_on_track(room: &mut Observed, model: &mut Model, step: &Step) {
     }
     if let Step::Subscribe(subscriber, index, is_subscribed) = step
         && let Some((subscriber, sid)) = model.person(subscriber)
-        && let Some((publisher, _, track)) = model.track(index)
+        && let Some((publisher, position, track)) = model.track(index)
     {
         let changed = room.change(|room| room.set_subscribed(&sid, &track, *is_subscribed));
+        let hears_mix = model.hears_mix(&model.people[subscriber]);
         let profile = &model.people[subscriber].profile;
-        let expected = match profile.reception {
-            Reception::Mix => Err(SubscribeError::HearsMix),
-            Reception::Tracks { .. } if !profile.permissions.can_subscribe => {
-                Err(SubscribeError::NotPermitted)
-            }
-            Reception::Tracks { .. } if (publisher == subscriber) != model.is_echo => {
-                Err(SubscribeError::UnknownTrack)
-            }
-            Reception::Tracks { .. } => Ok(()),
+        let is_video = model.people[publisher].tracks[position].kind == TrackKind::Video;
+        let expected = if !profile.permissions.can_subscribe {
+            Err(SubscribeError::NotPermitted)
+        } else if (publisher == subscriber) != model.is_echo {
+            Err(SubscribeError::UnknownTrack)
+        } else if profile.reception == Reception::Mix && is_video && *is_subscribed {
+            Err(SubscribeError::NotAudio)
+        } else {
+            Ok(())
         };
         assert_eq!(changed, expected);
-        if expected.is_ok() {
-            let pair = (track, sid);
-            match is_subscribed {
-                true => model.subscriptions.insert(pair),
-                false => model.subscriptions.remove(&pair),
-            };
+        let pairs = if hears_mix {
+            &mut model.unheard
+        } else {
+            &mut model.subscriptions
+        };
+        if expected.is_ok() && *is_subscribed != hears_mix {
+            pairs.insert((track, sid));
+        } else if expected.is_ok() {
+            pairs.remove(&(track, sid));
         }
     }
 }
@@ -376,6 +382,7 @@ fn run_on_track(room: &mut Observed, model: &mut Model, step: &Step) {
 fn assert_same(room: &mut Observed, model: &mut Model) {
     assert_eq!(room.has_ended, model.has_ended);
     assert_eq!(room.paths(), model.paths());
+    assert_eq!(room.unheard, model.unheard);
     for track in model.people.iter().flat_map(|person| &person.tracks) {
         assert_eq!(room.muted.contains(&track.id), track.is_muted);
     }
@@ -462,6 +469,7 @@ proptest! {
             most: usize::try_from(most.unwrap_or_default()).expect("small"),
             people: Vec::new(),
             subscriptions: BTreeSet::new(),
+            unheard: BTreeSet::new(),
             notifications: Vec::new(),
             ends_at: Some(room.now + TIMEOUTS.empty),
             has_ended: false,

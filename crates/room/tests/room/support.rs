@@ -22,6 +22,10 @@ pub(crate) struct Observed {
     pub(crate) lifecycle: Vec<Lifecycle>,
     /// Muted tracks, as far as the adapter knows.
     pub(crate) muted: BTreeSet<TrackId>,
+    /// Tracks that clients do not get.
+    pub(crate) withheld: BTreeSet<TrackId>,
+    /// Tracks that are left out of the mix for a phone.
+    pub(crate) unheard: BTreeSet<(TrackId, ParticipantSid)>,
     paths: BTreeSet<MediaPath>,
     notifications: Vec<(ParticipantSid, Notification)>,
     /// Participants that no output may mention any more.
@@ -42,6 +46,8 @@ impl Observed {
             has_ended: false,
             lifecycle: Vec::new(),
             muted: BTreeSet::new(),
+            withheld: BTreeSet::new(),
+            unheard: BTreeSet::new(),
             paths: BTreeSet::new(),
             notifications: Vec::new(),
             gone: BTreeSet::new(),
@@ -63,13 +69,15 @@ impl Observed {
                     assert!(!self.mentions_gone(&path), "{path:?} after its removal");
                     assert!(self.paths.remove(&path), "{path:?} is not connected");
                 }
-                Output::SetMuted { track, is_muted } => {
-                    let has_changed = match is_muted {
-                        true => self.muted.insert(track),
-                        false => self.muted.remove(&track),
-                    };
-                    assert!(has_changed);
+                Output::SetMuted { track, is_muted } => toggle(&mut self.muted, track, is_muted),
+                Output::SetWithheld { track, is_withheld } => {
+                    toggle(&mut self.withheld, track, is_withheld)
                 }
+                Output::SetUnheard {
+                    track,
+                    phone,
+                    is_unheard,
+                } => toggle(&mut self.unheard, (track, phone), is_unheard),
                 Output::Changed(info) => {
                     let tracks = Some(info.tracks.len());
                     self.seen.push((info.identity.into(), info.version, tracks));
@@ -127,6 +135,16 @@ impl Observed {
             | MediaPath::TrackToParticipant(_, participant) => self.gone.contains(participant),
         }
     }
+}
+
+/// Adds or removes an item, which must be a change.
+fn toggle<T: Ord>(set: &mut BTreeSet<T>, item: T, is_in: bool) {
+    let has_changed = if is_in {
+        set.insert(item)
+    } else {
+        set.remove(&item)
+    };
+    assert!(has_changed);
 }
 
 pub(crate) fn sid(id: usize) -> ParticipantSid {

@@ -7,18 +7,22 @@ use tandem_model::{Attributes, ParticipantSid, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::Departure;
+use crate::{Data, Departure};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
+/// Answers to RPCs leave this many places free, so that a flood of requests cannot displace the state of the call.
+const RESERVED_CHANGES: usize = 16;
 
 /// Input of a caller for its room.
 pub enum Change {
-    /// The call has ended. Only an external server learns the reason.
+    /// The call has ended.
     Depart(Departure),
     /// An empty value removes the attribute.
     Attributes(Vec<(String, String)>),
     Key(char),
+    /// An answer to an RPC.
+    Packet(Data),
     /// See [`crate::Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
 }
@@ -91,6 +95,13 @@ impl RemoteParticipant {
     /// Sends a key that the caller has pressed to the other participants.
     pub fn send_key(&self, key: char) {
         self.send(Change::Key(key));
+    }
+
+    /// Sends an answer to an RPC. It is lost if too many wait.
+    pub fn send_packet(&self, data: Data) {
+        if self.changes.capacity() > RESERVED_CHANGES {
+            self.send(Change::Packet(data));
+        }
     }
 
     /// [`crate::Rooms::replace_agents`] for the participant's room.

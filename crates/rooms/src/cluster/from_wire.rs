@@ -16,7 +16,9 @@ use tandem_wire::internal::room_notice::Notice;
 use tonic::Status;
 
 use crate::hosted_room::caller_track;
-use crate::{Checkpoint, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo};
+use crate::{
+    Checkpoint, Departure, ParticipantInfo, ParticipantKind, RemovalReason, RoomEvent, RoomInfo,
+};
 
 fn broken(what: &str) -> Status {
     Status::invalid_argument(format!("{what} is malformed"))
@@ -88,6 +90,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         | Notice::Elsewhere(_)
         | Notice::Full(_)
         | Notice::Key(_)
+        | Notice::Packet(_)
         | Notice::Checkpoint(_) => None,
     }
 }
@@ -107,6 +110,15 @@ pub(crate) fn removal_reason(removed: wire::Removed) -> RemovalReason {
         2 => RemovalReason::DuplicateIdentity,
         5 => RemovalReason::RoomDeleted,
         _ => RemovalReason::ParticipantRemoved,
+    }
+}
+
+pub(crate) fn departure(reason: u32) -> Departure {
+    match reason {
+        11 => Departure::Unavailable,
+        12 => Departure::Rejected,
+        13 => Departure::TrunkFailed,
+        _ => Departure::Left,
     }
 }
 

@@ -53,6 +53,8 @@ pub(super) struct JoinTask {
     here: Option<LocalParticipant>,
     /// Attributes that are on their way to the room's node.
     unconfirmed: Vec<(String, String)>,
+    /// Why the call has ended.
+    departure: Departure,
 }
 
 /// A successful join.
@@ -86,7 +88,8 @@ struct LocalParticipant {
 impl LocalParticipant {
     fn apply(&self, change: Change) {
         match change {
-            Change::Depart(_) => {}
+            Change::Depart(reason) => self.rooms.depart(&self.handle, reason),
+            Change::Packet(data) => self.rooms.send(&self.handle, data),
             Change::Attributes(pairs) => {
                 let pairs: Vec<_> = pairs
                     .iter()
@@ -136,6 +139,7 @@ impl JoinTask {
             has_lost_audio: false,
             here: None,
             unconfirmed: Vec::new(),
+            departure: Departure::Left,
             checkpoint,
         };
         let (guard, dropped) = oneshot::channel();
@@ -154,8 +158,14 @@ impl JoinTask {
         self.send_last_attributes(stream.as_ref()).await;
         // The end of the stream alone would look like a failure of this node.
         if let Some(stream) = stream {
-            self.send_change(&stream, Change::Depart(Departure::Left))
+            self.send_change(&stream, Change::Depart(self.departure))
                 .await;
+        } else if let Some(participant) = self
+            .here
+            .as_ref()
+            .filter(|_| self.departure != Departure::Left)
+        {
+            participant.apply(Change::Depart(self.departure));
         }
     }
 
@@ -163,8 +173,10 @@ impl JoinTask {
     async fn send_last_attributes(&mut self, stream: Option<&RoomStream>) {
         let mut last = std::mem::take(&mut self.unconfirmed);
         while let Ok(change) = self.link.changes.try_recv() {
-            if let Change::Attributes(pairs) = change {
-                last.extend(pairs);
+            match change {
+                Change::Attributes(pairs) => last.extend(pairs),
+                Change::Depart(reason) => self.departure = reason,
+                Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {}
             }
         }
         if last.is_empty() {
@@ -284,13 +296,13 @@ impl JoinTask {
                 },
                 Some(change) = self.link.changes.recv() => match change {
                     // The handle is dropped next, and `run` leaves the room.
-                    Change::Depart(_) => {}
+                    Change::Depart(reason) => self.departure = reason,
                     Change::Attributes(pairs) => {
                         self.unconfirmed.clone_from(&pairs);
                         self.send_change(stream, Change::Attributes(pairs)).await;
                         self.unconfirmed.clear();
                     }
-                    Change::Key(_) | Change::Agents(..) => {
+                    Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {
                         self.send_change(stream, change).await;
                     }
                 },
@@ -311,6 +323,12 @@ impl JoinTask {
             self.join
                 .sink
                 .room_update(&RoomUpdate::Data(Arc::new(Data::key(key))));
+        }
+        if let Some(Notice::Packet(packet)) = &message.notice {
+            let data = Data::for_caller(&packet.peer, packet.octets.clone());
+            self.join
+                .sink
+                .room_update(&RoomUpdate::Data(Arc::new(data)));
         }
         match from_wire::event(message) {
             Some(removed @ RoomEvent::Removed(_)) => return Err(removed),
@@ -346,8 +364,11 @@ impl JoinTask {
         let (session, node) = (stream.session, stream.node.id);
         let sending = async {
             match change {
-                Change::Depart(_) => {
-                    let request = self.local.request(node, wire::LeaveRequest { session });
+                Change::Depart(reason) => {
+                    let reason = to_wire::departure(reason);
+                    let request = self
+                        .local
+                        .request(node, wire::LeaveRequest { session, reason });
                     // Earlier releases lack the method, and only need the end of the stream.
                     let _ = client.leave(request).await;
                     Ok(tonic::Response::new(wire::Done {}))
@@ -370,6 +391,17 @@ impl JoinTask {
                     client
                         .replace_agents(self.local.request(node, message))
                         .await
+                }
+                Change::Packet(data) => {
+                    let packet = wire::Packet {
+                        peer: data.to.into_iter().next().unwrap_or_default().into(),
+                        octets: data.packet,
+                    };
+                    let message = wire::SendPacketRequest {
+                        session,
+                        packet: Some(packet),
+                    };
+                    client.send_packet(self.local.request(node, message)).await
                 }
                 Change::Key(key) => {
                     let message = wire::SendKeyRequest {
@@ -496,7 +528,8 @@ impl JoinTask {
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Checkpoint(_)
-                | Notice::Key(_),
+                | Notice::Key(_)
+                | Notice::Packet(_),
             )
             | None => Err(Status::internal("the first message is not an answer")),
         }

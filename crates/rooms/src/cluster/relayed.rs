@@ -17,13 +17,13 @@ use tracing::{Instrument as _, Span};
 
 use super::{LocalNode, from_wire, to_wire};
 use crate::{
-    Checkpoint, Departure, Join, JoinError, ParticipantHandle, ParticipantKind, ParticipantSink,
-    RemovalReason, RoomEvent, RoomUpdate, Rooms,
+    Checkpoint, Data, Departure, Join, JoinError, ParticipantHandle, ParticipantKind,
+    ParticipantSink, RemovalReason, RoomEvent, RoomUpdate, Rooms, RpcRequest,
 };
 
 /// Messages that may wait to be sent to the caller's node.
 pub(super) const NOTICE_BOUND: usize = 64;
-/// Keys and faults leave this many places free for the other events, which are rare.
+/// Keys, RPCs and faults leave this many places free for the other events, which are rare.
 const RESERVED_NOTICES: usize = 4;
 /// How long a participant stays without a packet from a gateway. Longer than another node needs to take over its call.
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(12);
@@ -299,6 +299,10 @@ impl RelayedParticipant {
     async fn forward(&mut self, event: ParticipantEvent) -> ControlFlow<()> {
         let notice = match event {
             ParticipantEvent::Key(key) => Notice::Key(key.into()),
+            ParticipantEvent::Rpc(data) => Notice::Packet(wire::Packet {
+                peer: data.from.identity.to_string(),
+                octets: data.packet.clone(),
+            }),
             ParticipantEvent::Heard => {
                 self.is_heard = true;
                 Notice::Heard(wire::Heard {})
@@ -368,6 +372,7 @@ fn exhausted(error: NoSession) -> Status {
 /// An event that concerns a relayed participant.
 enum ParticipantEvent {
     Key(char),
+    Rpc(Arc<Data>),
     Heard,
     Unattended,
     Recorded,
@@ -402,11 +407,16 @@ impl ParticipantSink for EventForwarder {
     }
 
     fn room_update(&self, update: &RoomUpdate) {
-        if let RoomUpdate::Data(data) = update
-            && let Some(key) = data.key
-            && self.0.capacity() > RESERVED_NOTICES
-        {
+        let RoomUpdate::Data(data) = update else {
+            return;
+        };
+        if self.0.capacity() <= RESERVED_NOTICES {
+            return;
+        }
+        if let Some(key) = data.key {
             self.forward(ParticipantEvent::Key(key));
+        } else if RpcRequest::of(data).is_some() {
+            self.forward(ParticipantEvent::Rpc(Arc::clone(data)));
         }
     }
 }

@@ -169,7 +169,7 @@ impl Cluster {
     ) -> Result<Result<(), UnknownParticipant>, NodeUnreachable> {
         let (local, node) = match self.holder(name).await {
             Holder::Here | Holder::Nobody => {
-                return Ok(self.rooms.remove_participant(name, identity));
+                return Ok(self.rooms.remove_after_playout(name, identity).await);
             }
             Holder::There(local, node) => (local, node),
         };
@@ -189,7 +189,9 @@ impl Cluster {
         name: &RoomName,
     ) -> Result<Result<(), NoSuchRoom>, NodeUnreachable> {
         let (local, node) = match self.holder(name).await {
-            Holder::Here | Holder::Nobody => return Ok(self.rooms.delete_room(name)),
+            Holder::Here | Holder::Nobody => {
+                return Ok(self.rooms.delete_after_playout(name).await);
+            }
             Holder::There(local, node) => (local, node),
         };
         let query = query(name, "");

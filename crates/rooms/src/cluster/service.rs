@@ -75,7 +75,8 @@ impl wire::rooms_server::Rooms for Service {
             .remote_handles()
             .remove(&request.get_ref().session);
         if let Some(handle) = handle {
-            self.rooms.leave(&handle);
+            self.rooms
+                .depart(&handle, from_wire::departure(request.get_ref().reason));
         }
         Ok(Response::new(wire::Done {}))
     }
@@ -105,6 +106,17 @@ impl wire::rooms_server::Rooms for Service {
             .map_err(|_| Status::invalid_argument("the key is malformed"))?;
         self.rooms
             .send(&self.participant(request.session)?, Data::key(key));
+        Ok(Response::new(wire::Done {}))
+    }
+
+    async fn send_packet(
+        &self,
+        request: Request<wire::SendPacketRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        let request = request.into_inner();
+        let packet = request.packet.unwrap_or_default();
+        let data = Data::to_one(&packet.peer, packet.octets);
+        self.rooms.send(&self.participant(request.session)?, data);
         Ok(Response::new(wire::Done {}))
     }
 
@@ -191,7 +203,8 @@ impl wire::rooms_server::Rooms for Service {
         let query = request.into_inner();
         let room = from_wire::name(&query.room)?;
         self.rooms
-            .remove_participant(&room, &query.identity)
+            .remove_after_playout(&room, &query.identity)
+            .await
             .map_err(|error| Status::not_found(error.to_string()))?;
         Ok(Response::new(wire::Done {}))
     }
@@ -202,7 +215,8 @@ impl wire::rooms_server::Rooms for Service {
     ) -> Result<Response<wire::Done>, Status> {
         let room = from_wire::name(&request.into_inner().room)?;
         self.rooms
-            .delete_room(&room)
+            .delete_after_playout(&room)
+            .await
             .map_err(|error| Status::not_found(error.to_string()))?;
         Ok(Response::new(wire::Done {}))
     }

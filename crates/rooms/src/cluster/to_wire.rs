@@ -4,7 +4,9 @@ use tandem_model::{Attributes, RoomConfig};
 use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
 use tandem_wire::internal as wire;
 
-use crate::{Checkpoint, Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo};
+use crate::{
+    Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo,
+};
 
 pub(crate) fn attributes<'a>(
     pairs: impl IntoIterator<Item = (&'a str, &'a str)>,
@@ -79,6 +81,21 @@ pub(crate) fn removed(why: RemovalReason) -> wire::Removed {
         RemovalReason::RoomDeleted => 5,
     };
     wire::Removed { why }
+}
+
+/// LiveKit's `DisconnectReason` for the end of a call.
+pub(crate) fn departure(reason: Departure) -> u32 {
+    match reason {
+        Departure::Unavailable => 11,
+        Departure::Rejected => 12,
+        Departure::TrunkFailed => 13,
+        Departure::Left
+        | Departure::Removed(_)
+        | Departure::Lost
+        | Departure::Rejoining
+        | Departure::AgentError
+        | Departure::Shutdown => 1,
+    }
 }
 
 pub(crate) fn room(info: &RoomInfo) -> wire::RoomFacts {

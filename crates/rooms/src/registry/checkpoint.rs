@@ -1,6 +1,6 @@
 //! The state that participants take along when their room continues on another node.
 
-use tandem_model::{DispatchId, RoomConfig, RoomName};
+use tandem_model::{DispatchId, Hold, RoomConfig, RoomName};
 use tandem_room::{Dispatch, ParticipantInfo, Room};
 use tokio::sync::watch;
 
@@ -49,8 +49,10 @@ impl Rooms {
         if current.permissions != former.permissions {
             self.set_permissions(handle, former.permissions.clone());
         }
+        // A hold shows as muting, too, but that follows from the attributes and must end with them.
+        let is_held = Hold::of(&former.attributes).is_some();
         for (track, former) in current.tracks.iter().zip(&former.tracks) {
-            if track.is_muted != former.is_muted {
+            if track.is_muted != former.is_muted && !is_held {
                 self.mute(handle, &track.id, former.is_muted);
             }
         }

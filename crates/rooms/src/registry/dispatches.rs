@@ -22,6 +22,15 @@ impl Rooms {
         self.change(name, |room| room.update(|room| room.remove_dispatch(id)));
     }
 
+    /// Notes that the agent of a dispatch has placed a call, and must not be requested again if the room moves.
+    pub fn mark_dialled(&self, name: &RoomName, id: &DispatchId) {
+        self.change(name, |room| {
+            for phone in room.update(|room| room.mark_dialled(id)) {
+                room.report_update(&phone);
+            }
+        });
+    }
+
     /// Withdraws the agents of a room, and requests the one with `agent_name` in their place.
     pub fn replace_agents(&self, name: &RoomName, agent_name: Option<&str>, at: Timestamp) {
         let id = DispatchId::from_random(rand::random());

@@ -25,6 +25,9 @@ impl Bridge for Recorder {
     fn echo(&self, leg: LegId) {
         self.note(format!("echo {}", leg.0));
     }
+    fn mute(&self, leg: LegId, is_muted: bool) {
+        self.note(format!("mute {} {is_muted}", leg.0));
+    }
 }
 
 impl ParticipantSink for Recorder {
@@ -206,5 +209,23 @@ fn attributes_merge_and_empty_values_delete() {
     assert_eq!(
         info.attributes.get("sip.callStatus").map(|value| &**value),
         Some("active")
+    );
+}
+
+#[test]
+fn held_caller_is_never_heard_during_a_move() {
+    let (rooms, notes) = registry();
+    let join_held = |room| {
+        let mut join = caller(room, "a", 1, &notes);
+        join.attributes.insert("tandem.hold".into(), "true".into());
+        rooms.join(join).expect("joined").handle
+    };
+    let old = join_held("old");
+    rooms.hand_over_leg(&old, &join_held("new"));
+    let commands = notes.taken();
+    assert!(commands.contains(&"mute 1 true".to_owned()), "{commands:?}");
+    assert!(
+        !commands.contains(&"mute 1 false".to_owned()),
+        "{commands:?}"
     );
 }

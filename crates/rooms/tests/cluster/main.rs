@@ -1,5 +1,6 @@
 //! Rooms in a cluster of several nodes.
 
+mod messages;
 mod moves;
 mod support;
 

@@ -10,7 +10,8 @@ use tandem_audio::{Decoder, EDGE_FRAME, Encoder};
 use tandem_model::{Attributes, RoomName, Timestamp};
 use tandem_rooms::{
     Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
-    RelayedAudio, RemoteParticipant, RoomDefaults, RoomEvent, RoomNode, Rooms, STREAM_BOUND,
+    RelayedAudio, RemoteParticipant, RoomDefaults, RoomEvent, RoomNode, RoomUpdate, Rooms,
+    STREAM_BOUND,
 };
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, PortRange, Relay, RelayConfig,
@@ -151,15 +152,23 @@ pub(crate) fn room_owned_by(node: &Node, series: &str) -> RoomName {
 }
 
 #[derive(Default)]
-pub(crate) struct Sink(Mutex<Vec<RoomEvent>>);
+pub(crate) struct Sink(Mutex<Vec<RoomEvent>>, Mutex<Vec<RoomUpdate>>);
 
 impl ParticipantSink for Sink {
     fn room_event(&self, event: RoomEvent) {
         self.0.lock().expect("no panics").push(event);
     }
+
+    fn room_update(&self, update: &RoomUpdate) {
+        self.1.lock().expect("no panics").push(update.clone());
+    }
 }
 
 impl Sink {
+    pub(crate) fn updates(&self) -> Vec<RoomUpdate> {
+        self.1.lock().expect("no panics").clone()
+    }
+
     pub(crate) fn has(&self, is_it: impl Fn(RoomEvent) -> bool) -> bool {
         let seen = self.0.lock().expect("no panics");
         seen.iter().any(|event| is_it(*event))

@@ -15,6 +15,7 @@ use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use rtc::rtp_transceiver::{RTCRtpSenderId, RTCRtpTransceiverDirection, RTCRtpTransceiverInit};
 use rtc::sansio::Protocol as _;
 use rtc::shared::{TaggedBytesMut, TransportContext};
+use tandem_model::ParticipantSid;
 
 use super::*;
 use crate::client::settings::{audio_track, build, host_candidate};
@@ -45,6 +46,7 @@ pub(super) struct Pair {
     /// If set, a damaged copy accompanies each datagram of the client.
     pub(super) damage: Option<StdRng>,
     pub(super) loses: Loss,
+    pub(super) has_encrypted_tracks: bool,
     pub(super) now: Instant,
     pub(super) events: Vec<PeerEvent>,
     received: Vec<Received>,
@@ -89,6 +91,7 @@ impl Pair {
             route: Route::Udp(CLIENT),
             damage: None,
             loses: Box::new(|_| false),
+            has_encrypted_tracks: false,
             now,
             events: Vec::new(),
             received: Vec::new(),
@@ -158,11 +161,12 @@ impl Pair {
     /// Subscribes the client to a new audio track.
     pub(super) fn subscribe(&mut self) -> TrackId {
         let track = track();
-        self.peer.subscribe(
-            ParticipantSid::from_random(rand::random()),
-            track.clone(),
-            MediaKind::Audio,
-        );
+        self.peer.subscribe(TrackHeader {
+            id: track.clone(),
+            publisher: ParticipantSid::from_random(rand::random()),
+            kind: MediaKind::Audio,
+            is_encrypted: self.has_encrypted_tracks,
+        });
         track
     }
 

@@ -43,11 +43,59 @@ fn client_changes_its_route_without_a_restart() {
 #[test]
 fn vanished_client_fails() {
     let mut pair = Pair::connected();
-    for _ in 0..35 {
+    for _ in 0..21 {
         pair.now += Duration::from_secs(1);
         pair.run_peer();
     }
     assert_eq!(pair.events, [PeerEvent::Failed]);
+}
+
+#[test]
+fn probed_client_fails_only_if_it_is_silent() {
+    let mut pair = Pair::connected();
+    pair.peer.handle(PeerCommand::ExpectTraffic, pair.now);
+    // Only the acknowledgement of the message arrives: neither media nor a connectivity check.
+    pair.loses = Box::new(|datagram| is_media(datagram) || crate::stun::is_stun(datagram));
+    pair.send_data(Channel::Reliable, "probe".into());
+    pair.run(3);
+    assert_eq!(pair.events, []);
+
+    pair.peer.handle(PeerCommand::ExpectTraffic, pair.now);
+    pair.loses = Box::new(|_| true);
+    pair.run(3);
+    assert_eq!(pair.events, [PeerEvent::Failed]);
+}
+
+#[test]
+fn silent_track_has_first_packets_that_its_own_continue() {
+    for is_encrypted in [false, true] {
+        let mut pair = Pair::connected();
+        pair.has_encrypted_tracks = is_encrypted;
+        let track = pair.receive_tracks(1).remove(0);
+        pair.run(1);
+        let mut numbers = pair.heard();
+        assert_eq!(numbers.len(), 4, "encrypted: {is_encrypted}");
+
+        pair.forward(&track, [40_000, 40_001]);
+        pair.run(10);
+        numbers.extend(pair.heard());
+        let first = numbers[0];
+        assert_eq!(numbers, Vec::from_iter(first..first + 6));
+    }
+}
+
+#[test]
+fn answer_asks_for_dtx_on_request() {
+    let offer =
+        with_sections("m=audio 9 UDP/TLS/RTP/SAVPF 111\na=mid:a\na=rtpmap:111 opus/48000/2\n");
+    for requests_dtx in [false, true] {
+        let offer = Description::parse(&offer)
+            .expect("valid")
+            .with_dtx(requests_dtx);
+        let now = Instant::now();
+        let answer = Peer::new(NODE, false, now).answer(1, offer, now);
+        assert_eq!(answer.sdp.contains("usedtx=1"), requests_dtx);
+    }
 }
 
 #[test]
@@ -223,8 +271,9 @@ fn older_client_answers_in_either_role() {
         pair.peer.restart_ice();
         pair.answer_offer();
         pair.run(60);
+        let last_filler = *pair.heard().last().expect("the track was silent");
         pair.forward(&track, 1..=2);
-        assert_eq!(pair.heard(), [1, 2], "{role:?}");
+        assert_eq!(pair.heard(), [last_filler + 1, last_filler + 2], "{role:?}");
     }
 }
 
@@ -262,7 +311,7 @@ fn packets_name_their_section_if_the_extension_fits() {
         pair.subscribe();
         let offer = Description::parse(&offer).expect("valid");
         pair.peer.answer(1, offer, pair.now);
-        let sent = pair.peer.subscriptions[0].rewrite(&packet(1), false);
+        let sent = pair.peer.subscriptions[0].rewrite(&packet(1), false, pair.now);
         let named = sent.expect("a packet").header.get_extension(number);
         assert_eq!(named.as_deref(), is_named.then_some(mid.as_bytes()));
     }

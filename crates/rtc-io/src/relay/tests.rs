@@ -171,6 +171,7 @@ fn video() -> TrackHeader {
         id: packet(0).track,
         publisher: ParticipantSid::from_random(1),
         kind: MediaKind::Video,
+        is_encrypted: false,
     }
 }
 

@@ -110,6 +110,17 @@ impl Leg {
         jitter.push(packet.header.timestamp, packet.payload, arrived.at);
     }
 
+    /// On the caller's gateway: sends the next 20 ms of a signal for the room, such as ringback, unless the peer's audio flows.
+    pub(crate) fn relay_signal(&mut self, now: Instant) {
+        let format = self.format();
+        if !self.is_open
+            && let Some(relay) = &mut self.relay
+            && let Some(payload) = self.transcoder.encode_room_signal()
+        {
+            relay.relay_signal(format, &payload, now);
+        }
+    }
+
     /// Forwards a frame of the room to the caller. Prompts and keys have priority.
     fn forward_to_caller(&mut self, frame: &Frame) {
         if self.transcoder.is_prompting() || self.is_sounding {

@@ -226,6 +226,14 @@ impl Transcoder {
         true
     }
 
+    /// Encodes the next 20 ms of the signal for the room in the peer's codec, for a room on another node.
+    pub(crate) fn encode_room_signal(&mut self) -> Option<Payload> {
+        let tone = self.to_room.as_mut()?;
+        let mut room = [0; ROOM_FRAME];
+        tone.fill(&mut room);
+        Some(self.encode_for_peer(&room))
+    }
+
     /// Whether the peer's audio must be decoded even if no other leg hears it.
     pub(crate) fn is_recorded(&self) -> bool {
         self.recorder

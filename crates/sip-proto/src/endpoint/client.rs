@@ -71,8 +71,8 @@ pub(super) struct InviteState {
     is_cancel_wanted: bool,
     /// Whether the loss of the connection fails the INVITE even after a provisional response.
     needs_connection: bool,
-    /// The `Reason` of the CANCEL (RFC 3326).
-    pub(super) cancel_reason: Option<&'static str>,
+    /// Further header fields of the CANCEL, such as `Reason` (RFC 3326).
+    pub(super) cancel_fields: Vec<(String, String)>,
     forks: Vec<Fork>,
 }
 
@@ -164,7 +164,7 @@ impl Endpoint {
                 digest: None,
                 is_cancel_wanted: false,
                 needs_connection: false,
-                cancel_reason: None,
+                cancel_fields: Vec::new(),
                 forks: Vec::new(),
             };
             let state_machine = ClientInvite::new(plan.bytes.clone(), is_reliable, timing, now);
@@ -313,7 +313,7 @@ impl Endpoint {
             &branch,
             flow,
             None,
-            invite.cancel_reason,
+            &invite.cancel_fields,
         );
         self.update_client(id);
         let key = self.keys.client(branch.as_bytes(), b"CANCEL");
@@ -402,7 +402,7 @@ impl Endpoint {
                     &client.branch,
                     client.flow,
                     Some(&message),
-                    None,
+                    &[],
                 );
                 state_machine.completed(ack.clone(), &self.config.timing, now);
                 self.transmits.push_back(Transmit {

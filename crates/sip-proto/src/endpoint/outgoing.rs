@@ -129,7 +129,7 @@ impl OutgoingRequest {
         branch: &str,
         flow: Flow,
         refusal: Option<&Message>,
-        reason: Option<&str>,
+        fields: &[(String, String)],
     ) -> Bytes {
         let mut builder = Builder::request(method, &self.uri);
         builder.header("Via", self.via(branch, flow));
@@ -148,8 +148,16 @@ impl OutgoingRequest {
         }
         builder.header("Call-ID", self.header("Call-ID"));
         builder.header("CSeq", format!("{} {method}", self.sequence()));
-        if let Some(reason) = reason {
-            builder.header("Reason", reason);
+        for (name, value) in fields {
+            // A CANCEL takes the way of its INVITE, and must not require anything (RFC 3261 §9.1).
+            let known = HeaderName::of(name.as_bytes());
+            let is_forbidden = matches!(
+                known,
+                HeaderName::Route | HeaderName::Require | HeaderName::ProxyRequire
+            );
+            if !is_forbidden && !known.is_written_here() {
+                builder.header(name, value);
+            }
         }
         builder.finish(None)
     }

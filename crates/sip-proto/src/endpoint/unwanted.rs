@@ -22,10 +22,20 @@ pub(super) struct UnwantedDialog {
 impl Endpoint {
     /// Lets a later CANCEL of this INVITE say that another phone has answered.
     pub(crate) fn mark_completed_elsewhere(&mut self, tx: ClientTx) {
+        self.add_cancel_field(tx, "Reason", COMPLETED_ELSEWHERE);
+    }
+
+    /// Adds a header field to a later CANCEL of this INVITE, in place of an earlier one with that name.
+    pub(crate) fn add_cancel_field(&mut self, tx: ClientTx, name: &str, value: &str) {
         if let Some(client) = self.clients.get_mut(&tx.0)
             && let StateMachine::Invite(_, invite) = &mut client.state_machine
         {
-            invite.cancel_reason = Some(COMPLETED_ELSEWHERE);
+            invite
+                .cancel_fields
+                .retain(|(other, _)| !other.eq_ignore_ascii_case(name));
+            invite
+                .cancel_fields
+                .push((name.to_owned(), value.to_owned()));
         }
     }
 

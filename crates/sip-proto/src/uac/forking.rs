@@ -85,6 +85,13 @@ impl ForkingUac {
         }
     }
 
+    /// Adds a header field to later CANCELs. Fields that every request has anyway, such as To, are ignored.
+    pub fn add_cancel_field(&mut self, name: &str, value: &str, endpoint: &mut Endpoint) {
+        for attempt in self.uacs().filter_map(|uac| uac.attempt.as_ref()) {
+            endpoint.add_cancel_field(attempt.tx, name, value);
+        }
+    }
+
     /// Cancels all branches.
     pub fn cancel(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.uacs().for_each(|uac| uac.cancel(endpoint, now));

@@ -1024,6 +1024,7 @@ pub struct GetCallRequest {
     #[prost(string, tag = "1")]
     pub call_id: ::prost::alloc::string::String,
 }
+/// The answer of one node to another that resolves a `sip_source_call_id`. No public method returns it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CallerNumber {
     #[prost(string, tag = "1")]
@@ -1102,6 +1103,9 @@ pub struct Call {
     /// The SIP account of the phone that calls or is called.
     #[prost(string, tag = "42")]
     pub sip_account_id: ::prost::alloc::string::String,
+    /// "peer" or "application" while the call is on hold.
+    #[prost(string, tag = "43")]
+    pub held_by: ::prost::alloc::string::String,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2111,28 +2115,6 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCall"));
-            self.inner.unary(req, path, codec).await
-        }
-        /// Returns the number that a call with this `sip_source_call_id` shows. Needs the grant `sip.call`, as that call does.
-        pub async fn get_caller_number(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetCallRequest>,
-        ) -> std::result::Result<tonic::Response<super::CallerNumber>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/tandem.admin.v1.Admin/GetCallerNumber",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCallerNumber"));
             self.inner.unary(req, path, codec).await
         }
         /// Ends a call at any node, whether it rings, asks for a PIN or is in a room. Succeeds for a call that has ended.

@@ -656,6 +656,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -749,6 +752,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
         }
+        if true {
+            struct_ser.serialize_field("held_by", &self.held_by)?;
+        }
         struct_ser.end()
     }
 }
@@ -804,6 +810,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "notices",
             "sip_account_id",
             "sipAccountId",
+            "held_by",
+            "heldBy",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -838,6 +846,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             PeerReason,
             Notices,
             SipAccountId,
+            HeldBy,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -890,6 +899,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "peerReason" | "peer_reason" => Ok(GeneratedField::PeerReason),
                             "notices" => Ok(GeneratedField::Notices),
                             "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
+                            "heldBy" | "held_by" => Ok(GeneratedField::HeldBy),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -939,6 +949,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut peer_reason__ = None;
                 let mut notices__ = None;
                 let mut sip_account_id__ = None;
+                let mut held_by__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1127,6 +1138,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             sip_account_id__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::HeldBy => {
+                            if held_by__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("heldBy"));
+                            }
+                            held_by__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1163,6 +1180,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     peer_reason: peer_reason__.unwrap_or_default(),
                     notices: notices__.unwrap_or_default(),
                     sip_account_id: sip_account_id__.unwrap_or_default(),
+                    held_by: held_by__.unwrap_or_default(),
                 })
             }
         }

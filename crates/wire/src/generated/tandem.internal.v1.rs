@@ -728,7 +728,7 @@ pub mod calls_server {
 pub struct PeerCommand {
     #[prost(
         oneof = "peer_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
     )]
     pub command: ::core::option::Option<peer_command::Command>,
 }
@@ -767,6 +767,9 @@ pub mod peer_command {
         /// The id in the offers of the publisher. Only in `publish`.
         #[prost(string, tag = "4")]
         pub client_id: ::prost::alloc::string::String,
+        /// Whether its payloads have end-to-end encryption.
+        #[prost(bool, tag = "5")]
+        pub is_encrypted: bool,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct TrackFlag {
@@ -815,6 +818,8 @@ pub mod peer_command {
         Send(super::PeerData),
         #[prost(bool, tag = "14")]
         SlowDown(bool),
+        #[prost(bool, tag = "15")]
+        ExpectTraffic(bool),
     }
 }
 /// From the client's node to the room's node.
@@ -947,6 +952,9 @@ pub struct PeerDescription {
     /// In answers of the server: the tracks that the client sends.
     #[prost(message, repeated, tag = "4")]
     pub published: ::prost::alloc::vec::Vec<peer_description::OfferedTrack>,
+    /// In offers of the client: whether the answer is to have `usedtx`.
+    #[prost(bool, tag = "5")]
+    pub requests_dtx: bool,
 }
 /// Nested message and enum types in `PeerDescription`.
 pub mod peer_description {
@@ -1733,6 +1741,9 @@ pub struct EnterRequest {
 pub struct LeaveRequest {
     #[prost(fixed64, tag = "1")]
     pub session: u64,
+    /// LiveKit's DisconnectReason. 0 from nodes with an earlier release.
+    #[prost(uint32, tag = "2")]
+    pub reason: u32,
 }
 /// The state that a caller takes to the next node of its room.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1777,7 +1788,7 @@ pub struct AgentSettings {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
@@ -1791,7 +1802,7 @@ pub mod room_notice {
         Elsewhere(super::Elsewhere),
         #[prost(message, tag = "3")]
         Full(super::Full),
-        /// A participant who can listen has joined.
+        /// The room has something to hear.
         #[prost(message, tag = "4")]
         Heard(super::Heard),
         #[prost(message, tag = "5")]
@@ -1811,7 +1822,27 @@ pub mod room_notice {
         /// Sent after the answer, and after each change.
         #[prost(message, tag = "10")]
         Checkpoint(super::Checkpoint),
+        /// An RPC that another participant has sent to the caller.
+        #[prost(message, tag = "11")]
+        Packet(super::Packet),
     }
+}
+/// A message between a caller and one other participant.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Packet {
+    /// The identity of the other participant.
+    #[prost(string, tag = "1")]
+    pub peer: ::prost::alloc::string::String,
+    /// A livekit.DataPacket.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub octets: ::prost::bytes::Bytes,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendPacketRequest {
+    #[prost(fixed64, tag = "1")]
+    pub session: u64,
+    #[prost(message, optional, tag = "2")]
+    pub packet: ::core::option::Option<Packet>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Entered {
@@ -2208,6 +2239,28 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SendKey"));
             self.inner.unary(req, path, codec).await
         }
+        /// Sends the answer to an RPC to the participant that has called it.
+        pub async fn send_packet(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SendPacketRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/SendPacket",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SendPacket"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Withdraws the agents of a caller's room, and may request another one.
         pub async fn replace_agents(
             &mut self,
@@ -2426,6 +2479,11 @@ pub mod rooms_server {
         async fn send_key(
             &self,
             request: tonic::Request<super::SendKeyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
+        /// Sends the answer to an RPC to the participant that has called it.
+        async fn send_packet(
+            &self,
+            request: tonic::Request<super::SendPacketRequest>,
         ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status>;
         /// Withdraws the agents of a caller's room, and may request another one.
         async fn replace_agents(
@@ -2702,6 +2760,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SendKeySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/SendPacket" => {
+                    #[allow(non_camel_case_types)]
+                    struct SendPacketSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::SendPacketRequest>
+                    for SendPacketSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SendPacketRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::send_packet(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SendPacketSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -3221,6 +3322,9 @@ pub struct SavedCall {
     pub from_account: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "16")]
     pub to_account: ::core::option::Option<::prost::alloc::string::String>,
+    /// The header fields of the peer's INVITE or 200 that applications may read, one `name:value` in each line.
+    #[prost(bytes = "bytes", tag = "17")]
+    pub remote_headers: ::prost::bytes::Bytes,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedRecord {

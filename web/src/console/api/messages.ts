@@ -25,6 +25,7 @@ export interface Call {
   transport: string;
   media_encryption: string;
   peer_reason: string;
+  held_by: string;
   media?: Media;
 }
 

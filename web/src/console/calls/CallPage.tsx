@@ -68,6 +68,7 @@ function Panels({call}: {call: Call}) {
     Duration: durationOf(call),
     Peer: `${call.source} ${call.transport}`,
     Participant: call.participant_identity,
+    "Held by": capitalized(call.held_by),
     Codec: call.codec,
     Encryption: call.codec && ENCRYPTION[call.media_encryption],
     "Peer's reason": call.peer_reason,

@@ -37,6 +37,7 @@ export function durationOf({answered_at, ended_at}: Call) {
 }
 
 export function CallState({call}: {call: Call}) {
+  if (call.held_by) return <Badge tone="warning">On hold</Badge>;
   if (call.state === "active") return <Badge tone="success">Active</Badge>;
   if (call.state === "ringing") return <Badge tone="primary">Ringing</Badge>;
   if (hasFailed(call)) return <Badge tone="danger">Failed {call.final_status || ""}</Badge>;

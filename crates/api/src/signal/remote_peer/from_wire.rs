@@ -49,7 +49,9 @@ pub(super) fn command(command: wire::PeerCommand) -> Option<PeerCommand> {
         Command::Open(_) => return None,
         Command::Offer(offer) => PeerCommand::Offer {
             id: offer.id,
-            sdp: Description::parse(&offer.sdp).ok()?,
+            sdp: Description::parse(&offer.sdp)
+                .ok()?
+                .with_dtx(offer.requests_dtx),
         },
         Command::Answer(answer) => PeerCommand::Answer {
             id: answer.id,
@@ -75,6 +77,7 @@ pub(super) fn command(command: wire::PeerCommand) -> Option<PeerCommand> {
             from: data.from.map(PeerId),
         },
         Command::SlowDown(_) => PeerCommand::SlowDown,
+        Command::ExpectTraffic(_) => PeerCommand::ExpectTraffic,
     })
 }
 
@@ -125,6 +128,7 @@ fn header(header: &peer_command::Track) -> Option<TrackHeader> {
         } else {
             MediaKind::Audio
         },
+        is_encrypted: header.is_encrypted,
     })
 }
 

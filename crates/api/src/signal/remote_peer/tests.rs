@@ -19,6 +19,7 @@ fn ids() -> (TrackId, ParticipantSid) {
 fn commands_round_trip() {
     let (id, publisher) = ids();
     let track = |kind| TrackHeader {
+        is_encrypted: true,
         id: id.clone(),
         publisher: publisher.clone(),
         kind,
@@ -53,6 +54,7 @@ fn commands_round_trip() {
             from: Some(PeerId(7)),
         },
         PeerCommand::SlowDown,
+        PeerCommand::ExpectTraffic,
     ];
     for command in commands {
         assert_eq!(

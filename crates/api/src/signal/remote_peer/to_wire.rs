@@ -38,8 +38,12 @@ pub(super) fn command(command: PeerCommand) -> wire::PeerCommand {
         track: track.to_string(),
         is_set,
     };
-    let of_client =
-        |id, sdp: Description| description(id, sdp.into_text(), BTreeMap::new(), Vec::new());
+    let of_client = |id, sdp: Description| wire::PeerDescription {
+        id,
+        requests_dtx: sdp.requests_dtx(),
+        sdp: sdp.into_text(),
+        ..wire::PeerDescription::default()
+    };
     let command = match command {
         PeerCommand::Offer { id, sdp } => Command::Offer(of_client(id, sdp)),
         PeerCommand::Answer { id, sdp } => Command::Answer(of_client(id, sdp)),
@@ -63,6 +67,7 @@ pub(super) fn command(command: PeerCommand) -> wire::PeerCommand {
             from,
         } => Command::Send(data(channel, octets, from)),
         PeerCommand::SlowDown => Command::SlowDown(true),
+        PeerCommand::ExpectTraffic => Command::ExpectTraffic(true),
     };
     wire::PeerCommand {
         command: Some(command),
@@ -119,6 +124,7 @@ fn header(track: &TrackHeader, client_id: String) -> peer_command::Track {
         publisher: track.publisher.to_string(),
         is_video: track.kind == MediaKind::Video,
         client_id,
+        is_encrypted: track.is_encrypted,
     }
 }
 
@@ -143,6 +149,7 @@ fn description(
             .map(|(mid, track)| (mid, track.to_string()))
             .collect(),
         published: published.into_iter().map(offered).collect(),
+        requests_dtx: false,
     }
 }
 

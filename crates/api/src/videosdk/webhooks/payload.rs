@@ -23,7 +23,9 @@ pub(crate) fn call_event(
 fn name_and_status(event: CallEvent, status: &str) -> Option<(WebhookEvent, &str)> {
     use WebhookEvent as Event;
     Some(match event {
-        CallEvent::Dtmf(_) | CallEvent::Resumed | CallEvent::HandedOver => return None,
+        CallEvent::Dtmf(_) | CallEvent::Hold | CallEvent::Resumed | CallEvent::HandedOver => {
+            return None;
+        }
         CallEvent::Began => match status {
             "incoming" => (Event::CallStarted, "incoming"),
             _ => (Event::CallStarted, "initiated"),

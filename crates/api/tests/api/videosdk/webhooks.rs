@@ -125,6 +125,7 @@ fn record(servers: &Servers, number: u128) -> CallRecord {
         media_encryption: None,
         media: None,
         notices: Vec::new(),
+        hold: None,
         former_sip_call_ids: Vec::new(),
     }
 }

@@ -1,0 +1,171 @@
+//! The workers, and the choice among them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::{Duration, Instant};
+
+use tandem_model::WorkerId;
+use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
+
+use crate::job::WantedJob;
+use crate::{Job, JobFault, JobKind, JobState, Output, Worker};
+
+/// How long a worker is asked last after its agent did not join. A worker that accepts jobs and does nothing has the
+/// lowest load, and would otherwise delay every call.
+const DEMOTION: Duration = Duration::from_secs(600);
+
+/// The workers, and the messages for them.
+#[derive(Default)]
+pub(crate) struct Pool {
+    pub(crate) workers: BTreeMap<WorkerId, Worker>,
+    demoted_until: BTreeMap<WorkerId, Instant>,
+    pub(crate) outputs: VecDeque<Output>,
+}
+
+impl Pool {
+    pub(crate) fn remove(&mut self, id: &WorkerId) {
+        self.workers.remove(id);
+        self.demoted_until.remove(id);
+    }
+
+    pub(crate) fn demote(&mut self, id: &WorkerId, now: Instant) {
+        if self.workers.contains_key(id) {
+            self.demoted_until.insert(id.clone(), now + DEMOTION);
+        }
+    }
+
+    /// The kinds of jobs that the workers of a dispatch take. A named agent without workers gets a job for the room, so
+    /// that the operator sees it wait.
+    fn kinds(&self, dispatch: &Dispatch) -> Vec<JobKind> {
+        let mut kinds = vec![JobKind::Room, JobKind::Publisher, JobKind::Participant];
+        kinds.retain(|kind| {
+            self.workers
+                .values()
+                .any(|worker| worker.serves(&dispatch.agent, *kind))
+        });
+        if kinds.is_empty() && !dispatch.agent.agent_name.is_empty() {
+            kinds.push(JobKind::Room);
+        }
+        kinds
+    }
+
+    pub(crate) fn wanted_jobs<'a>(&self, room: &'a RoomSnapshot) -> Vec<WantedJob<'a>> {
+        let mut wanted = Vec::new();
+        for dispatch in &room.dispatches {
+            for kind in self.kinds(dispatch) {
+                let people = room
+                    .participants
+                    .iter()
+                    .filter(|one| !one.kind.is_dependent());
+                let job = |participant| WantedJob {
+                    dispatch,
+                    kind,
+                    participant: Some(participant),
+                };
+                match kind {
+                    JobKind::Room => wanted.push(WantedJob {
+                        dispatch,
+                        kind,
+                        participant: None,
+                    }),
+                    JobKind::Publisher => {
+                        wanted.extend(people.filter(|one| !one.tracks.is_empty()).map(job))
+                    }
+                    JobKind::Participant => wanted.extend(people.map(job)),
+                }
+            }
+        }
+        wanted
+    }
+
+    pub(crate) fn is_needed(&self, job: &Job, room: &RoomSnapshot) -> bool {
+        let is_present =
+            |own: &ParticipantInfo| room.participants.iter().any(|one| one.sid == own.sid);
+        room.dispatches.iter().any(|one| one.id == job.dispatch.id)
+            && job.participant.as_ref().is_none_or(is_present)
+            && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
+    }
+
+    /// Asks the least loaded worker that has not had its turn.
+    pub(crate) fn offer(&mut self, job: &mut Job, now: Instant) {
+        let workers = self.workers.iter_mut().filter(|(id, worker)| {
+            worker.serves(&job.dispatch.agent, job.kind)
+                && !worker.status.is_full
+                && !job.asked.contains(id)
+        });
+        let is_demoted =
+            |id: &WorkerId| self.demoted_until.get(id).is_some_and(|until| now < *until);
+        let best = workers.min_by(|(one_id, one), (other_id, other)| {
+            let by_load = one.expected_load().total_cmp(&other.expected_load());
+            is_demoted(one_id).cmp(&is_demoted(other_id)).then(by_load)
+        });
+        if let Some((id, worker)) = best {
+            worker.status.jobs = worker.status.jobs.saturating_add(1);
+            job.asked.push(id.clone());
+            job.worker = Some(id.clone());
+            let offer = Output::Offer(id.clone(), job.id.clone());
+            self.enter(job, JobState::Offered, now);
+            self.outputs.push_back(offer);
+        } else if job.state != JobState::Pending {
+            self.enter(job, JobState::Pending, now);
+        } else if job.fault.is_none() {
+            self.report(job, JobFault::NoWorker);
+        }
+    }
+
+    /// Offers a job again after its agent has failed, or ends it if it must not be repeated.
+    pub(crate) fn restart(&mut self, job: &mut Job, fault: JobFault, now: Instant) {
+        if job.has_dialled() {
+            self.report(job, JobFault::LostAfterDialling);
+        } else {
+            self.report(job, fault);
+        }
+        if job.may_restart() {
+            self.offer(job, now);
+        } else {
+            self.enter(job, JobState::Failed, now);
+        }
+    }
+
+    /// Changes the state of a job, and reports a new phase.
+    pub(crate) fn enter(&mut self, job: &mut Job, state: JobState, now: Instant) {
+        job.state = state;
+        job.updated_at = now;
+        let phase = Some(job.phase());
+        if job.reported_phase != phase {
+            job.reported_phase = phase;
+            self.outputs
+                .push_back(Output::NewPhase(Box::new(job.clone())));
+        }
+    }
+
+    pub(crate) fn report(&mut self, job: &mut Job, fault: JobFault) {
+        if job.fault.replace(fault.clone()).as_ref() != Some(&fault) {
+            self.outputs
+                .push_back(Output::Report(job.id.clone(), fault));
+        }
+    }
+
+    /// Ends the job at its worker, if one has it. Workers ignore the ids of jobs that they do not run.
+    pub(crate) fn terminate(&mut self, job: &Job) {
+        if !job.is_assigned() {
+            return;
+        }
+        for worker in job.worker.iter().chain(&job.claimant) {
+            if self.workers.contains_key(worker) {
+                self.outputs
+                    .push_back(Output::Terminate(worker.clone(), job.id.clone()));
+            }
+        }
+    }
+
+    pub(crate) fn remove_agent(&mut self, job: &Job) {
+        if let Some(identity) = job
+            .identity
+            .clone()
+            .filter(|_| job.state != JobState::Succeeded)
+        {
+            self.outputs
+                .push_back(Output::Remove(job.room.name.clone(), identity));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+use crate::{Attributes, WaitPolicy};
+
+/// The side that has put a call on hold. The attributes of the call's participant have this state, so that it reaches
+/// other nodes and survives a failover.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Hold {
+    /// The peer accepts no audio (RFC 3264 §8.4). It may send music of its own.
+    ByPeer,
+    /// The peer hears music in place of its room, and nobody hears the peer.
+    ByApplication,
+}
+
+impl Hold {
+    /// Set to `true` by the gateway while the peer holds the call.
+    pub const PEER_ATTRIBUTE: &'static str = "sip.hold";
+    /// Set by an application: `true` or the name of a sound puts the call on hold, `false` or no value takes it back.
+    pub const APPLICATION_ATTRIBUTE: &'static str = "tandem.hold";
+
+    /// The hold in a participant's attributes. If both sides hold the call, this is the application's, which is stricter.
+    #[must_use]
+    pub fn of(attributes: &Attributes) -> Option<Self> {
+        if Self::music(attributes).is_some() {
+            return Some(Self::ByApplication);
+        }
+        attributes
+            .contains_key(Self::PEER_ATTRIBUTE)
+            .then_some(Self::ByPeer)
+    }
+
+    /// The name of the sound that the peer hears; `None` unless an application holds the call.
+    #[must_use]
+    pub fn music(attributes: &Attributes) -> Option<&str> {
+        match &**attributes.get(Self::APPLICATION_ATTRIBUTE)? {
+            // Python's `str` writes booleans with a capital.
+            "" | "false" | "False" => None,
+            "true" | "True" => Some(WaitPolicy::BUILT_IN_SOUND),
+            name => Some(name),
+        }
+    }
+
+    /// The name in webhooks and call records.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::ByPeer => "peer",
+            Self::ByApplication => "application",
+        }
+    }
+}
