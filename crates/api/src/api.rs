@@ -97,6 +97,9 @@ impl Api {
             return Err(ApiError::new(Code::PermissionDenied, text));
         }
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
+        self.recordings
+            .endpoints
+            .check_command(&command, &self.plane.catalog())?;
         let begun = Instant::now();
         let request = Request {
             actor: Actor {

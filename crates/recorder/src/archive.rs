@@ -5,21 +5,22 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use object_store::ObjectStoreExt as _;
-use object_store::aws::AmazonS3;
 use object_store::path::Path as Key;
+use tandem_http_client::{ChosenBy, HttpClient};
 use tokio::sync::OnceCell;
 
+use crate::bucket::OpenBucket;
 use crate::cipher::{Cipher, PREAMBLE, decrypt, encrypt};
 use crate::error::blocking;
-use crate::http_client::HttpClient;
+use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
 use crate::recording::{Store, unix_nanos};
 use crate::{
     Bucket, RecorderConfig, Recording, RecordingError, RecordingEvent, RecordingEvents,
-    RecordingId, Status, bucket,
+    RecordingId, Status,
 };
 
 /// The most stored octets of a [`FilePart`].
@@ -39,7 +40,7 @@ pub(crate) struct Archive {
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
     /// Created on first use, because most nodes have no bucket.
-    http: OnceCell<HttpClient>,
+    http: OnceCell<Arc<HttpClient>>,
     claimed: Mutex<BTreeSet<RecordingId>>,
 }
 
@@ -224,23 +225,23 @@ impl Archive {
 
     /// Returns the URL of the object.
     async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
-        let bucket = self.bucket(recording)?;
-        let store = self.connect(&bucket).await?;
-        match store.head(&object_key(recording)?).await {
-            Ok(_) => recording.make_name_unique(),
-            // Credentials that may only write cannot find an earlier object, which is then replaced.
-            Err(
-                object_store::Error::NotFound { .. } | object_store::Error::PermissionDenied { .. },
-            ) => {}
-            Err(error) => return Err(error.into()),
+        let store = self.connect(recording).await?;
+        if store.contains(&object_key(recording)?).await? {
+            recording.make_name_unique();
         }
         let content_type = match recording.is_encrypted {
             true => "application/octet-stream".to_owned(),
             false => format!("audio/{}", recording.format.extension()),
         };
         let file = tokio::fs::File::open(&recording.location).await?;
-        bucket::upload(&store, &object_key(recording)?, file, content_type).await?;
-        Ok(format!("{}/{}", bucket.url(), recording.file_name()))
+        store
+            .upload(&object_key(recording)?, file, content_type)
+            .await?;
+        Ok(format!(
+            "{}/{}",
+            self.bucket(recording)?.url(),
+            recording.file_name()
+        ))
     }
 
     /// Deletes the file, then the entry, so that no file is forgotten.
@@ -262,11 +263,8 @@ impl Archive {
             let recording = recording.clone();
             return blocking(move || delete_local(&recording)).await;
         }
-        let store = self.connect(&self.bucket(recording)?).await?;
-        match store.delete(&object_key(recording)?).await {
-            Err(object_store::Error::NotFound { .. }) => Ok(()),
-            deleted => Ok(deleted?),
-        }
+        let store = self.connect(recording).await?;
+        store.delete(&object_key(recording)?).await
     }
 
     pub(crate) async fn read(&self, recording: &Recording, position: u64) -> io::Result<FilePart> {
@@ -293,11 +291,8 @@ impl Archive {
             return Ok(Vec::new());
         }
         if recording.is_in_bucket() {
-            let store = self.connect(&self.bucket(recording)?).await?;
-            return Ok(store
-                .get_range(&object_key(recording)?, range)
-                .await?
-                .into());
+            let store = self.connect(recording).await?;
+            return store.read(&object_key(recording)?, range).await;
         }
         let path = recording.location.clone();
         blocking(move || {
@@ -322,12 +317,24 @@ impl Archive {
         Ok(serde_json::from_slice(&json)?)
     }
 
-    async fn connect(&self, bucket: &Bucket) -> io::Result<AmazonS3> {
-        let http = self
-            .http
-            .get_or_try_init(|| blocking(HttpClient::new))
-            .await?;
-        bucket.connect(http.clone())
+    async fn connect(&self, recording: &Recording) -> io::Result<OpenBucket> {
+        let create = || {
+            let networks = self.config.networks.clone();
+            blocking(move || new_client(networks))
+        };
+        let client = Arc::clone(self.http.get_or_try_init(create).await?);
+        let chosen_by = match recording.store {
+            Store::RequestedBucket(_) => ChosenBy::ApiClient,
+            Store::NodeBucket | Store::Directory => ChosenBy::Operator,
+        };
+        self.bucket(recording)?
+            .connect(Transport::new(client, chosen_by))
+    }
+
+    pub(crate) fn close_idle_connections(&self) {
+        if let Some(client) = self.http.get() {
+            client.close_idle(Instant::now());
+        }
     }
 
     fn claimed(&self) -> MutexGuard<'_, BTreeSet<RecordingId>> {

@@ -1,13 +1,16 @@
 use std::io;
+use std::ops::Range;
 
 use object_store::aws::{AmazonS3, AmazonS3Builder};
 use object_store::path::Path;
-use object_store::{Attribute, Attributes, MultipartUpload, ObjectStore as _, RetryConfig};
+use object_store::{
+    Attribute, Attributes, MultipartUpload, ObjectStore as _, ObjectStoreExt as _, RetryConfig,
+};
 use serde::{Deserialize, Serialize};
 use tokio::fs::File;
 use tokio::io::AsyncReadExt as _;
 
-use crate::http_client::HttpClient;
+use crate::http_client::Transport;
 
 /// The octets of one request of an upload. S3 requires at least 5 MiB.
 const PART_OCTETS: u64 = 8 << 20;
@@ -78,9 +81,9 @@ impl Bucket {
         format!("{}/{}", self.endpoint(), self.name)
     }
 
-    pub(crate) fn connect(&self, http: HttpClient) -> io::Result<AmazonS3> {
+    pub(crate) fn connect(&self, transport: Transport) -> io::Result<OpenBucket> {
         let mut builder = AmazonS3Builder::new()
-            .with_http_connector(http)
+            .with_http_connector(transport.clone())
             .with_retry(RetryConfig {
                 max_retries: MAX_RETRIES,
                 ..RetryConfig::default()
@@ -99,7 +102,10 @@ impl Bucket {
         if !self.session_token.is_empty() {
             builder = builder.with_token(&self.session_token);
         }
-        Ok(builder.build()?)
+        Ok(OpenBucket {
+            store: builder.build()?,
+            transport,
+        })
     }
 
     fn endpoint(&self) -> String {
@@ -118,36 +124,75 @@ impl Bucket {
     }
 }
 
-/// Uploads a file, in parts if it is long.
-pub(crate) async fn upload(
-    store: &AmazonS3,
-    key: &Path,
-    mut file: File,
-    content_type: String,
-) -> io::Result<()> {
-    let attributes = Attributes::from_iter([(Attribute::ContentType, content_type)]);
-    if file.metadata().await?.len() <= PART_OCTETS {
-        store
-            .put_opts(key, read_part(&mut file).await?.into(), attributes.into())
-            .await?;
-        return Ok(());
-    }
-    let mut upload = store.put_multipart_opts(key, attributes.into()).await?;
-    let uploaded = upload_parts(&mut *upload, &mut file).await;
-    if uploaded.is_err() {
-        // Stores charge for the parts of unfinished uploads. The first error is the one to report.
-        let _ = upload.abort().await;
-    }
-    uploaded
+/// A bucket with its client. Errors contain nothing of the store's responses but their status.
+pub(crate) struct OpenBucket {
+    store: AmazonS3,
+    transport: Transport,
 }
 
-async fn upload_parts(upload: &mut dyn MultipartUpload, file: &mut File) -> io::Result<()> {
-    loop {
-        let part = read_part(file).await?;
-        if part.is_empty() {
-            return Ok(upload.complete().await.map(drop)?);
+impl OpenBucket {
+    pub(crate) async fn contains(&self, key: &Path) -> io::Result<bool> {
+        match self.store.head(key).await {
+            Ok(_) => Ok(true),
+            // Credentials that may only write cannot find an earlier object, which is then replaced.
+            Err(
+                object_store::Error::NotFound { .. } | object_store::Error::PermissionDenied { .. },
+            ) => Ok(false),
+            Err(_) => Err(self.transport.fault()),
         }
-        upload.put_part(part.into()).await?;
+    }
+
+    pub(crate) async fn read(&self, key: &Path, range: Range<u64>) -> io::Result<Vec<u8>> {
+        Ok(self.checked(self.store.get_range(key, range).await)?.into())
+    }
+
+    /// Deleting a missing object succeeds.
+    pub(crate) async fn delete(&self, key: &Path) -> io::Result<()> {
+        match self.store.delete(key).await {
+            Err(object_store::Error::NotFound { .. }) => Ok(()),
+            deleted => self.checked(deleted),
+        }
+    }
+
+    /// Uploads a file, in parts if it is long.
+    pub(crate) async fn upload(
+        &self,
+        key: &Path,
+        mut file: File,
+        content_type: String,
+    ) -> io::Result<()> {
+        let attributes = Attributes::from_iter([(Attribute::ContentType, content_type)]);
+        if file.metadata().await?.len() <= PART_OCTETS {
+            let whole = read_part(&mut file).await?.into();
+            let put = self.store.put_opts(key, whole, attributes.into());
+            return self.checked(put.await).map(drop);
+        }
+        let begun = self.store.put_multipart_opts(key, attributes.into());
+        let mut upload = self.checked(begun.await)?;
+        let uploaded = self.upload_parts(&mut *upload, &mut file).await;
+        if uploaded.is_err() {
+            // Stores charge for the parts of unfinished uploads. The first error is the one to report.
+            let _ = upload.abort().await;
+        }
+        uploaded
+    }
+
+    async fn upload_parts(
+        &self,
+        upload: &mut dyn MultipartUpload,
+        file: &mut File,
+    ) -> io::Result<()> {
+        loop {
+            let part = read_part(file).await?;
+            if part.is_empty() {
+                return self.checked(upload.complete().await).map(drop);
+            }
+            self.checked(upload.put_part(part.into()).await)?;
+        }
+    }
+
+    fn checked<T>(&self, result: object_store::Result<T>) -> io::Result<T> {
+        result.map_err(|_| self.transport.fault())
     }
 }
 

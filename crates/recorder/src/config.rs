@@ -1,6 +1,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use tandem_http_client::Networks;
+
 use crate::Bucket;
 
 /// Settings of the recorder.
@@ -12,6 +14,8 @@ pub struct RecorderConfig {
     pub index_dir: PathBuf,
     /// The store for recordings that name none; `None` keeps them in `dir`.
     pub bucket: Option<Bucket>,
+    /// The networks that the buckets of requests may be in. `bucket` may be in any.
+    pub networks: Networks,
     /// Whether new files are encrypted.
     pub encrypts: bool,
     /// Recordings are deleted this long after their end; `None` keeps them.

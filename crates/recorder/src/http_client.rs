@@ -1,65 +1,139 @@
-//! HTTP for `object_store`. Its own client would add a second HTTP library and a second TLS provider to the build.
+//! HTTP for `object_store`. Its own client would follow redirections, use proxies and reach every network.
 
-use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use std::{fmt, io};
 
 use http::StatusCode;
 use http::header::CONTENT_RANGE;
-use http_body_util::{BodyExt as _, Limited};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::{Client, connect};
-use hyper_util::rt::TokioExecutor;
+use http_body_util::BodyExt as _;
+use hyper_rustls::ConfigBuilderExt as _;
 use object_store::ClientOptions;
 use object_store::client::{
-    self, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpRequestBody, HttpResponse,
-    HttpService,
+    self, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
 };
+use rustls::ClientConfig;
+use tandem_http_client::{ChosenBy, HttpClient, Networks, RequestError};
+use tokio::time::timeout;
 
 /// The time limit of one request, which carries at most one part of an upload.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 /// The longest response in octets. Files are read in smaller parts.
 const MAX_RESPONSE: usize = 4 << 20;
 
-/// A pool of connections. Clones share it.
-#[derive(Clone, Debug)]
-pub(crate) struct HttpClient(Client<HttpsConnector<connect::HttpConnector>, HttpRequestBody>);
+/// A client that trusts the certificate authorities of this machine. Blocks while it reads them.
+pub(crate) fn new_client(networks: Networks) -> io::Result<Arc<HttpClient>> {
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let tls = ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
+        .with_native_roots()?
+        .with_no_client_auth();
+    Ok(Arc::new(HttpClient::new(networks, Arc::new(tls))))
+}
 
-impl HttpClient {
-    /// Reads the certificate authorities of this machine.
-    pub(crate) fn new() -> io::Result<Self> {
-        let connector = HttpsConnectorBuilder::new()
-            .with_provider_and_native_roots(rustls::crypto::ring::default_provider())?;
-        Ok(Self(
-            Client::builder(TokioExecutor::new())
-                .build(connector.https_or_http().enable_http1().build()),
-        ))
+/// Sends the requests of one operation on a bucket, and remembers why the last one failed. Clones share that.
+#[derive(Clone)]
+pub(crate) struct Transport {
+    client: Arc<HttpClient>,
+    chosen_by: ChosenBy,
+    last_fault: Arc<Mutex<Option<io::Error>>>,
+}
+
+impl Transport {
+    pub(crate) fn new(client: Arc<HttpClient>, chosen_by: ChosenBy) -> Self {
+        Self {
+            client,
+            chosen_by,
+            last_fault: Arc::default(),
+        }
     }
 
-    async fn exchange(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let response = self.0.request(request).await;
-        let (mut head, body) = response
-            .map_err(|error| HttpError::new(HttpErrorKind::Request, error))?
-            .into_parts();
+    /// The reason for a failed operation. Replaces the library's errors, which quote the bodies and header fields of
+    /// responses.
+    pub(crate) fn fault(&self) -> io::Error {
+        self.last_fault().take().unwrap_or_else(|| {
+            io::Error::other("the store does not answer like S3: check the endpoint")
+        })
+    }
+
+    async fn exchange(&self, request: HttpRequest) -> Result<HttpResponse, RequestError> {
+        let (head, body) = request.into_parts();
+        let body = body.collect().await.map_err(io::Error::other)?.to_bytes();
+        let request = http::Request::from_parts(head, body);
+        let fetch = self.client.fetch(request, self.chosen_by, MAX_RESPONSE);
+        let mut response = timeout(REQUEST_TIMEOUT, fetch)
+            .await
+            .map_err(io::Error::from)??;
         // rclone answers a range with 200 (findings/rclone-s3-range-status.sh). The library still checks the range itself.
-        if head.status == StatusCode::OK && head.headers.contains_key(CONTENT_RANGE) {
-            head.status = StatusCode::PARTIAL_CONTENT;
+        if response.status() == StatusCode::OK && response.headers().contains_key(CONTENT_RANGE) {
+            *response.status_mut() = StatusCode::PARTIAL_CONTENT;
         }
-        let body = Limited::new(body, MAX_RESPONSE).collect().await;
-        let body = body.map_err(|error| HttpError::new_boxed(HttpErrorKind::Interrupted, error))?;
-        Ok(HttpResponse::from_parts(head, body.to_bytes().into()))
+        Ok(response.map(Into::into))
+    }
+
+    fn last_fault(&self) -> MutexGuard<'_, Option<io::Error>> {
+        self.last_fault
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 #[async_trait::async_trait]
-impl HttpService for HttpClient {
+impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let response = tokio::time::timeout(REQUEST_TIMEOUT, self.exchange(request)).await;
-        response.map_err(|error| HttpError::new(HttpErrorKind::Timeout, error))?
+        let result = self.exchange(request).await;
+        *self.last_fault() = match &result {
+            Ok(response) => status_fault(response.status()),
+            Err(error) => Some(request_fault(error)),
+        };
+        result.map_err(|error| HttpError::new(error_kind(&error), error))
     }
 }
 
-impl HttpConnector for HttpClient {
+impl HttpConnector for Transport {
     fn connect(&self, _options: &ClientOptions) -> object_store::Result<client::HttpClient> {
         Ok(client::HttpClient::new(self.clone()))
+    }
+}
+
+impl fmt::Debug for Transport {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Transport")
+    }
+}
+
+fn status_fault(status: StatusCode) -> Option<io::Error> {
+    let remedy = match status.as_u16() {
+        200..300 => return None,
+        300..400 => "redirections are not followed, so check the endpoint and the region",
+        401 | 403 => "check access_key, secret and their permissions",
+        404 => "check the name of the bucket",
+        400..500 => "check the endpoint and the region",
+        _ => "look at the log of the store",
+    };
+    Some(io::Error::other(format!(
+        "the store answers {status}: {remedy}"
+    )))
+}
+
+fn request_fault(error: &RequestError) -> io::Error {
+    let kind = match error {
+        RequestError::Io(error) => error.kind(),
+        RequestError::Forbidden => io::ErrorKind::PermissionDenied,
+        RequestError::Http(_) | RequestError::Body => io::ErrorKind::InvalidData,
+    };
+    io::Error::new(kind, format!("the store cannot be used, because {error}"))
+}
+
+/// The library repeats a request at once unless the kind is `Unknown`.
+fn error_kind(error: &RequestError) -> HttpErrorKind {
+    match error {
+        RequestError::Forbidden => HttpErrorKind::Unknown,
+        RequestError::Io(error) if error.kind() == io::ErrorKind::TimedOut => {
+            HttpErrorKind::Timeout
+        }
+        RequestError::Io(_) | RequestError::Http(_) => HttpErrorKind::Request,
+        RequestError::Body => HttpErrorKind::Interrupted,
     }
 }

@@ -289,6 +289,7 @@ async fn complete_open(archive: Arc<Archive>) {
         let ids = futures::stream::iter(archive.with_index(Index::open_ids).await);
         ids.for_each_concurrent(MAX_UPLOADS, |id| archive.complete(id))
             .await;
+        archive.close_idle_connections();
         tokio::time::sleep(SWEEP_INTERVAL).await;
     }
 }

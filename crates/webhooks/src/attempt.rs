@@ -1,15 +1,14 @@
-use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{HOST, HeaderValue, USER_AGENT};
-use http::{Method, Request, StatusCode};
-use http_body_util::Full;
+use http::header::{HeaderValue, USER_AGENT};
+use http::{Request, StatusCode};
+use tandem_http_client::{HttpClient, RequestError};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use crate::connection::{Connection, RequestError};
-use crate::{Delivery, Receivers, Target, WebhooksConfig};
+use crate::{Delivery, Receivers, Target};
 
 /// One attempt of a delivery.
 pub(crate) struct Attempt {
@@ -17,8 +16,6 @@ pub(crate) struct Attempt {
     /// 1 for the first attempt.
     pub(crate) number: u32,
     pub(crate) delivery: Delivery,
-    /// A connection that can be reused, before and after the attempt.
-    pub(crate) connection: Option<Connection>,
 }
 
 /// Why an attempt failed, with a text for the operator.
@@ -32,17 +29,19 @@ pub(crate) enum Failure {
 impl Attempt {
     /// Signs the request, sends it, and waits for the response.
     pub(crate) async fn run(
-        &mut self,
+        &self,
         receivers: Arc<dyn Receivers>,
-        config: &WebhooksConfig,
+        http: &HttpClient,
+        limit: Duration,
     ) -> Result<(), Failure> {
         let delivery = self.delivery.clone();
         let signed = spawn_blocking(move || receivers.target(&delivery)).await;
         let target = signed
             .unwrap_or_else(|error| Err(error.to_string()))
             .map_err(Failure::Temporary)?;
-        let limit = config.retries.timeout;
-        let response = timeout(limit, self.send(&target, config)).await;
+        let request = request(&target, self.delivery.body.clone())
+            .map_err(|error| Failure::Permanent(format!("its URL is invalid: {error}")))?;
+        let response = timeout(limit, http.send(request, target.chosen_by)).await;
         match response
             .map_err(|_| Failure::Temporary(format!("it does not answer within {limit:?}")))?
         {
@@ -51,56 +50,23 @@ impl Attempt {
                 Err(Failure::Temporary(format!("it answers {status}")))
             }
             Ok(status) => Err(Failure::Permanent(format!("it answers {status}"))),
-            Err(error @ RequestError::Refused) => Err(Failure::Permanent(error.to_string())),
-            Err(error @ (RequestError::Io(_) | RequestError::Http(_))) => {
+            Err(error @ RequestError::Forbidden) => Err(Failure::Permanent(error.to_string())),
+            Err(error @ (RequestError::Io(_) | RequestError::Http(_) | RequestError::Body)) => {
                 Err(Failure::Temporary(error.to_string()))
             }
         }
     }
-
-    async fn send(
-        &mut self,
-        target: &Target,
-        config: &WebhooksConfig,
-    ) -> Result<StatusCode, RequestError> {
-        // The receiver may have closed an idle connection, so a failure there does not count.
-        if let Some(idle) = self
-            .connection
-            .take()
-            .filter(|idle| idle.connects_to(&target.url))
-            && let Ok(status) = self.send_over(idle, target).await
-        {
-            return Ok(status);
-        }
-        self.send_over(Connection::open(target, config).await?, target)
-            .await
-    }
-
-    /// Keeps the connection only after a response.
-    async fn send_over(
-        &mut self,
-        mut connection: Connection,
-        target: &Target,
-    ) -> Result<StatusCode, RequestError> {
-        let status = connection
-            .send(request(target, self.delivery.body.clone())?)
-            .await?;
-        self.connection = Some(connection);
-        Ok(status)
-    }
 }
 
-fn request(target: &Target, body: Bytes) -> Result<Request<Full<Bytes>>, RequestError> {
-    let mut request = Request::new(Full::new(body));
-    *request.method_mut() = Method::POST;
-    *request.uri_mut() = target.url.target().parse().map_err(io::Error::other)?;
+fn request(target: &Target, body: Bytes) -> http::Result<Request<Bytes>> {
+    let url = &target.url;
+    let scheme = if url.is_secure() { "https" } else { "http" };
+    let url = format!("{scheme}://{}{}", url.authority(), url.target());
+    let mut request = Request::post(url).body(body)?;
     let headers = request.headers_mut();
     headers.extend(target.headers.clone());
     let agent = concat!("tandem/", env!("CARGO_PKG_VERSION"));
     headers.insert(USER_AGENT, HeaderValue::from_static(agent));
-    if let Ok(host) = HeaderValue::try_from(target.url.authority()) {
-        headers.insert(HOST, host);
-    }
     Ok(request)
 }
 

@@ -7,8 +7,7 @@ use rustls::crypto::ring;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
-
-use crate::Networks;
+use tandem_http_client::Networks;
 
 /// Settings of webhook deliveries.
 #[derive(Clone)]

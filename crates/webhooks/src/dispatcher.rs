@@ -3,21 +3,19 @@ use std::ops::Bound;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tandem_http_client::HttpClient;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep_until};
 
 use crate::attempt::{Attempt, Failure};
-use crate::connection::Connection;
 use crate::schedule::Schedule;
 use crate::webhooks::Shared;
 use crate::{DeliveryState, DeliveryStatus, Receivers};
 
 /// The interval of metrics, and of the checks for slow receivers and idle connections.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
-/// How long an unused connection stays open.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A receiver is logged as slow once a delivery has been pending this long.
 const SLOW_AFTER: Duration = Duration::from_secs(10);
 
@@ -25,6 +23,7 @@ const SLOW_AFTER: Duration = Duration::from_secs(10);
 pub(crate) struct Dispatcher {
     shared: Arc<Shared>,
     receivers: Arc<dyn Receivers>,
+    http: Arc<HttpClient>,
     state_by_receiver: HashMap<String, ReceiverState>,
     /// The last sequence number that the schedules know.
     scheduled: u64,
@@ -34,14 +33,15 @@ pub(crate) struct Dispatcher {
 #[derive(Default)]
 struct ReceiverState {
     schedule: Schedule,
-    /// With the time of their last use. Never more than the concurrent attempts.
-    idle_connections: Vec<(Connection, Instant)>,
     is_slow: bool,
 }
 
 impl Dispatcher {
     pub(crate) fn new(shared: Arc<Shared>, receivers: Arc<dyn Receivers>) -> Self {
+        let config = &shared.config;
+        let http = HttpClient::new(config.networks.clone(), Arc::clone(&config.tls));
         Self {
+            http: Arc::new(http),
             shared,
             receivers,
             state_by_receiver: HashMap::new(),
@@ -103,19 +103,17 @@ impl Dispatcher {
                 let outbox = self.shared.outbox();
                 let entry = outbox.entries(sequence..=sequence).next();
                 let (_, delivery, status) = entry.expect("the outbox keeps pending deliveries");
-                let mut attempt = Attempt {
+                let attempt = Attempt {
                     sequence,
                     number: status.attempts + 1,
                     delivery: delivery.clone(),
-                    connection: state
-                        .idle_connections
-                        .pop()
-                        .map(|(connection, _)| connection),
                 };
                 drop(outbox);
-                let (shared, receivers) = (Arc::clone(&self.shared), Arc::clone(&self.receivers));
+                let receivers = Arc::clone(&self.receivers);
+                let http = Arc::clone(&self.http);
+                let limit = self.shared.config.retries.timeout;
                 self.attempts.spawn(async move {
-                    let result = attempt.run(receivers, &shared.config).await;
+                    let result = attempt.run(receivers, &http, limit).await;
                     (attempt, result)
                 });
             }
@@ -127,13 +125,9 @@ impl Dispatcher {
             sequence,
             number,
             delivery,
-            connection,
         } = attempt;
         let receiver = self.state_by_receiver.get_mut(&delivery.receiver);
         let receiver = receiver.expect("a receiver stays while it has pending deliveries");
-        receiver
-            .idle_connections
-            .extend(connection.map(|connection| (connection, now)));
         let (state, error) = match (result, self.shared.config.retries.delay_after(number)) {
             (Ok(()), _) => {
                 receiver.schedule.finish(sequence);
@@ -171,9 +165,9 @@ impl Dispatcher {
             state.is_slow = delay >= SLOW_AFTER;
             pending += count;
             longest_delay = longest_delay.max(delay);
-            state.idle_connections.retain(|(_, used)| now - *used < IDLE_TIMEOUT);
-            count > 0 || !state.idle_connections.is_empty()
+            count > 0
         });
+        self.http.close_idle(now);
         let mut outbox = self.shared.outbox();
         let (failed, dropped) = (outbox.failed_count(), outbox.take_dropped());
         drop(outbox);

@@ -2,18 +2,16 @@
 //!
 //! ```text
 //! Webhooks::send ─► Outbox (memory) ─► Writer ─► Journal (disk)
-//!                      └─ once written ─► Dispatcher, by its Schedule ─► attempt.rs ─► Connection ─► receiver
+//!                      └─ once written ─► Dispatcher, by its Schedule ─► attempt.rs ─► HttpClient ─► receiver
 //! ```
 //!
 //! Content and signatures come from the users of this crate. Read [`Webhooks`] and [`Delivery`] first.
 
 mod attempt;
 mod config;
-mod connection;
 mod delivery;
 mod dispatcher;
 mod journal;
-mod networks;
 mod outbox;
 mod receivers;
 mod record;
@@ -23,7 +21,6 @@ mod writer;
 
 pub use config::{CaError, RetryPolicy, WebhooksConfig};
 pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
-pub use networks::Networks;
 pub use receivers::{Receivers, Target};
 pub use record::Subject;
 pub use webhooks::{Webhooks, WebhooksOwner};

@@ -1,4 +1,5 @@
 use http::HeaderMap;
+use tandem_http_client::ChosenBy;
 use tandem_model::WebhookUrl;
 
 use crate::Delivery;
@@ -18,6 +19,6 @@ pub struct Target {
     pub url: WebhookUrl,
     /// The content type and the signatures.
     pub headers: HeaderMap,
-    /// Whether the operator chose the URL, and not an API client. Only then may it lead to any network.
-    pub is_trusted: bool,
+    /// Decides which networks the URL may lead to.
+    pub chosen_by: ChosenBy,
 }

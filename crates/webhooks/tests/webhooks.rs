@@ -11,10 +11,11 @@ use rcgen::{CertifiedKey, generate_simple_self_signed};
 use rustls::ServerConfig;
 use rustls::crypto::ring;
 use rustls::pki_types::PrivateKeyDer;
+use tandem_http_client::{ChosenBy, Networks};
 use tandem_model::WebhookUrl;
 use tandem_webhooks::{
-    Delivery, DeliveryState, Networks, Receivers, RetryPolicy, Subject, Target, Webhooks,
-    WebhooksConfig, WebhooksOwner,
+    Delivery, DeliveryState, Receivers, RetryPolicy, Subject, Target, Webhooks, WebhooksConfig,
+    WebhooksOwner,
 };
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -156,7 +157,10 @@ impl Receivers for ByUrl {
         headers.insert("videosdk-signature", HeaderValue::from_static("signed"));
         let url = WebhookUrl::try_new(&delivery.receiver).expect("a URL");
         Ok(Target {
-            is_trusted: url.target() == "/trusted",
+            chosen_by: match url.target().as_str() {
+                "/trusted" => ChosenBy::Operator,
+                _ => ChosenBy::ApiClient,
+            },
             url,
             headers,
         })

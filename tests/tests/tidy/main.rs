@@ -46,6 +46,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "rtc-io",
             "turn",
             "rooms",
+            "http-client",
             "recorder",
             "webhooks",
             "livekit",

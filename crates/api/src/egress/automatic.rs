@@ -11,6 +11,7 @@ use tandem_wire::livekit as wire;
 use wire::auto_participant_egress::Options as AutoOptions;
 use wire::participant_egress_request::Options as ParticipantOptions;
 
+use super::endpoints::Endpoints;
 use super::from_wire::Plan;
 use super::recordings::{CallLayout, RecordingsConfig};
 
@@ -20,6 +21,7 @@ pub(super) struct Automatic {
     pub(super) recorder: Recorder,
     pub(super) rooms: Rooms,
     pub(super) vault: Vault,
+    pub(super) endpoints: Endpoints,
 }
 
 impl Automatic {
@@ -45,7 +47,9 @@ impl Automatic {
             let Some(plan) = self.plan(&new.room, &egress, subject) else {
                 continue;
             };
-            match self.recorder.start(plan.lenient()) {
+            let mut request = plan.lenient();
+            self.endpoints.replace_forbidden(&mut request);
+            match self.recorder.start(request) {
                 Ok(_) | Err(RecordingError::NoRoom) => {}
                 Err(error) => report(&new.room.info, &error),
             }

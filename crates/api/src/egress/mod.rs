@@ -1,6 +1,7 @@
 //! Recordings: LiveKit's `Egress` service, and those that rules and rooms request. `tandem-recorder` makes them.
 
 mod automatic;
+mod endpoints;
 mod events;
 mod file_name;
 mod from_wire;

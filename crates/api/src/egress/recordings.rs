@@ -9,6 +9,7 @@ use tandem_rooms::Cluster;
 use tokio::sync::watch;
 
 use super::automatic::Automatic;
+use super::endpoints::Endpoints;
 use super::events::EgressWebhooks;
 use super::links::Links;
 use crate::ApiConfig;
@@ -45,6 +46,7 @@ pub enum CallLayout {
 pub(crate) struct Recordings {
     pub(super) recorder: Recorder,
     pub(crate) links: Arc<Links>,
+    pub(crate) endpoints: Endpoints,
 }
 
 impl Recordings {
@@ -57,6 +59,11 @@ impl Recordings {
         notifier: &NotifierOwner,
         stopped: &watch::Receiver<bool>,
     ) -> (Self, impl Future<Output = ()> + use<>) {
+        let networks = rooms
+            .backend()
+            .is_none()
+            .then(|| api.recordings.recorder.networks.clone());
+        let endpoints = Endpoints::new(networks, plane.vault().clone());
         let (vault, rooms) = (plane.vault(), rooms.here());
         let (config, key) = (api.recordings.clone(), vault.recording_key());
         let scheme = if api.http_tls.is_some() {
@@ -79,8 +86,16 @@ impl Recordings {
             recorder: recorder.clone(),
             rooms: rooms.clone(),
             vault: vault.clone(),
+            endpoints: endpoints.clone(),
         };
         let task = owner.run(automatic.run(until(stopped.clone())));
-        (Self { recorder, links }, task)
+        (
+            Self {
+                recorder,
+                links,
+                endpoints,
+            },
+            task,
+        )
     }
 }

@@ -231,10 +231,10 @@ impl Api {
                 .forward_to_room_node(context, (SERVICE, method), request)
                 .await;
         };
+        let request = plan(&room)?.strict()?;
+        self.recordings.endpoints.check_request(&request).await?;
         let recorder = &self.recordings.recorder;
-        let recording = recorder
-            .get(recorder.start(plan(&room)?.strict()?)?)
-            .await?;
+        let recording = recorder.get(recorder.start(request)?).await?;
         if recording.status == Status::Failed {
             return Err(ApiError::new(
                 Code::Unavailable,

@@ -30,6 +30,9 @@ impl Api {
             let text = "replay_enabled is true, but rooms cannot be replayed: leave it out, and record the room with egress";
             return Err(ApiError::invalid(text).with("field", "replay_enabled"));
         }
+        if let Some(egress) = &request.egress {
+            self.recordings.endpoints.check_room(egress).await?;
+        }
         let config = self.reader().room_config(wire::RoomConfiguration {
             empty_timeout: request.empty_timeout,
             departure_timeout: request.departure_timeout,

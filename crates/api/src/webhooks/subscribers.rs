@@ -6,6 +6,7 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue};
 use ring::digest::{SHA256, digest};
 use serde_json::json;
 use tandem_control_plane::ControlPlane;
+use tandem_http_client::ChosenBy;
 use tandem_model::WebhookUrl;
 use tandem_webhooks::{Delivery, Receivers, Target};
 
@@ -89,7 +90,7 @@ impl Receivers for Subscribers {
                 (CONTENT_TYPE, LIVEKIT_CONTENT_TYPE),
                 (AUTHORIZATION, token),
             ]),
-            is_trusted: true,
+            chosen_by: ChosenBy::Operator,
         })
     }
 }

@@ -18,6 +18,7 @@ use tandem_api::{
     serve_with,
 };
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_http_client::Networks;
 use tandem_model::{IdSuffix, RoomName};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_rooms::{
@@ -26,7 +27,7 @@ use tandem_rooms::{
 use tandem_rtp_io::{LegId, MixId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments::{self, MetricsPage};
-use tandem_webhooks::{Networks, WebhooksConfig};
+use tandem_webhooks::WebhooksConfig;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tempfile::TempDir;
 
@@ -105,7 +106,7 @@ impl Servers {
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let loopback = vec!["127.0.0.0/8".parse().expect("a network")];
         let networks = Networks::public_and(loopback);
-        let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks, None)
+        let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks.clone(), None)
             .expect("the web's authorities");
         let config = ApiConfig {
             http: any,
@@ -121,6 +122,7 @@ impl Servers {
                     dir: dir.path().join("recordings"),
                     index_dir: dir.path().join("recording-index"),
                     bucket: None,
+                    networks,
                     encrypts: false,
                     retention: None,
                     pause_keys: PauseKeys::default(),

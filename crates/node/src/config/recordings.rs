@@ -104,6 +104,7 @@ impl Config {
                     .unwrap_or_else(|| self.storage.dir.join("recordings")),
                 index_dir: self.storage.dir.join("recording-index"),
                 bucket: recordings.s3.as_ref().map(S3::to_bucket),
+                networks: self.allowed_networks(),
                 encrypts: recordings.encrypt,
                 retention: Some(recordings.retention).filter(|time| !time.is_zero()),
                 pause_keys: PauseKeys {

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use serde::{Serialize, Serializer};
 use tandem_api::LiveKitWebhooks;
+use tandem_http_client::Networks;
 use tandem_model::WebhookUrl;
-use tandem_webhooks::{CaError, Networks, RetryPolicy, WebhooksConfig};
+use tandem_webhooks::{CaError, RetryPolicy, WebhooksConfig};
 
 use super::Config;
 use super::mistakes::Mistakes;
@@ -33,8 +34,8 @@ pub struct Webhooks {
     /// Authority that signs the certificates of the endpoints, in PEM; by default the authorities of the web.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
-    /// Networks that webhooks of VideoSDK's API may be in besides the public ones. Anyone who may set the URL of a webhook can reach
-    /// these networks through this node.
+    /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, and buckets in requests,
+    /// tokens and rules. Anyone who may set such a URL can reach these networks through this node.
     pub allowed_networks: Vec<Network>,
 }
 
@@ -79,13 +80,18 @@ impl Config {
     /// # Errors
     /// [`CaError`] if the file `webhooks.ca` is unusable.
     pub fn webhook_delivery(&self) -> Result<WebhooksConfig, CaError> {
-        let allowed = self.webhooks.allowed_networks.iter();
-        let networks = Networks::public_and(allowed.map(|network| network.0.network()).collect());
+        let networks = self.allowed_networks();
         let journal = self.webhook_journal();
         let mut config = WebhooksConfig::new(journal, networks, self.webhooks.ca.as_deref())?;
         config.retries.attempts = self.webhooks.attempts;
         config.retries.timeout = self.webhooks.timeout;
         Ok(config)
+    }
+
+    /// The networks that URLs of API clients may lead to.
+    pub(super) fn allowed_networks(&self) -> Networks {
+        let allowed = self.webhooks.allowed_networks.iter();
+        Networks::public_and(allowed.map(|network| network.0.network()).collect())
     }
 
     /// Returns the receivers of webhooks in LiveKit's form.

@@ -8,6 +8,7 @@ mod api_limits;
 mod apply;
 mod backup;
 mod baresip;
+mod buckets;
 mod cluster;
 mod commands;
 mod console;

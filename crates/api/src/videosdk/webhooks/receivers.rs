@@ -2,6 +2,7 @@ use std::sync::OnceLock;
 
 use http::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use tandem_control_plane::ControlPlane;
+use tandem_http_client::ChosenBy;
 use tandem_model::{Webhook, WebhookId, WebhookUrl};
 use tandem_webhooks::{Delivery, Receivers, Target};
 
@@ -79,7 +80,7 @@ impl Receivers for CatalogReceivers {
             url: self.url(webhook)?,
             headers: headers(self.signer()?, &delivery.body)
                 .ok_or("the request cannot be signed")?,
-            is_trusted: false,
+            chosen_by: ChosenBy::ApiClient,
         })
     }
 }

@@ -1,10 +1,17 @@
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::time::Duration;
 
 use ipnet::IpNet;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+use url::{Host, Url};
 
-/// Networks that are not public (RFC 6890, RFC 4291, RFC 6598, RFC 7343). Without this list, the author of a webhook
-/// URL could reach hosts that only this node can reach.
-const NOT_PUBLIC: [&str; 23] = [
+/// How long an API request waits for the DNS, only to learn that it can be refused.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Networks that are not public (RFC 6890, RFC 4291, RFC 6598, RFC 7343). Without this list, the author of a URL
+/// could reach hosts that only this node can reach.
+const NOT_PUBLIC: [&str; 26] = [
     "0.0.0.0/8",
     "10.0.0.0/8",
     "100.64.0.0/10",
@@ -22,17 +29,20 @@ const NOT_PUBLIC: [&str; 23] = [
     "224.0.0.0/3",
     // Unspecified, loopback, and IPv4 inside of IPv6.
     "::/96",
+    "::ffff:0:0:0/96",
     "64:ff9b::/96",
     "64:ff9b:1::/48",
     "2002::/16",
     "100::/64",
     "2001::/23",
+    "2001:db8::/32",
     "fc00::/7",
     "fe80::/10",
+    "fec0::/10",
     "ff00::/8",
 ];
 
-/// The networks that may receive webhooks: the public network, and others that are named.
+/// The networks that the URLs of API clients may lead to: the public network, and others that are named.
 #[derive(Clone, Debug)]
 pub struct Networks {
     not_public: Vec<IpNet>,
@@ -52,13 +62,51 @@ impl Networks {
         }
     }
 
-    /// Whether webhooks may be sent to this address.
+    /// Whether requests may be sent to this address.
     #[must_use]
     pub fn allows(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();
         let is_in = |networks: &[IpNet]| networks.iter().any(|network| network.contains(&address));
         is_in(&self.allowed) || !is_in(&self.not_public)
     }
+
+    /// Whether the text of a URL shows that its host is not allowed. This only makes errors early: the client checks the
+    /// address of each connection.
+    #[must_use]
+    pub fn forbids_literal(&self, url: &str) -> bool {
+        match host(url) {
+            Some(Host::Ipv4(address)) => !self.allows(address.into()),
+            Some(Host::Ipv6(address)) => !self.allows(address.into()),
+            Some(Host::Domain(name)) if is_localhost(&name) => {
+                !self.allows(Ipv4Addr::LOCALHOST.into()) && !self.allows(Ipv6Addr::LOCALHOST.into())
+            }
+            Some(Host::Domain(_)) | None => false,
+        }
+    }
+
+    /// Like [`Self::forbids_literal`], but also asks the DNS. A name without an answer passes, because it may have one later.
+    pub async fn forbids(&self, url: &str) -> bool {
+        if self.forbids_literal(url) {
+            return true;
+        }
+        let Some(Host::Domain(name)) = host(url) else {
+            return false;
+        };
+        match timeout(LOOKUP_TIMEOUT, lookup_host((name, 0))).await {
+            Ok(Ok(mut found)) => !found.any(|address| self.allows(address.ip())),
+            Ok(Err(_)) | Err(_) => false,
+        }
+    }
+}
+
+/// The parser also knows the unusual spellings of IPv4 addresses, such as `0x7f.1`.
+fn host(url: &str) -> Option<Host> {
+    Some(Url::parse(url).ok()?.host()?.to_owned())
+}
+
+/// RFC 6761 §6.3.
+fn is_localhost(name: &str) -> bool {
+    name.trim_end_matches('.').rsplit('.').next() == Some("localhost")
 }
 
 #[cfg(test)]
@@ -88,6 +136,8 @@ mod tests {
             ("0.0.0.0", false, false),
             ("fd00::1", false, false),
             ("fe80::1", false, false),
+            ("fec0::1", false, false),
+            ("::ffff:0:7f00:1", false, false),
             ("64:ff9b::7f00:1", false, false),
             ("::ffff:192.0.2.1", false, false),
             ("64:ff9b:1::1", false, false),

@@ -1,0 +1,142 @@
+use std::collections::VecDeque;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use http::header::HOST;
+use http::{Request, Response, StatusCode, Uri};
+use rustls::ClientConfig;
+
+use crate::connection::{Connection, Server};
+use crate::{Networks, RequestError};
+
+/// How long an unused connection stays open.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// The most unused connections. The oldest is closed first.
+const MAX_IDLE: usize = 256;
+/// The most octets of a response body that are read and ignored to keep the connection.
+const MAX_IGNORED_BODY: usize = 64 << 10;
+
+/// The author of a URL, which decides where the URL may lead.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ChosenBy {
+    /// The URL is in the node's configuration, and may lead to any network.
+    Operator,
+    /// The URL came with a request, a token or an object of the catalog, and may lead only to the allowed networks.
+    ApiClient,
+}
+
+/// Sends HTTP/1.1 requests, and reuses their connections. The requester limits the time of a request.
+pub struct HttpClient {
+    networks: Networks,
+    tls: Arc<ClientConfig>,
+    /// With the time of their last use, oldest first.
+    idle: Mutex<VecDeque<(Connection, Instant)>>,
+}
+
+impl HttpClient {
+    /// `tls` has the authorities that sign the certificates of servers.
+    #[must_use]
+    pub fn new(networks: Networks, tls: Arc<ClientConfig>) -> Self {
+        Self {
+            networks,
+            tls,
+            idle: Mutex::default(),
+        }
+    }
+
+    /// Sends a request with an absolute URL, and ignores the body of the response.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn send(
+        &self,
+        request: Request<Bytes>,
+        chosen_by: ChosenBy,
+    ) -> Result<StatusCode, RequestError> {
+        let response = self.exchange(request, chosen_by, MAX_IGNORED_BODY).await?;
+        Ok(response.status())
+    }
+
+    /// Like [`Self::send`], but returns a body of up to `max_body` octets if the status is 2xx. Other responses have only
+    /// their status.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn fetch(
+        &self,
+        request: Request<Bytes>,
+        chosen_by: ChosenBy,
+        max_body: usize,
+    ) -> Result<Response<Bytes>, RequestError> {
+        let response = self.exchange(request, chosen_by, max_body).await?;
+        let (head, body) = response.into_parts();
+        if head.status.is_success() {
+            return Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?));
+        }
+        let mut failure = Response::default();
+        *failure.status_mut() = head.status;
+        Ok(failure)
+    }
+
+    /// Closes the connections that have been unused for 30 s. The owner calls this regularly.
+    pub fn close_idle(&self, now: Instant) {
+        self.idle()
+            .retain(|(_, used_at)| now.saturating_duration_since(*used_at) < IDLE_TIMEOUT);
+    }
+
+    async fn exchange(
+        &self,
+        mut request: Request<Bytes>,
+        chosen_by: ChosenBy,
+        max_body: usize,
+    ) -> Result<Response<Option<Bytes>>, RequestError> {
+        let server = Server::of(request.uri(), chosen_by)?;
+        to_origin_form(&mut request)?;
+        // The server may have closed an idle connection, so a failure there does not count.
+        if let Some(mut idle) = self.take_idle(&server)
+            && let Ok(response) = idle.send(request.clone(), max_body).await
+        {
+            self.keep(idle);
+            return Ok(response);
+        }
+        let mut connection = Connection::open(server, &self.networks, &self.tls).await?;
+        let response = connection.send(request, max_body).await?;
+        self.keep(connection);
+        Ok(response)
+    }
+
+    fn take_idle(&self, server: &Server) -> Option<Connection> {
+        let mut idle = self.idle();
+        let position = idle.iter().rposition(|(one, _)| one.server() == server)?;
+        idle.remove(position).map(|(connection, _)| connection)
+    }
+
+    fn keep(&self, connection: Connection) {
+        let mut idle = self.idle();
+        if idle.len() == MAX_IDLE {
+            idle.pop_front();
+        }
+        idle.push_back((connection, Instant::now()));
+    }
+
+    fn idle(&self) -> MutexGuard<'_, VecDeque<(Connection, Instant)>> {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Moves the URL's authority to the Host field (RFC 9112 §3.2.1). An existing field stays, because it may be signed.
+fn to_origin_form(request: &mut Request<Bytes>) -> io::Result<()> {
+    let url = std::mem::take(request.uri_mut());
+    if let Some(authority) = url.authority() {
+        let host = authority.as_str().parse().map_err(io::Error::other)?;
+        request.headers_mut().entry(HOST).or_insert(host);
+    }
+    *request.uri_mut() = url
+        .path_and_query()
+        .cloned()
+        .map(Uri::from)
+        .unwrap_or_default();
+    Ok(())
+}

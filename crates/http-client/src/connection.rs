@@ -1,0 +1,141 @@
+//! A connection to one server.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::uri::Scheme;
+use http::{Request, Response, Uri};
+use http_body_util::{BodyExt as _, Collected, Full, Limited};
+use hyper::client::conn::http1;
+use hyper_util::rt::TokioIo;
+use rustls::ClientConfig;
+use rustls::pki_types::ServerName;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::{TcpStream, lookup_host};
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+
+use crate::{ChosenBy, Networks, RequestError};
+
+/// Maximum number of addresses to try for one name.
+const MAX_ADDRESSES: usize = 4;
+/// How long one address may take to accept a connection.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+const HTTP_PORT: u16 = 80;
+const HTTPS_PORT: u16 = 443;
+
+/// The other end of a connection. Requests for equal servers may share one.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Server {
+    host: String,
+    port: u16,
+    is_secure: bool,
+    /// Part of the comparison, because an API client's URL must not reuse a connection whose address was never checked.
+    chosen_by: ChosenBy,
+}
+
+impl Server {
+    pub(crate) fn of(url: &Uri, chosen_by: ChosenBy) -> io::Result<Self> {
+        let is_secure = url.scheme() == Some(&Scheme::HTTPS);
+        let default_port = if is_secure { HTTPS_PORT } else { HTTP_PORT };
+        let host = url.host().ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(Self {
+            host: host.trim_matches(['[', ']']).to_owned(),
+            port: url.port_u16().unwrap_or(default_port),
+            is_secure,
+            chosen_by,
+        })
+    }
+
+    /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
+    async fn connect(&self, networks: &Networks) -> Result<TcpStream, RequestError> {
+        let mut addresses: Vec<_> = lookup_host((&*self.host, self.port)).await?.collect();
+        if self.chosen_by == ChosenBy::ApiClient {
+            addresses.retain(|address| networks.allows(address.ip()));
+            if addresses.is_empty() {
+                tracing::debug!(
+                    "an HTTP request is not sent: its server is in a forbidden network"
+                );
+                return Err(RequestError::Forbidden);
+            }
+        }
+        let mut fault = io::Error::from(io::ErrorKind::NotFound);
+        for address in addresses.into_iter().take(MAX_ADDRESSES) {
+            match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
+                Ok(Ok(stream)) => {
+                    stream.set_nodelay(true)?;
+                    return Ok(stream);
+                }
+                Ok(Err(error)) => fault = error,
+                Err(elapsed) => fault = elapsed.into(),
+            }
+        }
+        Err(fault.into())
+    }
+}
+
+/// An open connection, which later requests reuse.
+pub(crate) struct Connection {
+    server: Server,
+    requests: http1::SendRequest<Full<Bytes>>,
+    /// The task that does the connection's I/O. Aborted on drop.
+    task: JoinSet<()>,
+}
+
+impl Connection {
+    pub(crate) async fn open(
+        server: Server,
+        networks: &Networks,
+        tls: &Arc<ClientConfig>,
+    ) -> Result<Self, RequestError> {
+        let stream = server.connect(networks).await?;
+        if !server.is_secure {
+            return Self::over(server, stream).await;
+        }
+        let name = ServerName::try_from(server.host.clone());
+        let name = name.map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
+        let connector = TlsConnector::from(Arc::clone(tls));
+        Self::over(server, connector.connect(name, stream).await?).await
+    }
+
+    async fn over(
+        server: Server,
+        stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    ) -> Result<Self, RequestError> {
+        let (requests, connection) = http1::handshake(TokioIo::new(stream)).await?;
+        let mut task = JoinSet::new();
+        task.spawn(async move {
+            // The pending request returns the error.
+            let _ = connection.await;
+        });
+        Ok(Self {
+            server,
+            requests,
+            task,
+        })
+    }
+
+    pub(crate) fn server(&self) -> &Server {
+        &self.server
+    }
+
+    /// The body is `None` if it is incomplete or longer than `max_body` octets. The connection is unusable after that,
+    /// and after an error.
+    pub(crate) async fn send(
+        &mut self,
+        request: Request<Bytes>,
+        max_body: usize,
+    ) -> Result<Response<Option<Bytes>>, RequestError> {
+        self.requests.ready().await?;
+        let response = self.requests.send_request(request.map(Full::new)).await?;
+        let (head, body) = response.into_parts();
+        let body = Limited::new(body, max_body).collect().await.ok();
+        if body.is_none() {
+            self.task.abort_all();
+        }
+        Ok(Response::from_parts(head, body.map(Collected::to_bytes)))
+    }
+}

@@ -1,0 +1,13 @@
+//! The client for all HTTP requests that a node sends: webhooks, and uploads to buckets.
+//!
+//! A URL that an API client has chosen reaches only the allowed [`Networks`]. The client follows no redirection, uses no
+//! proxy, and drops the body of every response that is not a success. Read [`HttpClient`] first.
+
+mod client;
+mod connection;
+mod error;
+mod networks;
+
+pub use client::{ChosenBy, HttpClient};
+pub use error::RequestError;
+pub use networks::Networks;

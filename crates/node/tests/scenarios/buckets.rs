@@ -1,0 +1,197 @@
+//! Buckets that API clients name: their networks, their responses and their secrets.
+
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::path::Path;
+
+use serde_json::{Value, json};
+use tandem_rtp_proto::Codec;
+use tempfile::tempdir;
+
+use crate::direct;
+use crate::support::{Node, Phone, until, write_node_config};
+
+const START: &str = "/twirp/livekit.Egress/StartRoomCompositeEgress";
+const ALLOW_LOOPBACK: &str = "[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
+const INNER_TEXT: &str = "text-of-an-inner-service";
+
+/// A store whose requests the test answers, or leaves unanswered.
+struct Store {
+    listener: TcpListener,
+    address: SocketAddr,
+}
+
+impl Store {
+    fn start() -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+        listener.set_nonblocking(true).expect("set");
+        let address = listener.local_addr().expect("bound");
+        Self { listener, address }
+    }
+
+    fn endpoint(&self) -> String {
+        format!("http://{}", self.address)
+    }
+
+    fn accept(&self) -> TcpStream {
+        until("the node connects to the store", || {
+            self.listener.accept().ok()
+        })
+        .0
+    }
+
+    /// Answers the next request, with [`INNER_TEXT`] wherever a text fits.
+    fn answer(&self, status: u16) {
+        let mut stream = BufReader::new(self.accept());
+        let lines = stream.by_ref().lines().map_while(Result::ok);
+        let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
+        let length = head
+            .iter()
+            .find_map(|line| line.strip_prefix("content-length: "));
+        let mut body = vec![0; length.map_or(0, |text| text.parse().expect("a length"))];
+        stream.read_exact(&mut body).expect("a body");
+        let response = format!(
+            "HTTP/1.1 {status} {INNER_TEXT}\r\nConnection: close\r\nETag: \"1\"\r\nLast-Modified: {INNER_TEXT}\r\n\
+             Content-Length: {}\r\n\r\n{INNER_TEXT}",
+            INNER_TEXT.len()
+        );
+        stream
+            .get_mut()
+            .write_all(response.as_bytes())
+            .expect("sent");
+    }
+}
+
+fn start_node(dir: &Path, rtp: &str, sections: &str) -> Node {
+    Node::serve(&write_node_config(dir, rtp, "", sections))
+}
+
+fn composite(endpoint: &str) -> Value {
+    let s3 = json!({"endpoint": endpoint, "bucket": "calls", "access_key": "key", "secret": "bucket-secret"});
+    json!({"room_name": "meeting", "audio_only": true, "file_outputs": [{"s3": s3}]})
+}
+
+fn rule(endpoint: &str) -> Value {
+    let mut rule = direct("meeting", "");
+    rule["dispatch_rule"]["room_config"] = json!({"egress": {"room": composite(endpoint)}});
+    rule
+}
+
+fn call(node: &Node) -> Phone {
+    let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
+    phone.call();
+    until("the room exists", || node.rooms().pop());
+    phone
+}
+
+/// Makes a short recording of the room `meeting`, and returns its id.
+fn record(node: &Node, endpoint: &str) -> Value {
+    let (status, started) = node.post(START, &composite(endpoint));
+    assert_eq!(status, 200, "{started}");
+    let id = &started["egress_id"];
+    node.post(
+        "/twirp/livekit.Egress/StopEgress",
+        &json!({"egress_id": id}),
+    );
+    id.clone()
+}
+
+fn recording(node: &Node, wanted: impl Fn(&Value) -> bool) -> Value {
+    until("the recording has the expected state", || {
+        let (_, list) = node.post("/twirp/livekit.Egress/ListEgress", &json!({}));
+        list["items"]
+            .as_array()?
+            .iter()
+            .find(|one| wanted(one))
+            .cloned()
+    })
+}
+
+#[test]
+fn bucket_in_inner_network_is_refused_early() {
+    let dir = tempdir().expect("a folder");
+    let node = start_node(dir.path(), "60200-60209", "");
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    for host in [
+        "127.0.0.1",
+        "localhost",
+        "[::ffff:10.0.0.1]",
+        "2130706433",
+        "169.254.169.254",
+    ] {
+        let endpoint = format!("http://{host}:9000");
+        let room = json!({"name": "other", "egress": {"room": composite(&endpoint)}});
+        for (path, body) in [
+            (START, composite(&endpoint)),
+            ("/twirp/livekit.RoomService/CreateRoom", room),
+            ("/twirp/livekit.SIP/CreateSIPDispatchRule", rule(&endpoint)),
+        ] {
+            let (status, answer) = node.post(path, &body);
+            assert_eq!(status, 400, "{path} with {host}: {answer}");
+            assert!(
+                answer.to_string().contains("webhooks.allowed_networks"),
+                "{answer}"
+            );
+        }
+    }
+}
+
+#[test]
+fn stored_buckets_lose_access_with_their_network() {
+    let dir = tempdir().expect("a folder");
+    let store = Store::start();
+    let node = start_node(dir.path(), "60210-60219", ALLOW_LOOPBACK);
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    node.sip_api("CreateSIPDispatchRule", &rule(&store.endpoint()));
+    let waiting = record(&node, &store.endpoint());
+    let _unanswered = store.accept();
+    drop(node);
+
+    // Only the check at the connection can stop the waiting upload, as with a name whose address changes.
+    let node = start_node(dir.path(), "60210-60219", "");
+    let failed = recording(&node, |one| {
+        one["egress_id"] == waiting && one["error"] != ""
+    });
+    assert!(
+        failed["error"].to_string().contains("forbidden network"),
+        "{failed}"
+    );
+    call(&node).bye();
+    let local = recording(&node, |one| one["status"] == "EGRESS_COMPLETE");
+    assert!(
+        local["details"].to_string().contains("forbidden network"),
+        "{local}"
+    );
+    assert!(store.listener.accept().is_err());
+}
+
+#[test]
+fn response_of_a_bucket_is_never_shown() {
+    let dir = tempdir().expect("a folder");
+    let store = Store::start();
+    let node = start_node(dir.path(), "60220-60229", ALLOW_LOOPBACK);
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    for (statuses, shown) in [
+        (&[404, 400][..], "400"),
+        (&[307], "307"),
+        (&[200], "like S3"),
+    ] {
+        let id = record(&node, &store.endpoint());
+        statuses.iter().for_each(|status| store.answer(*status));
+        let failed = recording(&node, |one| one["egress_id"] == id && one["error"] != "");
+        let error = failed["error"].to_string();
+        assert!(
+            error.contains(shown) && !error.contains(INNER_TEXT),
+            "{error}"
+        );
+    }
+}
