@@ -18,6 +18,7 @@ use crate::error::blocking;
 use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
 use crate::recording::{Store, unix_nanos};
+use crate::upload_queue::{Endpoint, Upload};
 use crate::{
     Bucket, RecorderConfig, Recording, RecordingError, RecordingEvent, RecordingEvents,
     RecordingId, Status,
@@ -166,12 +167,15 @@ impl Archive {
         self.publish(event, recording).await;
     }
 
-    /// Does the remaining work for a recording without a session: after its end, a crash or a failed upload.
-    pub(crate) async fn complete(self: &Arc<Self>, id: RecordingId) {
-        let Some(_claim) = self.claim(id) else { return };
-        let Ok(mut recording) = self.get(id).await else {
-            return;
-        };
+    /// Does the remaining work for a recording without a session, after a crash or a failed step. Returns its upload if one
+    /// is due.
+    pub(crate) async fn complete(self: &Arc<Self>, id: RecordingId) -> Option<Upload> {
+        // Without the claim, which the upload may need just now.
+        if let Some(upload) = self.due_upload(&self.get(id).await.ok()?) {
+            return Some(upload);
+        }
+        let _claim = self.claim(id)?;
+        let mut recording = self.get(id).await.ok()?;
         match recording.status {
             Status::Starting | Status::Active | Status::Paused => {
                 recording
@@ -181,28 +185,62 @@ impl Archive {
                 self.end(&mut recording).await;
             }
             Status::Uploading => {}
-            Status::Complete | Status::Failed => {
-                if self
-                    .with_index(move |index| index.may_be_unreported(id))
-                    .await
-                {
-                    self.publish(RecordingEvent::Ended, &recording).await;
-                } else {
-                    return self
-                        .with_index(move |index| {
-                            index.save(&recording);
-                            index.close(id);
-                        })
-                        .await;
-                }
-            }
+            Status::Complete | Status::Failed => self.close(&recording).await,
         }
-        if recording.status == Status::Uploading {
-            self.move_to_bucket(recording).await;
+        self.due_upload(&recording)
+    }
+
+    /// Reports or saves a final entry that is still among the open ones.
+    async fn close(&self, recording: &Recording) {
+        let id = recording.id;
+        if self
+            .with_index(move |index| index.may_be_unreported(id))
+            .await
+        {
+            return self.publish(RecordingEvent::Ended, recording).await;
+        }
+        let recording = recording.clone();
+        self.with_index(move |index| {
+            index.save(&recording);
+            index.close(id);
+        })
+        .await;
+    }
+
+    /// `None` unless the file waits for its bucket.
+    pub(crate) fn due_upload(&self, recording: &Recording) -> Option<Upload> {
+        (recording.status == Status::Uploading).then(|| Upload {
+            id: recording.id,
+            endpoint: self.endpoint(recording),
+            octets: recording.size,
+            is_repeated: recording.error.is_some(),
+        })
+    }
+
+    pub(crate) fn endpoint(&self, recording: &Recording) -> Endpoint {
+        match recording.store {
+            Store::Directory | Store::NodeBucket => Endpoint::Node,
+            // The upload reports a bucket that cannot be decrypted.
+            Store::RequestedBucket(_) => Endpoint::Requested(
+                self.bucket(recording)
+                    .map(|bucket| bucket.origin())
+                    .unwrap_or_default(),
+            ),
         }
     }
 
-    async fn move_to_bucket(&self, mut recording: Recording) {
+    /// Makes one attempt to upload a file, unless it has been uploaded or deleted meanwhile.
+    pub(crate) async fn move_to_bucket(self: &Arc<Self>, id: RecordingId) {
+        let Some(_claim) = self.claim(id) else { return };
+        let Ok(
+            mut recording @ Recording {
+                status: Status::Uploading,
+                ..
+            },
+        ) = self.get(id).await
+        else {
+            return;
+        };
         match self.upload(&mut recording).await {
             Ok(url) => {
                 let local = std::mem::replace(&mut recording.location, url);

@@ -13,7 +13,7 @@ use tokio::io::AsyncReadExt as _;
 use crate::http_client::Transport;
 
 /// The octets of one request of an upload. S3 requires at least 5 MiB.
-const PART_OCTETS: u64 = 8 << 20;
+pub(crate) const PART_OCTETS: u64 = 8 << 20;
 /// Immediate repetitions of a failed request. The archive repeats the whole upload later.
 const MAX_RETRIES: usize = 2;
 
@@ -79,6 +79,13 @@ impl Bucket {
     /// The URL of the bucket.
     pub(crate) fn url(&self) -> String {
         format!("{}/{}", self.endpoint(), self.name)
+    }
+
+    /// Scheme, host and port in one spelling.
+    pub(crate) fn origin(&self) -> String {
+        let url = url::Url::parse(&self.endpoint());
+        url.map(|url| url.origin().ascii_serialization())
+            .unwrap_or_default()
     }
 
     pub(crate) fn connect(&self, transport: Transport) -> io::Result<OpenBucket> {

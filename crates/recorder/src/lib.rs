@@ -24,6 +24,8 @@ mod recording;
 mod route;
 mod session;
 mod timeline;
+mod upload_queue;
+mod uploads;
 
 pub use archive::FilePart;
 pub use bucket::Bucket;

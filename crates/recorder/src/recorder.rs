@@ -1,4 +1,5 @@
 use std::collections::HashMap;
+use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -6,7 +7,7 @@ use futures::StreamExt as _;
 use tandem_model::{RoomName, Timestamp};
 use tandem_rooms::{RecorderSink as _, Rooms};
 use tandem_telemetry::instruments;
-use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use crate::archive::Archive;
@@ -14,6 +15,8 @@ use crate::index::Index;
 use crate::participant::Participant;
 use crate::recording::now;
 use crate::session::Session;
+use crate::upload_queue::{Endpoint, Upload};
+use crate::uploads::Uploads;
 use crate::{
     FilePart, Filter, RecorderConfig, Recording, RecordingError, RecordingEvents, RecordingId,
     Request, Status,
@@ -21,10 +24,10 @@ use crate::{
 
 /// The most recordings in progress on a node.
 pub(crate) const MAX_RECORDINGS: usize = 4_096;
-/// The most first attempts to upload at a time, and the most repeated ones.
-const MAX_UPLOADS: usize = 8;
-/// The most files that wait for their first upload. Further ones are uploaded with the failed ones.
-const MAX_WAITING_UPLOADS: usize = 4_096;
+/// The most uploads that a sweep has found, and the owner has not queued yet.
+const MAX_FOUND_UPLOADS: usize = 64;
+/// The most endpoints at which expired files are deleted at a time.
+const MAX_DELETING_ENDPOINTS: usize = 64;
 /// The pause between two rounds of repeated uploads, and between two searches for expired recordings.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
 
@@ -246,12 +249,13 @@ impl RecorderOwner {
     pub async fn run(mut self, stop: impl Future<Output = ()>) {
         let archive = Arc::clone(&self.recorder.archive);
         let mut sweeps = JoinSet::new();
-        sweeps.spawn(complete_open(Arc::clone(&archive)));
+        let (found, mut found_uploads) = mpsc::channel(MAX_FOUND_UPLOADS);
+        sweeps.spawn(complete_open(Arc::clone(&archive), found));
         if let Some(retention) = archive.config.retention {
             sweeps.spawn(delete_expired(Arc::clone(&archive), retention));
         }
-        let (mut sessions, mut uploads) = (JoinSet::new(), JoinSet::new());
-        let upload_slots = Arc::new(Semaphore::new(MAX_UPLOADS));
+        let mut sessions = JoinSet::new();
+        let mut uploads = Uploads::new(Arc::clone(&archive));
         tokio::pin!(stop);
         loop {
             instruments::recordings_active(sessions.len());
@@ -264,13 +268,12 @@ impl RecorderOwner {
                 Some(ended) = sessions.join_next() => {
                     // `has_changed` fails once a session has ended and dropped its sender.
                     self.recorder.live().retain(|_, live| live.saved.has_changed().is_ok());
-                    if let Ok(Recording { id, status: Status::Uploading, .. }) = ended
-                        && uploads.len() < MAX_WAITING_UPLOADS
-                    {
-                        uploads.spawn(upload(Arc::clone(&archive), id, Arc::clone(&upload_slots)));
+                    if let Some(upload) = ended.ok().and_then(|ended| archive.due_upload(&ended)) {
+                        uploads.add(upload);
                     }
                 }
-                Some(_) = uploads.join_next() => {}
+                Some(upload) = found_uploads.recv(), if !self.sessions.is_closed() => uploads.add(upload),
+                Some(()) = uploads.finish_one(), if !self.sessions.is_closed() || !uploads.has_only_repetitions() => {}
                 else => break,
             }
         }
@@ -278,17 +281,15 @@ impl RecorderOwner {
     }
 }
 
-async fn upload(archive: Arc<Archive>, id: RecordingId, slots: Arc<Semaphore>) {
-    let _slot = slots.acquire().await;
-    archive.complete(id).await;
-}
-
 /// Completes the recordings that a crash or a failed upload has left, at the start and periodically.
-async fn complete_open(archive: Arc<Archive>) {
+async fn complete_open(archive: Arc<Archive>, uploads: mpsc::Sender<Upload>) {
     loop {
-        let ids = futures::stream::iter(archive.with_index(Index::open_ids).await);
-        ids.for_each_concurrent(MAX_UPLOADS, |id| archive.complete(id))
-            .await;
+        for id in archive.with_index(Index::open_ids).await {
+            if let Some(upload) = archive.complete(id).await {
+                // Cannot fail, because the owner ends this task first.
+                let _ = uploads.send(upload).await;
+            }
+        }
         archive.close_idle_connections();
         tokio::time::sleep(SWEEP_INTERVAL).await;
     }
@@ -298,13 +299,35 @@ async fn delete_expired(archive: Arc<Archive>, retention: Duration) {
     let retention_nanos = u64::try_from(retention.as_nanos()).unwrap_or(u64::MAX);
     loop {
         let limit = now().saturating_sub(retention_nanos);
+        let mut ids_by_endpoint: HashMap<Endpoint, Vec<RecordingId>> = HashMap::new();
         for id in archive
             .with_index(move |index| index.ended_before(limit))
             .await
         {
-            // The archive reports faults, and the next round tries again.
-            let _ = archive.delete(id).await;
+            if let Ok(recording) = archive.get(id).await {
+                ids_by_endpoint
+                    .entry(archive.endpoint(&recording))
+                    .or_default()
+                    .push(id);
+            }
         }
+        futures::stream::iter(ids_by_endpoint.into_values())
+            .for_each_concurrent(MAX_DELETING_ENDPOINTS, |ids| {
+                delete_at_endpoint(&archive, ids)
+            })
+            .await;
         tokio::time::sleep(SWEEP_INTERVAL.min(retention)).await;
+    }
+}
+
+/// The archive reports faults, and the next round tries again.
+async fn delete_at_endpoint(archive: &Arc<Archive>, ids: Vec<RecordingId>) {
+    for id in ids {
+        // Each further file would cost another timeout, and delay the next round for all endpoints.
+        if let Err(RecordingError::Storage(error)) = archive.delete(id).await
+            && error.kind() == io::ErrorKind::TimedOut
+        {
+            return;
+        }
     }
 }

@@ -195,3 +195,23 @@ fn response_of_a_bucket_is_never_shown() {
         );
     }
 }
+
+#[test]
+fn silent_bucket_delays_no_other_upload() {
+    let dir = tempdir().expect("a folder");
+    let [silent, working] = [(); 2].map(|()| Store::start());
+    let node = start_node(dir.path(), "60230-60239", ALLOW_LOOPBACK);
+    node.post(
+        "/twirp/livekit.RoomService/CreateRoom",
+        &json!({"name": "meeting"}),
+    );
+    for number in 0..20 {
+        record(&node, &format!("{}/{number}", silent.endpoint()));
+    }
+    let id = record(&node, &working.endpoint());
+    working.answer(404);
+    working.answer(200);
+    recording(&node, |one| {
+        one["egress_id"] == id && one["status"] == "EGRESS_COMPLETE"
+    });
+}
