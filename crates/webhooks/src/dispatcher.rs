@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::{interval, sleep_until};
 
 use crate::attempt::{Attempt, Failure};
+use crate::outbox::Displaced;
 use crate::schedule::Schedule;
 use crate::webhooks::Shared;
 use crate::{DeliveryState, DeliveryStatus, Receivers};
@@ -59,6 +60,7 @@ impl Dispatcher {
         loop {
             let (last, now) = (*released.borrow_and_update(), Instant::now());
             self.schedule_up_to(last, now);
+            self.cancel_displaced();
             self.start_attempts(now);
             if is_stopping
                 && self.attempts.is_empty()
@@ -97,12 +99,31 @@ impl Dispatcher {
         self.scheduled = last;
     }
 
+    fn cancel_displaced(&mut self) {
+        let displaced = self.shared.outbox().take_displaced();
+        for Displaced { receiver, sequence } in displaced {
+            tracing::debug!(
+                receiver,
+                "a webhook event of the largest room was set aside for another room"
+            );
+            instruments::webhooks(WebhookOutcome::Failed, 1);
+            if let Some(state) = self.state_by_receiver.get_mut(&receiver) {
+                state.schedule.cancel(sequence);
+            }
+        }
+    }
+
     fn start_attempts(&mut self, now: Instant) {
         for state in self.state_by_receiver.values_mut() {
             while let Some(sequence) = state.schedule.poll_attempt(now) {
                 let outbox = self.shared.outbox();
                 let entry = outbox.entries(sequence..=sequence).next();
-                let (_, delivery, status) = entry.expect("the outbox keeps pending deliveries");
+                let pending = entry.filter(|(.., status)| status.state() == DeliveryState::Pending);
+                let Some((_, delivery, status)) = pending else {
+                    // The delivery was displaced a moment ago, or during its last attempt.
+                    state.schedule.finish(sequence);
+                    continue;
+                };
                 let attempt = Attempt {
                     sequence,
                     number: status.attempts + 1,

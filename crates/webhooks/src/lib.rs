@@ -8,17 +8,21 @@
 //! Content and signatures come from the users of this crate. Read [`Webhooks`] and [`Delivery`] first.
 
 mod attempt;
+mod backlog;
 mod config;
 mod delivery;
 mod dispatcher;
+mod group;
 mod journal;
 mod outbox;
 mod receivers;
 mod record;
 mod schedule;
+mod turns;
 mod webhooks;
 mod writer;
 
+pub use backlog::{Backlog, Waiting};
 pub use config::{CaError, RetryPolicy, WebhooksConfig};
 pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
 pub use receivers::{Receivers, Target};

@@ -2,19 +2,20 @@
 //! object whose end must be reported even after a crash. A delivery that is *set aside* has the state `Failed`, and
 //! waits for an operator to resend it.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::ops::RangeBounds;
 
 use prost::Message as _;
 
+use crate::group::{Admission, Charge, Group};
 use crate::record::{Change, Record};
 use crate::{Delivery, DeliveryState, DeliveryStatus, Subject};
 
-/// The most octets of pending deliveries for one receiver. Further ones are set aside at once.
+/// The most octets of pending deliveries for one receiver. Beyond it, those of the largest room are set aside.
 const MAX_PENDING: usize = 64 << 20;
-/// The most octets of failed deliveries. The oldest are dropped first.
+/// The most octets of failed deliveries. The oldest of a large room are dropped first.
 const MAX_FAILED: usize = 128 << 20;
-/// The most octets of accepted deliveries, which are kept for the operator. The oldest are dropped first.
+/// The most octets of accepted deliveries, which are kept for the operator. Dropped like failed ones.
 const MAX_DELIVERED: usize = 8 << 20;
 /// The most subjects at once; a call needs up to five. The end of further ones is not reported after a crash.
 const MAX_SUBJECTS: usize = 500_000;
@@ -32,22 +33,14 @@ pub(crate) struct Outbox {
     unwritten: Vec<Record>,
     /// Failed deliveries that were dropped since [`Self::take_dropped`].
     dropped: u64,
+    /// Pending deliveries that were set aside for others since [`Self::take_displaced`].
+    displaced: Vec<Displaced>,
 }
 
-/// Deliveries that share a size limit.
-#[derive(Default)]
-struct Group {
-    sequences: BTreeSet<u64>,
-    octets: usize,
-}
-
-impl Group {
-    fn oldest_beyond(&self, limit: usize) -> Option<u64> {
-        self.sequences
-            .first()
-            .copied()
-            .filter(|_| self.octets > limit)
-    }
+/// A delivery that its receiver's schedule must forget.
+pub(crate) struct Displaced {
+    pub(crate) receiver: String,
+    pub(crate) sequence: u64,
 }
 
 impl Outbox {
@@ -58,19 +51,15 @@ impl Outbox {
         self.dropped = 0;
     }
 
-    /// Adds a delivery behind all others. Returns its state, which is `Failed` if too many are pending.
+    /// Adds a delivery behind all others. Returns its state, which is `Failed` if its room has too many pending.
     pub(crate) fn add(&mut self, delivery: Delivery) -> DeliveryState {
-        let (sequence, has_space) = (self.last_sequence + 1, self.has_space(&delivery));
+        let has_space = self.make_space(&delivery);
+        let sequence = self.last_sequence + 1;
         self.record(sequence, Change::Added(delivery));
         if has_space {
             return DeliveryState::Pending;
         }
-        let status = DeliveryStatus {
-            state: DeliveryState::Failed.into(),
-            attempts: 0,
-            error: "too many events were waiting for the receiver".to_owned(),
-        };
-        self.set_status(sequence, status);
+        self.set_aside(sequence);
         DeliveryState::Failed
     }
 
@@ -101,7 +90,7 @@ impl Outbox {
             .collect();
         let mut count = 0;
         for (sequence, delivery) in selected {
-            if self.has_space(&delivery) {
+            if self.make_space(&delivery) {
                 self.record(sequence, Change::Removed(()));
                 self.add(delivery);
                 count += 1;
@@ -131,11 +120,15 @@ impl Outbox {
     }
 
     pub(crate) fn failed_count(&self) -> usize {
-        self.failed.sequences.len()
+        self.failed.count()
     }
 
     pub(crate) fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
+    }
+
+    pub(crate) fn take_displaced(&mut self) -> Vec<Displaced> {
+        std::mem::take(&mut self.displaced)
     }
 
     pub(crate) fn take_unwritten(&mut self) -> Vec<Record> {
@@ -163,12 +156,35 @@ impl Outbox {
             .pending_by_receiver
             .values()
             .chain([&self.failed, &self.delivered]);
-        groups.map(|group| group.octets).sum()
+        groups.map(Group::octets).sum()
     }
 
-    fn has_space(&self, delivery: &Delivery) -> bool {
-        let pending = self.pending_by_receiver.get(&delivery.receiver);
-        pending.is_none_or(|group| group.octets < MAX_PENDING)
+    /// Sets deliveries of larger rooms aside until this one fits. Returns whether it does.
+    fn make_space(&mut self, delivery: &Delivery) -> bool {
+        while let Some(pending) = self.pending_by_receiver.get(&delivery.receiver) {
+            match pending.admit(charge(delivery), MAX_PENDING) {
+                Admission::Fits => break,
+                Admission::Refused => return false,
+                Admission::Displaces(sequence) => {
+                    self.set_aside(sequence);
+                    let receiver = delivery.receiver.clone();
+                    self.displaced.push(Displaced { receiver, sequence });
+                }
+            }
+        }
+        true
+    }
+
+    fn set_aside(&mut self, sequence: u64) {
+        let status = DeliveryStatus {
+            state: DeliveryState::Failed.into(),
+            attempts: self
+                .entries
+                .get(&sequence)
+                .map_or(0, |(_, status)| status.attempts),
+            error: "too many events were waiting for the receiver".to_owned(),
+        };
+        self.set_status(sequence, status);
     }
 
     fn record(&mut self, sequence: u64, change: Change) {
@@ -202,28 +218,26 @@ impl Outbox {
 
     /// Needs no records, because a replay drops the same deliveries.
     fn evict(&mut self) {
-        while let Some(oldest) = self.delivered.oldest_beyond(MAX_DELIVERED) {
+        while let Some(oldest) = self.delivered.evictable(MAX_DELIVERED) {
             self.remove(oldest);
         }
-        while let Some(oldest) = self.failed.oldest_beyond(MAX_FAILED) {
+        while let Some(oldest) = self.failed.evictable(MAX_FAILED) {
             self.remove(oldest);
             self.dropped += 1;
         }
     }
 
     fn insert(&mut self, sequence: u64, delivery: Delivery, status: DeliveryStatus) {
-        let group = self.group(&delivery, &status);
-        group.sequences.insert(sequence);
-        group.octets += delivery.encoded_len();
+        self.group(&delivery, &status)
+            .insert(sequence, charge(&delivery));
         self.entries.insert(sequence, (delivery, status));
     }
 
     fn remove(&mut self, sequence: u64) -> Option<Delivery> {
         let (delivery, status) = self.entries.remove(&sequence)?;
         let group = self.group(&delivery, &status);
-        group.sequences.remove(&sequence);
-        group.octets -= delivery.encoded_len();
-        if group.sequences.is_empty() && status.state() == DeliveryState::Pending {
+        group.remove(sequence, charge(&delivery));
+        if group.count() == 0 && status.state() == DeliveryState::Pending {
             self.pending_by_receiver.remove(&delivery.receiver);
         }
         Some(delivery)
@@ -241,9 +255,33 @@ impl Outbox {
     }
 }
 
+fn charge(delivery: &Delivery) -> Charge<'_> {
+    Charge {
+        room: delivery.room.as_deref(),
+        octets: delivery.encoded_len(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn flood_leaves_the_failed_events_of_other_rooms() {
+        let mut outbox = Outbox::default();
+        outbox.add(Delivery::default());
+        outbox.set_aside(1);
+        let flood = Delivery {
+            room: Some("flood".to_owned()),
+            body: vec![0; 1 << 20].into(),
+            ..Delivery::default()
+        };
+        for _ in 0..300 {
+            outbox.add(flood.clone());
+        }
+        assert!(outbox.take_dropped() > 0);
+        assert_eq!(outbox.resend(|delivery, _| delivery.room.is_none()), 1);
+    }
 
     #[test]
     fn limits_also_hold_in_a_replay() {

@@ -1,61 +1,44 @@
-use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Instant;
 
 use crate::Delivery;
+use crate::turns::Turns;
 
 /// The most concurrent requests to one receiver.
 const MAX_CONCURRENT: usize = 32;
 
 /// Decides when the pending deliveries of one receiver are attempted. Has no clock and does no I/O.
-///
-/// A delivery waits in the queues of its room and of its call, and is ready when it is first in both. All queues are
-/// sorted by sequence number, so they cannot block one another in a cycle.
 #[derive(Default)]
 pub(crate) struct Schedule {
-    pending: BTreeMap<u64, Pending>,
-    queues: HashMap<OrderingKey, VecDeque<u64>>,
-    ready: BTreeSet<u64>,
+    added_at: BTreeMap<u64, Instant>,
+    turns: Turns,
+    /// May contain cancelled deliveries until their time.
     retries: BTreeSet<(Instant, u64)>,
-    in_flight: usize,
-}
-
-struct Pending {
-    keys: Vec<OrderingKey>,
-    since: Instant,
-}
-
-#[derive(Clone, PartialEq, Eq, Hash)]
-enum OrderingKey {
-    Room(String),
-    Call(String),
+    in_flight: HashSet<u64>,
 }
 
 impl Schedule {
     /// Adds a delivery. Its number must be above all earlier ones.
     pub(crate) fn add(&mut self, sequence: u64, delivery: &Delivery, now: Instant) {
-        let room = delivery.room.clone().map(OrderingKey::Room);
-        let call = delivery.call.clone().map(OrderingKey::Call);
-        let keys: Vec<_> = room.into_iter().chain(call).collect();
-        for key in &keys {
-            self.queues
-                .entry(key.clone())
-                .or_default()
-                .push_back(sequence);
-        }
-        self.pending.insert(sequence, Pending { keys, since: now });
-        self.promote(sequence);
+        self.added_at.insert(sequence, now);
+        self.turns
+            .add(sequence, delivery.room.clone(), delivery.call.clone());
     }
 
     /// The next delivery to attempt. [`Self::retry`] or [`Self::finish`] must follow.
     pub(crate) fn poll_attempt(&mut self, now: Instant) -> Option<u64> {
-        while self.poll_timeout().is_some_and(|due| due <= now) {
-            self.ready
-                .extend(self.retries.pop_first().map(|(_, sequence)| sequence));
+        while let Some(&(due, sequence)) = self.retries.first()
+            && due <= now
+        {
+            self.retries.pop_first();
+            self.turns.make_ready(sequence);
         }
-        if self.in_flight == MAX_CONCURRENT {
+        if self.in_flight.len() == MAX_CONCURRENT {
             return None;
         }
-        self.ready.pop_first().inspect(|_| self.in_flight += 1)
+        let sequence = self.turns.next()?;
+        self.in_flight.insert(sequence);
+        Some(sequence)
     }
 
     /// The time of the next retry.
@@ -65,44 +48,31 @@ impl Schedule {
 
     /// Ends an attempt. The delivery stays first in its queues.
     pub(crate) fn retry(&mut self, sequence: u64, due: Instant) {
-        self.in_flight -= 1;
+        self.in_flight.remove(&sequence);
         self.retries.insert((due, sequence));
     }
 
     /// Ends the last attempt of a delivery.
     pub(crate) fn finish(&mut self, sequence: u64) {
-        self.in_flight -= 1;
-        let finished = self
-            .pending
-            .remove(&sequence)
-            .expect("only pending deliveries are attempted");
-        for key in finished.keys {
-            let queue = self
-                .queues
-                .get_mut(&key)
-                .expect("a pending delivery is in its queues");
-            queue.pop_front();
-            match queue.front() {
-                Some(&next) => self.promote(next),
-                None => drop(self.queues.remove(&key)),
-            }
+        self.in_flight.remove(&sequence);
+        self.cancel(sequence);
+    }
+
+    /// Removes a delivery. One that is in flight stays, because the next of its room must not overtake it.
+    pub(crate) fn cancel(&mut self, sequence: u64) {
+        if !self.in_flight.contains(&sequence) {
+            self.added_at.remove(&sequence);
+            self.turns.remove(sequence);
         }
     }
 
     pub(crate) fn pending_count(&self) -> usize {
-        self.pending.len()
+        self.added_at.len()
     }
 
     /// When the oldest pending delivery was added.
     pub(crate) fn pending_since(&self) -> Option<Instant> {
-        self.pending.values().next().map(|oldest| oldest.since)
-    }
-
-    fn promote(&mut self, sequence: u64) {
-        let is_first = |key| self.queues[key].front() == Some(&sequence);
-        if self.pending[&sequence].keys.iter().all(is_first) {
-            self.ready.insert(sequence);
-        }
+        self.added_at.values().next().copied()
     }
 }
 
@@ -142,7 +112,24 @@ mod tests {
             assert_eq!(attempts(&mut schedule, later), [sequence]);
             schedule.finish(sequence);
         }
-        assert!(schedule.queues.is_empty());
+        assert_eq!(schedule.pending_count(), 0);
+    }
+
+    #[test]
+    fn new_room_does_not_wait_for_backlogs() {
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
+        let in_room = |room: u64| Delivery {
+            room: Some(room.to_string()),
+            ..Delivery::default()
+        };
+        for sequence in 0..1_000 {
+            schedule.add(sequence, &in_room(sequence % MAX_CONCURRENT as u64), now);
+        }
+        attempts(&mut schedule, now);
+        schedule.add(1_000, &in_room(1_000), now);
+        schedule.finish(0);
+        assert_eq!(attempts(&mut schedule, now), [1_000]);
     }
 
     #[test]

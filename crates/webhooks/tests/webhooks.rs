@@ -362,6 +362,36 @@ async fn slow_response_delays_only_its_room() {
 }
 
 #[tokio::test]
+async fn full_queue_sets_aside_only_the_largest_room() {
+    let setup = Setup::new(None);
+    let (hooks, owner) = setup.open().await;
+    let slow = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}/", slow.local_addr().expect("an address"));
+    send(&hooks, &url, "flood", "unanswered");
+    let _unanswered = slow.accept().await.expect("a connection");
+    let large = "a".repeat(1 << 20);
+    (0..70).for_each(|_| send(&hooks, &url, "flood", &large));
+    send(&hooks, &url, "other", "small");
+
+    let failed = hooks.list(
+        |_, status| status.state() == DeliveryState::Failed,
+        usize::MAX,
+    );
+    assert!(!failed.is_empty());
+    assert!(
+        failed
+            .iter()
+            .all(|(one, _)| one.room.as_deref() == Some("flood"))
+    );
+    let mut stream = BufReader::new(slow.accept().await.expect("a connection").0);
+    assert_eq!(
+        read_request(&mut stream, 0).await.expect("a request").body,
+        "small"
+    );
+    owner.shutdown(Duration::ZERO).await;
+}
+
+#[tokio::test]
 async fn certificate_is_checked() {
     let CertifiedKey { cert, signing_key } =
         generate_simple_self_signed(["localhost".to_owned()]).expect("a certificate");

@@ -11,8 +11,8 @@ use crate::videosdk::time;
 pub(crate) struct Event {
     pub(super) format: Format,
     pub(super) name: String,
-    room: Option<String>,
-    call: Option<String>,
+    pub(super) room: Option<String>,
+    pub(super) call: Option<String>,
     fields: Value,
 }
 
@@ -62,6 +62,11 @@ impl Event {
         }
     }
 
+    /// The length of all names and texts in the event's fields.
+    pub(super) fn text_octets(&self) -> usize {
+        text_octets(&self.fields)
+    }
+
     /// Gives the event its id and time, and addresses it to each receiver.
     pub(super) fn into_deliveries(self, receivers: Vec<String>, at: Timestamp) -> Vec<Delivery> {
         let id = format!("EV_{}", IdSuffix::from_random(rand::random()).as_str());
@@ -94,5 +99,17 @@ impl Event {
                 ..delivery.clone()
             })
             .collect()
+    }
+}
+
+fn text_octets(value: &Value) -> usize {
+    match value {
+        Value::String(text) => text.len(),
+        Value::Array(items) => items.iter().map(text_octets).sum(),
+        Value::Object(fields) => fields
+            .iter()
+            .map(|(name, field)| name.len() + text_octets(field))
+            .sum(),
+        Value::Null | Value::Bool(_) | Value::Number(_) => 0,
     }
 }

@@ -11,15 +11,16 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinSet, yield_now};
 
 use super::event::{Event, Format, Report};
-use super::queue::{EventQueue, Input};
+use super::intake::Intake;
+use super::queue::{EventQueue, Input, Queued};
 use super::subscribers::Subscribers;
 use super::to_wire;
 use crate::{ApiConfig, ServeError, videosdk};
 
-/// The most inputs that may wait for the disk in the outbox. Further ones stay in the queue.
-const MAX_UNFLUSHED: usize = 4_096;
-/// The most inputs that are converted before other tasks, such as the writer, get this thread.
-const BATCH: usize = 64;
+/// The most octets of inputs that may wait for the disk in the outbox. Further ones stay in the intake.
+const MAX_UNFLUSHED: usize = 8 << 20;
+/// The most octets of inputs that are converted before other tasks, such as the writer, get this thread.
+const BATCH_OCTETS: usize = 128 << 10;
 /// How long the final events of a killed process wait for the catalog, which has VideoSDK's webhooks.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -92,40 +93,70 @@ impl NotifierOwner {
 }
 
 impl Notifier {
-    async fn run(
-        self,
-        mut inputs: mpsc::Receiver<(Input, Timestamp)>,
-        mut stop: watch::Receiver<()>,
-    ) {
+    async fn run(self, mut inputs: mpsc::Receiver<Queued>, mut stop: watch::Receiver<()>) {
         // Before all new events, because a new room may have the name of a lost one.
         if !self.webhooks.unfinished().is_empty() {
             self.plane.recovered(RECOVERY_TIMEOUT).await;
             self.send_final_events();
         }
-        let (mut batch, mut unflushed) = (Vec::new(), 0);
+        let mut intake = Intake::new();
+        let mut unflushed = 0;
         loop {
-            tokio::select! {
-                count = inputs.recv_many(&mut batch, BATCH) => if count == 0 { break },
-                Ok(()) = stop.changed() => inputs.close(),
+            // Also checked here, because the queue may never be empty.
+            if stop.has_changed().unwrap_or(true) {
+                inputs.close();
             }
-            unflushed += batch.len();
-            for (input, at) in batch.drain(..) {
-                self.handle(input, at);
-            }
+            let converted = self.convert_batch(&mut inputs, &mut intake);
+            unflushed += converted;
+            report_dropped(self.events.take_dropped() + intake.take_dropped());
             if unflushed >= MAX_UNFLUSHED {
-                self.webhooks.flush().await;
+                self.flush(&mut inputs, &mut intake).await;
                 unflushed = 0;
-            }
-            yield_now().await;
-            if let dropped @ 1.. = self.events.take_dropped() {
-                instruments::webhooks(WebhookOutcome::Dropped, dropped);
-                tracing::error!(
-                    dropped,
-                    "webhook events were dropped: the disk or the processor is too slow"
-                );
+            } else if converted > 0 {
+                yield_now().await;
+            } else {
+                tokio::select! {
+                    queued = inputs.recv() => match queued {
+                        Some(queued) => intake.push(queued),
+                        None => break,
+                    },
+                    Ok(()) = stop.changed() => inputs.close(),
+                }
             }
         }
         self.send_final_events();
+    }
+
+    /// Returns the octets of the converted inputs; 0 if none were waiting.
+    fn convert_batch(&self, inputs: &mut mpsc::Receiver<Queued>, intake: &mut Intake) -> usize {
+        // The queue knows no shares, so inputs must not wait there.
+        for _ in 0..inputs.len() {
+            if let Ok(queued) = inputs.try_recv() {
+                intake.push(queued);
+            }
+        }
+        let mut octets = 0;
+        while octets < BATCH_OCTETS
+            && let Some(next) = intake.pop()
+        {
+            octets += next.octets;
+            let (input, at) = next.event;
+            self.handle(input, at);
+        }
+        intake.answer_flushes(&self.webhooks);
+        octets
+    }
+
+    /// Waits for the disk, and keeps the queue empty meanwhile.
+    async fn flush(&self, inputs: &mut mpsc::Receiver<Queued>, intake: &mut Intake) {
+        let flushed = self.webhooks.flush();
+        tokio::pin!(flushed);
+        loop {
+            tokio::select! {
+                () = &mut flushed => return,
+                Some(queued) = inputs.recv() => intake.push(queued),
+            }
+        }
     }
 
     fn handle(&self, input: Input, at: Timestamp) {
@@ -134,10 +165,6 @@ impl Notifier {
             Input::Call(event, call) => self.report_call(event, &call, at),
             Input::Event(event) => self.send(Some(*event), None, at),
             Input::Report(report) => self.report(*report, at),
-            Input::Flush(done) => {
-                // The requester may have stopped waiting.
-                let _ = done.send(self.webhooks.clone());
-            }
         }
     }
 
@@ -199,5 +226,15 @@ impl Notifier {
             event.into_deliveries(receivers, at)
         });
         self.webhooks.send(deliveries.unwrap_or_default(), subject);
+    }
+}
+
+fn report_dropped(dropped: u64) {
+    if dropped > 0 {
+        instruments::webhooks(WebhookOutcome::Dropped, dropped);
+        tracing::error!(
+            dropped,
+            "webhook events were dropped: the disk or the processor is too slow"
+        );
     }
 }

@@ -13,7 +13,8 @@ use tokio::time::timeout;
 
 use super::event::{Event, Report};
 
-/// The most events that wait for the notifier: enough for 30,000 calls that end at once. Further ones are dropped and counted.
+/// The most events that the notifier has not received yet; it empties the queue before each batch. Further ones are
+/// dropped and counted.
 const QUEUE_BOUND: usize = 131_072;
 /// How long a request waits for its events to be stored. A disk that hangs must not stop rooms.
 const FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
@@ -21,7 +22,7 @@ const FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
 /// Takes events from any thread. Rooms and calls share one queue, which keeps the order between their events.
 #[derive(Clone)]
 pub(crate) struct EventQueue {
-    inputs: mpsc::Sender<(Input, Timestamp)>,
+    inputs: mpsc::Sender<Queued>,
     dropped: Arc<AtomicU64>,
 }
 
@@ -31,6 +32,11 @@ pub(crate) enum Input {
     Call(CallEvent, Box<CallRecord>),
     Event(Box<Event>),
     Report(Box<Report>),
+}
+
+/// An element of the queue.
+pub(super) enum Queued {
+    Input(Input, Timestamp),
     /// Answered when all earlier inputs are in the outbox. The requester then waits for the disk, so that later inputs need not.
     Flush(oneshot::Sender<Webhooks>),
 }
@@ -48,7 +54,7 @@ impl From<Report> for Input {
 }
 
 impl EventQueue {
-    pub(super) fn new() -> (Self, mpsc::Receiver<(Input, Timestamp)>) {
+    pub(super) fn new() -> (Self, mpsc::Receiver<Queued>) {
         let (inputs, received) = mpsc::channel(QUEUE_BOUND);
         (
             Self {
@@ -61,11 +67,11 @@ impl EventQueue {
 
     /// Has an event stored and delivered to all its subscribers. Never blocks.
     pub(crate) fn send(&self, input: impl Into<Input>) {
-        if self
-            .inputs
-            .try_send((input.into(), tandem_control_plane::now()))
-            .is_err()
-        {
+        self.enqueue(Queued::Input(input.into(), tandem_control_plane::now()));
+    }
+
+    fn enqueue(&self, queued: Queued) {
+        if self.inputs.try_send(queued).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -83,7 +89,7 @@ impl RoomObserver for EventQueue {
 
     async fn flush(&self) {
         let (done, is_done) = oneshot::channel();
-        self.send(Input::Flush(done));
+        self.enqueue(Queued::Flush(done));
         let stored = async {
             if let Ok(webhooks) = is_done.await {
                 webhooks.flush().await;
