@@ -3,6 +3,7 @@
 mod addresses;
 mod dialtone;
 mod duration;
+mod egress_secrets;
 pub(crate) mod from_wire;
 pub(crate) mod json;
 pub(crate) mod limits;

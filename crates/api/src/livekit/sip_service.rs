@@ -1,8 +1,9 @@
-use tandem_control_plane::Receipt;
-use tandem_model::{DispatchRuleId, PhoneNumber, RuleDirection, TrunkId};
+use tandem_control_plane::{Receipt, Vault};
+use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, TrunkId};
 use tandem_provisioning::{Command, Event, InboundTrunkUpdate, OutboundTrunkUpdate, texts};
 use tandem_wire::livekit as wire;
 
+use super::egress_secrets::with_stored_secrets;
 use super::from_wire::Reader;
 use super::list::{is_after_cursor, matches_ids, numbers_overlap};
 use super::terms::{OutboundFields as _, OwnFields as _, replacing};
@@ -332,12 +333,15 @@ impl Api {
             .action
             .ok_or_else(|| ApiError::invalid(texts::MISSING_ACTION))?
         {
-            Action::Replace(rule) => {
+            Action::Replace(mut rule) => {
                 same_id(
                     &rule.sip_dispatch_rule_id,
                     id.as_str(),
                     texts::RULE_ID_DIFFERS,
                 )?;
+                if let Some(stored) = self.plane.catalog().dispatch_rule(&id) {
+                    keep_egress_secrets(&mut rule, stored, self.plane.vault());
+                }
                 Command::ReplaceDispatchRule(
                     id.clone(),
                     Box::new(self.reader().dispatch_rule(rule)?),
@@ -398,6 +402,24 @@ impl Api {
             },
         };
         Ok(Answer::at(receipt.revision, message))
+    }
+}
+
+/// A client that reads a rule and writes it back has never seen the secrets of its buckets.
+fn keep_egress_secrets(rule: &mut wire::SipDispatchRuleInfo, stored: &DispatchRule, vault: &Vault) {
+    let writer = Writer {
+        vault,
+        shows: ShownSecrets::All,
+    };
+    if let Some(egress) = rule
+        .room_config
+        .as_mut()
+        .and_then(|config| config.egress.as_mut())
+        && let Some(stored) = stored.spec.room.config.as_deref()
+        && let Some(stored) = writer.room_egress(stored)
+        && let Some(filled) = with_stored_secrets(egress, &stored)
+    {
+        *egress = filled;
     }
 }
 

@@ -19,6 +19,7 @@ use tandem_wire::livekit as wire;
 use tandem_wire::well_known::Timestamp as WireTimestamp;
 
 use super::duration::wire_duration;
+use super::egress_secrets::without_secrets;
 use super::terms::{refer_trunk, registration, shown_limits, shown_text};
 
 /// Converts objects, and opens the secrets that may be shown.
@@ -214,12 +215,15 @@ impl Writer<'_> {
         }
     }
 
-    /// The recordings that start with a room. They contain passwords, which clients get back with the rest of the rule.
-    fn room_egress(&self, config: &RoomConfig) -> Option<wire::RoomEgress> {
-        let sealed = config.egress.as_ref();
-        let sealed = sealed.filter(|_| self.shows != ShownSecrets::Nothing)?;
-        let octets = self.vault.open_room_egress(sealed).ok()?;
-        wire::RoomEgress::decode(&*octets).ok()
+    /// The recordings that start with a room. The secrets of their buckets are shown like passwords.
+    pub(super) fn room_egress(&self, config: &RoomConfig) -> Option<wire::RoomEgress> {
+        let octets = self.vault.open_room_egress(config.egress.as_ref()?).ok()?;
+        let egress = wire::RoomEgress::decode(&*octets).ok()?;
+        match self.shows {
+            ShownSecrets::Nothing => None,
+            ShownSecrets::Pins => without_secrets(&egress),
+            ShownSecrets::All => Some(egress),
+        }
     }
 
     fn password(&self, auth: &Auth) -> String {

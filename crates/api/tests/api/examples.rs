@@ -145,7 +145,7 @@ async fn room_egress() {
     let output = &stored["file_outputs"][0];
     assert_eq!(
         (&output["filepath"], &output["s3"]["secret"]),
-        (&json!("{room_name}.ogg"), &json!("s3cret"))
+        (&json!("{room_name}.ogg"), &json!(""))
     );
     assert!(!servers.data_holds("s3cret"), "it is sealed on disk");
     servers.stop().await;

@@ -3,13 +3,14 @@
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
+use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tempfile::tempdir;
 
 use crate::direct;
-use crate::support::{Node, Phone, until, write_node_config};
+use crate::support::{Node, Phone, TANDEM, until, write_node_config};
 
 const START: &str = "/twirp/livekit.Egress/StartRoomCompositeEgress";
 const ALLOW_LOOPBACK: &str = "[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
@@ -214,4 +215,67 @@ fn silent_bucket_delays_no_other_upload() {
     recording(&node, |one| {
         one["egress_id"] == id && one["status"] == "EGRESS_COMPLETE"
     });
+}
+
+/// Recording settings in which every secret begins with `hidden`.
+fn egress_with_secrets() -> Value {
+    let proxy = json!({"url": "http://hidden-1@proxy.example", "password": "hidden-2"});
+    let s3 = json!({"bucket": "calls", "access_key": "hidden-3", "secret": "hidden-4", "session_token": "hidden-5", "proxy": proxy});
+    json!({
+        "room": {"file_outputs": [{"s3": s3}], "stream_outputs": [{"urls": ["rtmp://live.example/hidden-6"]}]},
+        "participant": {"file_outputs": [{"gcp": {"credentials": "hidden-7"}}, {"aliOSS": {"secret": "hidden-8"}}]},
+        "tracks": {"azure": {"account_key": "hidden-9"}},
+    })
+}
+
+fn tandem(node: &Node, arguments: &str) -> String {
+    let output = Command::new(TANDEM)
+        .args(arguments.split(' '))
+        .env("LIVEKIT_URL", format!("http://{}", node.http))
+        .env("LIVEKIT_API_KEY", "devkey")
+        .env("LIVEKIT_API_SECRET", "secret")
+        .output()
+        .expect("it runs");
+    assert!(!output.stdout.is_empty(), "{arguments}: {output:?}");
+    String::from_utf8(output.stdout).expect("text")
+}
+
+#[test]
+fn secrets_of_buckets_are_hidden_like_passwords() {
+    let dir = tempdir().expect("a folder");
+    let node = start_node(dir.path(), "60240-60249", "");
+    let mut request = direct("meeting", "");
+    request["dispatch_rule"]["room_config"] = json!({"egress": egress_with_secrets()});
+    let mut rule = node.sip_api("CreateSIPDispatchRule", &request);
+    let replace = |node: &Node, rule: &Value| {
+        let request =
+            json!({"sip_dispatch_rule_id": rule["sip_dispatch_rule_id"], "replace": rule});
+        node.sip_api("UpdateSIPDispatchRule", &request).to_string()
+    };
+    rule["name"] = "renamed".into();
+    let mut shown = vec![rule.to_string(), replace(&node, &rule)];
+    for command in [
+        "rule list --json",
+        "export",
+        "history --json",
+        "diff 0 2",
+        "explain --from 1 --to 100 --source 127.0.0.1 --json",
+    ] {
+        shown.push(tandem(&node, command));
+    }
+    for text in shown {
+        assert!(!text.contains("hidden-"), "{text}");
+    }
+    drop(node);
+
+    let node = start_node(dir.path(), "60240-60249", "[api]\nreveal_secrets = true\n");
+    assert_eq!(replace(&node, &rule).matches("hidden-").count(), 9);
+    let s3 = &mut rule["room_config"]["egress"]["room"]["file_outputs"][0]["s3"];
+    s3["access_key"] = "new-key".into();
+    s3["secret"] = "new-secret".into();
+    let replaced = replace(&node, &rule);
+    assert!(
+        replaced.contains("new-secret") && !replaced.contains("hidden-5"),
+        "{replaced}"
+    );
 }
