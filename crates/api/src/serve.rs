@@ -24,7 +24,7 @@ use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
 use crate::Api;
-use crate::access::{AccessConfig, Limiter, limit};
+use crate::access::{AccessConfig, Limiter, limit, sites};
 use crate::accounts::servers::SipServers;
 use crate::admin::ready::Readiness;
 use crate::admin::watch::{WatchBounds, Watchers};
@@ -363,6 +363,7 @@ fn grpc_services(
         .fallback(services::serve)
         .layer(axum::middleware::from_fn_with_state(limiter, limit))
         .with_state(Arc::new(service));
+    let methods = sites::only_for(config.access.local_sites.as_ref(), methods);
     let server = Server::builder()
         .http2_keepalive_interval(Some(KEEP_ALIVE))
         .max_concurrent_streams(MOST_STREAMS)
@@ -419,6 +420,7 @@ impl Listeners {
             Arc::clone(&limiter),
         )?;
         let app = router(state.clone(), Arc::clone(&limiter), self.metrics.is_none());
+        let app = sites::only_for(config.access.local_sites.as_ref(), app);
         if let Some(listener) = self.metrics {
             tasks.spawn(serve_http(
                 listener,

@@ -2,8 +2,10 @@
 //!
 //! A [`Source`] names a peer. A [`TokenBucket`] limits its rate, [`Shares`] its part of a pool, and [`Lockout`] its wrong
 //! passwords. Peers take turns in a [`FairQueue`]. A [`RecentMap`] holds such state for keys that an attacker chooses.
+//! [`LocalSites`] keeps foreign web pages away from a developer's node.
 
 mod fair_queue;
+mod local_sites;
 mod lockout;
 mod recent_map;
 mod shares;
@@ -11,6 +13,7 @@ mod source;
 mod token_bucket;
 
 pub use fair_queue::FairQueue;
+pub use local_sites::{ForeignSite, LocalSites};
 pub use lockout::{LockScope, Lockout, LockoutPolicy, Penalty};
 pub use recent_map::RecentMap;
 pub use shares::Shares;

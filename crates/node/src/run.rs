@@ -467,6 +467,7 @@ fn sip_config(
         message_timeout: limits.message_timeout,
         idle_timeout: limits.idle_timeout,
         websocket_origins: config.sip.websocket_origins.clone().into(),
+        local_sites: config.http.local_sites.clone().map(Arc::new),
         tls,
         ..tandem_sip_io::Config::new(sip_listeners(config))
     }

@@ -2,6 +2,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_limits::LocalSites;
 use tandem_sip_proto::{EndpointConfig, Transport};
 use tandem_sip_trace::Capture;
 
@@ -26,6 +27,8 @@ pub struct Config {
     pub tls: Option<Tls>,
     /// The web origins whose pages may open WebSockets, such as `https://example.com`; all if empty, the default.
     pub websocket_origins: Arc<[String]>,
+    /// If set, WebSockets are only accepted for these host names and pages.
+    pub local_sites: Option<Arc<LocalSites>>,
     /// The configuration of the transaction layer.
     pub endpoint: EndpointConfig,
     /// Records all messages; `None` by default.
@@ -62,6 +65,7 @@ impl Config {
             advertised: Advertised::default(),
             tls: None,
             websocket_origins: Arc::default(),
+            local_sites: None,
             endpoint: EndpointConfig::default(),
             capture: None,
             receive_buffer: 16 << 20,

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use tandem_limits::LockoutPolicy;
+use tandem_limits::{LocalSites, LockoutPolicy};
 use tandem_model::UsageLimits;
 use tandem_tcp_io::PortLimits;
 
@@ -16,6 +16,8 @@ pub struct AccessConfig {
     pub metrics_address: Option<SocketAddr>,
     /// The bearer token that `/metrics` requires; `None` requires none.
     pub metrics_token: Option<String>,
+    /// If set, only these host names and pages are served.
+    pub local_sites: Option<LocalSites>,
 }
 
 /// Limits of one address or IPv6 /64 at this node. A rate of 0 means no limit.

@@ -4,6 +4,7 @@ mod config;
 mod credentials;
 mod limiter;
 mod middleware;
+pub(crate) mod sites;
 
 pub use config::{AccessConfig, ClientLimits, KeyLimits};
 pub(crate) use limiter::Limiter;

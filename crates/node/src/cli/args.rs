@@ -41,6 +41,12 @@ pub struct DevArgs {
     /// Address to listen on; repeat for several (HTTP and gRPC use the first)
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub bind: Vec<IpAddr>,
+    /// Also serve requests for this host name, and its pages; repeat for several
+    #[arg(long, value_name = "NAME", value_parser = crate::config::parse_host)]
+    pub allow_host: Vec<String>,
+    /// Also serve the pages of this origin, such as `https://app.example.com`; repeat for several
+    #[arg(long, value_name = "ORIGIN", value_parser = crate::config::parse_origin)]
+    pub allow_origin: Vec<String>,
     /// When to answer inbound calls
     #[arg(long, value_enum, default_value = "when-heard")]
     pub answer: Answer,

@@ -94,6 +94,7 @@ impl Config {
             keys: keys
                 .map(|(key, limits)| (key.clone(), limits.to_api()))
                 .collect(),
+            local_sites: self.http.local_sites.clone(),
             metrics_address: self.metrics.listen,
             metrics_token: self
                 .metrics

@@ -29,6 +29,7 @@ use std::path::Path;
 pub use mistakes::{ConfigError, Mistake, Position};
 pub use sections::Config;
 use tandem_control_plane::CallsWithoutTrunk;
+use tandem_limits::LocalSites;
 pub use webhooks::ReceiverUrl;
 
 use crate::cli::DevArgs;
@@ -96,6 +97,11 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     let first = args.bind.first().copied();
     let first = first.unwrap_or_else(|| config.http.listen.ip());
     config.http.listen = SocketAddr::new(first, args.http_port);
+    config.http.local_sites = Some(LocalSites::new(
+        args.bind.clone(),
+        args.allow_host.clone(),
+        args.allow_origin.clone(),
+    ));
     config.grpc.listen = SocketAddr::new(first, args.grpc_port);
     config.webrtc.listen = SocketAddr::new(args.webrtc_ip.unwrap_or(first), args.webrtc_port);
     // Another UDP port suggests a second node on this machine.
@@ -122,6 +128,27 @@ pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
     } else {
         Err(mistakes)
     }
+}
+
+/// Checks the origin of a web page.
+pub(crate) fn parse_origin(origin: &str) -> Result<String, String> {
+    match origin.split_once("://") {
+        Some((_, host)) if !host.is_empty() && !host.contains(['/', '*']) => Ok(origin.to_owned()),
+        Some(_) | None => Err(format!(
+            "{origin:?} is not an origin: write scheme and host, as in \"https://example.com\""
+        )),
+    }
+}
+
+/// Checks a value of `--allow-host`.
+pub(crate) fn parse_host(host: &str) -> Result<String, String> {
+    let is_name = !host.is_empty() && !host.contains([':', '/', '*']);
+    if is_name || host.parse::<IpAddr>().is_ok() {
+        return Ok(host.to_owned());
+    }
+    Err(format!(
+        "{host:?} is not a host: leave out scheme and port, as in \"example.com\""
+    ))
 }
 
 /// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.

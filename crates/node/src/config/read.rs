@@ -229,15 +229,7 @@ fn calls_without_trunk(value: &DeValue<'_>) -> Result<CallsWithoutTrunk, String>
 
 /// Web origins as browsers send them (RFC 6454 §6.2).
 fn origins(value: &DeValue<'_>) -> Result<Vec<String>, String> {
-    let origin = |item: &Spanned<DeValue<'_>>| {
-        let origin = text(item.get_ref())?;
-        match origin.split_once("://") {
-            Some((_, host)) if !host.is_empty() && !host.contains(['/', '*']) => Ok(origin),
-            Some(_) | None => Err(format!(
-                "{origin:?} is not an origin: write scheme and host, as in \"https://example.com\""
-            )),
-        }
-    };
+    let origin = |item: &Spanned<DeValue<'_>>| super::parse_origin(&text(item.get_ref())?);
     let items = value
         .as_array()
         .ok_or("write a list, such as [\"https://example.com\"]")?;

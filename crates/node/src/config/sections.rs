@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use tandem_control_plane::{CallsWithoutTrunk, calls};
+use tandem_limits::LocalSites;
 
 pub use super::access::{Api, Metrics};
 use super::failover::Failover;
@@ -162,6 +163,9 @@ pub struct Http {
     /// Timeout of a request.
     #[serde(serialize_with = "serialize_duration")]
     pub request_timeout: Duration,
+    /// The only host names and pages that are served, also by gRPC and SIP over WebSocket. Set by `tandem dev`; not a key.
+    #[serde(skip)]
+    pub local_sites: Option<LocalSites>,
 }
 
 impl Default for Http {
@@ -173,6 +177,7 @@ impl Default for Http {
             max_body_bytes: 10 << 20,
             // LiveKit's SDKs also give up after 30 s.
             request_timeout: Duration::from_secs(30),
+            local_sites: None,
         }
     }
 }

@@ -2,6 +2,7 @@ use std::path::Path;
 
 use clap::Parser;
 use tandem_control_plane::CallsWithoutTrunk;
+use tandem_limits::LocalSites;
 
 use super::sections::Transport;
 use super::values::{Answer, PortRange, Role, format_duration, parse_duration};
@@ -403,6 +404,8 @@ fn dev_defaults() {
     );
     let mut defaults = Config::default();
     defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+    let loopback = vec![defaults.http.listen.ip()];
+    defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
     defaults.sip.strangers.refusals = super::strangers::Refusals::Detailed;
     defaults.sip.listeners.push(super::sections::Listener {
         transport: Transport::Ws,

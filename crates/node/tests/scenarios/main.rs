@@ -22,6 +22,7 @@ mod hostile;
 mod injection;
 mod ipv6;
 mod livekit;
+mod local_sites;
 mod nat;
 mod noise;
 mod outbound;

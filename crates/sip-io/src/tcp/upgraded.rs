@@ -9,7 +9,7 @@ use rustls::ServerConfig;
 use super::{Connection, Connections};
 use crate::Config;
 use crate::tls::TlsLayer;
-use crate::websocket::WebSocketLayer;
+use crate::websocket::{AllowedPages, WebSocketLayer};
 
 /// The silence after which a WebSocket gets a ping. Pages cannot send pings, and proxies commonly close a connection
 /// after 60 s of silence (RFC 7118 §6).
@@ -22,11 +22,11 @@ impl Connection {
         tls: Option<&Arc<ServerConfig>>,
         config: &Config,
     ) -> io::Result<()> {
-        let origins = Arc::clone(&config.websocket_origins);
-        self.websocket = Some(Box::new(WebSocketLayer::new(
-            config.endpoint.limits,
-            origins,
-        )));
+        let pages = AllowedPages {
+            origins: Arc::clone(&config.websocket_origins),
+            local_sites: config.local_sites.clone(),
+        };
+        self.websocket = Some(Box::new(WebSocketLayer::new(config.endpoint.limits, pages)));
         self.tls = tls.map(TlsLayer::accepted).transpose()?;
         self.waiting_since = Some(self.last_read_at);
         Ok(())

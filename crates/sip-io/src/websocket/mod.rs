@@ -5,7 +5,6 @@ mod handshake;
 mod tests;
 
 use std::io::{self, Cursor, Read, Write};
-use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
 use tandem_sip_proto::{Limits, Message};
@@ -14,6 +13,7 @@ use tungstenite::protocol::frame::coding::OpCode;
 use tungstenite::protocol::{Role, WebSocketConfig, WebSocketContext};
 use tungstenite::{Error, Message as Frame};
 
+pub(crate) use self::handshake::AllowedPages;
 use crate::tcp::Received;
 
 /// The end of an HTTP request head, and the keep-alive of RFC 5626 §3.5.1.
@@ -28,7 +28,7 @@ pub(crate) struct WebSocketLayer {
     /// whose time must be limited.
     buffer: BytesMut,
     limits: Limits,
-    origins: Arc<[String]>,
+    pages: AllowedPages,
     is_upgraded: bool,
     /// Whether the last frame of a message is still missing.
     is_fragmented: bool,
@@ -37,7 +37,7 @@ pub(crate) struct WebSocketLayer {
 }
 
 impl WebSocketLayer {
-    pub(crate) fn new(limits: Limits, origins: Arc<[String]>) -> Self {
+    pub(crate) fn new(limits: Limits, pages: AllowedPages) -> Self {
         let config = WebSocketConfig::default()
             .read_buffer_size(READ_BUFFER_OCTETS)
             .write_buffer_size(0)
@@ -46,7 +46,7 @@ impl WebSocketLayer {
             context: WebSocketContext::new(Role::Server, Some(config)),
             buffer: BytesMut::new(),
             limits,
-            origins,
+            pages,
             is_upgraded: false,
             is_fragmented: false,
             has_pinged: false,
@@ -73,7 +73,7 @@ impl WebSocketLayer {
             let Some(head) = self.next_head(searched)? else {
                 return Ok(0);
             };
-            handshake::respond(&head, &self.origins, reply)?;
+            handshake::respond(&head, &self.pages, reply)?;
             self.is_upgraded = true;
         }
         let mut keep_alives = 0;

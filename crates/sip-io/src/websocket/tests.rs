@@ -29,7 +29,11 @@ fn layer() -> WebSocketLayer {
         body_octets: 500,
         ..Limits::default()
     };
-    WebSocketLayer::new(limits, ["http://www.example.com".to_owned()].into())
+    let pages = AllowedPages {
+        origins: ["http://www.example.com".to_owned()].into(),
+        local_sites: None,
+    };
+    WebSocketLayer::new(limits, pages)
 }
 
 fn upgraded() -> WebSocketLayer {
