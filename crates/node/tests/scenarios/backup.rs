@@ -84,6 +84,19 @@ fn trunks(node: SocketAddr) -> Option<Value> {
     answer.map(|(_, answer)| answer["items"].clone())
 }
 
+/// A new node that was not given the cluster's key makes its own, and must not join with it.
+fn refuse_member_with_own_key(dir: &Path) {
+    configure(dir, 2);
+    let config = dir.join("2.toml");
+    let text = std::fs::read_to_string(&config).expect("readable");
+    std::fs::write(config, text.replace("lost/vault.key", "own.key")).expect("written");
+    let _second = serve(dir, 2);
+    until("the second node listens", || trunks(http(2)));
+    let url = format!("http://{}", http(2));
+    let error = refused(&tandem(dir, http(1), &["cluster", "join", &url]));
+    assert!(error.contains("vault key"), "{error}");
+}
+
 #[test]
 fn restore_keeps_secrets_and_history() {
     let dir = tempfile::tempdir().expect("a folder");
@@ -151,6 +164,7 @@ fn restore_keeps_secrets_and_history() {
         made.ok().filter(|(status, _)| *status == 200)
     });
 
+    refuse_member_with_own_key(dir);
     configure(dir, 2);
     let _second = serve(dir, 2);
     until("the second node listens", || trunks(http(2)));

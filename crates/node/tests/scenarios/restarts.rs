@@ -9,6 +9,9 @@ use serde_json::json;
 
 use crate::support::{Node, TANDEM, write_node_config};
 
+/// An environment variable of refused starts, with a key that no data has.
+const OTHER_KEY: &str = "OTHER_KEY";
+
 fn stop(node: Node) {
     node.signal("INT");
     assert_eq!(node.wait(), Some(0));
@@ -19,7 +22,8 @@ fn refusal(config: &Path) -> String {
     let mut command = Command::new("timeout");
     command
         .args(["60", TANDEM, "serve", "--config"])
-        .arg(config);
+        .arg(config)
+        .env(OTHER_KEY, "cd".repeat(32));
     let output = command.output().expect("it runs");
     assert_eq!(output.status.code(), Some(1));
     String::from_utf8_lossy(&output.stderr).into_owned()
@@ -76,4 +80,40 @@ fn start_needs_the_vault_key_of_the_data() {
         "",
         "",
     )));
+}
+
+#[test]
+fn restored_node_needs_the_key_of_its_backup() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let lost = Node::start(&folder.path().join("lost"), "60270-60279", &[]);
+    let trunk = json!({"numbers": ["+4930111"], "auth_username": "ann", "auth_password": "long-enough-password"});
+    lost.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
+    let configure = |sections: &str| write_node_config(folder.path(), "60270-60279", "", sections);
+    let config = configure("");
+    for arguments in [
+        &["backup", "kept"][..],
+        &["restore", "kept", "--config", "node.toml"],
+    ] {
+        let output = Command::new(TANDEM)
+            .args(arguments)
+            .current_dir(folder.path())
+            .env("LIVEKIT_URL", format!("http://{}", lost.http))
+            .env("LIVEKIT_API_KEY", "devkey")
+            .env("LIVEKIT_API_SECRET", "secret")
+            .output()
+            .expect("it runs");
+        assert!(output.status.success(), "{output:?}");
+    }
+    stop(lost);
+
+    let key_file = folder.path().join("data/vault.key");
+    assert!(refusal(&config).contains("vault.key is missing"));
+    assert!(!key_file.exists());
+    let by_variable = configure(&format!("[secrets]\nkey_env = \"{OTHER_KEY}\"\n"));
+    assert!(refusal(&by_variable).contains("OTHER_KEY is not the one of the data"));
+    assert!(!key_file.exists());
+
+    // The refused starts must not have bound the data to their key.
+    fs::copy(folder.path().join("lost/vault.key"), key_file).expect("copied");
+    stop(Node::serve(&configure("")));
 }
