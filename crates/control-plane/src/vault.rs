@@ -10,7 +10,8 @@ use aes_gcm_siv::aead::{Aead, Payload};
 use aes_gcm_siv::{Aes256GcmSiv, KeyInit, Nonce};
 use hmac::{Hmac, Mac};
 use sha2::Sha256;
-use tandem_model::{Pin, PinTag, Sealed, SealedPin};
+use tandem_dispatch::PseudonymKey;
+use tandem_model::{IdSuffix, Pin, PinTag, Sealed, SealedPin};
 use tandem_provisioning::Catalog;
 
 /// The version of the layout, in the first octet of each sealed secret.
@@ -50,6 +51,8 @@ struct Keys {
     sealing: Aes256GcmSiv,
     tagging: Hmac<Sha256>,
     nonces: Hmac<Sha256>,
+    dialogs: Hmac<Sha256>,
+    pseudonyms: PseudonymKey,
     digest: [u8; 32],
     recordings: [u8; 32],
     check: [u8; 32],
@@ -77,6 +80,8 @@ impl Vault {
                 sealing: Aes256GcmSiv::new(&sealing.into()),
                 tagging: mac(&tagging),
                 nonces: mac(&nonces),
+                dialogs: mac(&derived(&key, b"tandem vault dialog tags 1")),
+                pseudonyms: PseudonymKey::new(&derived(&key, b"tandem vault pseudonyms 1")),
                 digest: derived(&key, b"tandem vault digest nonces 1"),
                 recordings: derived(&key, b"tandem vault recordings 1"),
                 check: derived(&key, b"tandem vault key check 1"),
@@ -159,6 +164,23 @@ impl Vault {
     #[must_use]
     pub fn digest_nonce_key(&self) -> [u8; 32] {
         self.keys.digest
+    }
+
+    /// The secret part of our tag in the dialogs of a call. It is the same on all nodes, and after a restart.
+    #[must_use]
+    pub fn dialog_secret(&self, call_id: &str) -> IdSuffix {
+        let mut mac = self.keys.dialogs.clone();
+        mac.update(call_id.as_bytes());
+        let digest = mac.finalize().into_bytes();
+        IdSuffix::from_random(u128::from_le_bytes(std::array::from_fn(|index| {
+            digest[index]
+        })))
+    }
+
+    /// The key for the identities of callers with a hidden number.
+    #[must_use]
+    pub fn pseudonym_key(&self) -> &PseudonymKey {
+        &self.keys.pseudonyms
     }
 
     /// The key that encrypts recordings and signs the links to them.

@@ -1,10 +1,9 @@
-use sha2::{Digest as _, Sha256};
 use tandem_model::{
     Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
     MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind,
 };
 
-use crate::Attempt;
+use crate::{Attempt, PseudonymKey};
 
 /// The participant that a call becomes in its room, with LiveKit's names and attributes.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,6 +67,7 @@ pub fn entry(
     caller_host: &str,
     call_id: &CallId,
     suffix: IdSuffix,
+    key: &PseudonymKey,
 ) -> Result<Entry, InvalidRoomName> {
     let spec = &rule.spec;
     let is_hidden = hides(rule, attempt);
@@ -81,7 +81,7 @@ pub fn entry(
     let identity = if is_anonymous(attempt.caller) {
         call_id.as_str()
     } else if is_hidden {
-        &hashed(attempt.caller)
+        &key.pseudonym(attempt.caller)
     } else {
         attempt.caller
     };
@@ -195,20 +195,6 @@ fn masked(number: &str) -> &str {
         .map_or(number, |(at, _)| &number[at..])
 }
 
-/// The first 64 bits of SHA-256 in hexadecimal, in place of a hidden number: the same for each call from it.
-#[must_use]
-pub fn hashed(number: &str) -> String {
-    use std::fmt::Write as _;
-    let hash = Sha256::digest(number.as_bytes());
-    hash[..8]
-        .iter()
-        .fold(String::with_capacity(16), |mut text, octet| {
-            // Writing into a string cannot fail.
-            let _ = write!(text, "{octet:02x}");
-            text
-        })
-}
-
 /// The media options of a call: those of the trunk, overridden by those of the rule.
 #[must_use]
 pub fn merged_media(trunk: Option<&InboundTrunk>, rule: &DispatchRule) -> MediaConfig {
@@ -230,7 +216,6 @@ mod tests {
         assert_eq!(masked("1234"), "4");
         assert_eq!(masked(""), "");
         assert_eq!(masked("éàüöß"), "àüöß");
-        assert_eq!(hashed("+14155550100").len(), 16);
     }
 
     #[test]

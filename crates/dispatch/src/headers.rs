@@ -19,6 +19,9 @@ const WELL_KNOWN: [(&str, &str); 10] = [
     ("X-Lk-Test-Id", "lktest.id"),
 ];
 
+/// A digest lets its reader guess the password offline, so these never become attributes.
+const CREDENTIALS: [&str; 2] = ["Authorization", "Proxy-Authorization"];
+
 /// The maximum number of attributes from included headers; further headers are left out.
 const MAX_ATTRIBUTES: usize = 128;
 
@@ -32,6 +35,7 @@ pub fn header_attributes<'a, I>(fields: impl Fn() -> I, rules: Option<&HeaderRul
 where
     I: Iterator<Item = (&'a [u8], &'a [u8])>,
 {
+    let fields = || fields().filter(|(name, _)| !is_credential(name));
     let mut attributes = Attributes::new();
     let is_included = |name: &[u8]| match rules.map_or(IncludeHeaders::None, |rules| rules.include)
     {
@@ -81,6 +85,11 @@ pub fn header_rules<'a>(
     Some(Cow::Owned(merged))
 }
 
+fn is_credential(name: &[u8]) -> bool {
+    let mut names = CREDENTIALS.iter();
+    names.any(|other| name.eq_ignore_ascii_case(other.as_bytes()))
+}
+
 fn is_extension(name: &[u8]) -> bool {
     matches!(name, [b'x' | b'X', b'-', ..])
 }
@@ -93,7 +102,8 @@ fn text(octets: &[u8]) -> Box<str> {
 mod tests {
     use super::*;
 
-    const FIELDS: [(&[u8], &[u8]); 4] = [
+    const FIELDS: [(&[u8], &[u8]); 5] = [
+        (b"proxy-authorization", b"Digest response=1"),
         (b"X-Account", b"7"),
         (b"x-twilio-callsid", b"CA1"),
         (b"Subject", b"lunch"),

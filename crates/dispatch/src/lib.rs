@@ -36,12 +36,10 @@ mod trunkless;
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
 pub use built_in::BuiltInRule;
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
-pub use entry::{
-    Entry, account_attributes, entry, has_unique_room, hashed, merged_media, room_name,
-};
+pub use entry::{Entry, account_attributes, entry, has_unique_room, merged_media, room_name};
 pub use headers::{header_attributes, header_rules};
 pub use matcher::Matcher;
-pub use privacy::{CALLER_IDENTITY_ATTRIBUTES, asks_for_privacy};
+pub use privacy::{HiddenParty, PseudonymKey, asks_for_privacy};
 pub use routing::{Routed, Routing};
 pub use tandem_model::PinInput;
 pub use trunkless::CallsWithoutTrunk;

@@ -13,6 +13,7 @@ use tandem_sip_proto::{
 };
 use tandem_telemetry::spans;
 
+use crate::dialog_tags::named_call;
 use crate::dtmf::DtmfSource;
 use crate::gateway::Gateway;
 use crate::headers;
@@ -23,8 +24,7 @@ impl Gateway {
     /// The call whose tag a request has in `To`.
     fn slot_by_to_tag(&self, request: &Message) -> Option<Slot> {
         let to = request.to().ok()?;
-        let tag = std::str::from_utf8(to.tag()?).ok()?;
-        self.slot_by_tag.get(tag).copied()
+        self.slot_by_id.get(named_call(to.tag()?)).copied()
     }
 
     /// Finds the call of a request, and takes over the request's CSeq. Refuses the request if it belongs to no call, or

@@ -137,7 +137,11 @@ impl Gateway {
         if let Some(leg) = call.media.leg.filter(|_| call.suppresses_noise()) {
             self.services.media.suppress_noise(leg);
         }
-        let Some(entry) = call.take_entry(&self.cluster, &self.config) else {
+        let Some(entry) = call.take_entry(
+            &self.cluster,
+            self.services.plane.vault().pseudonym_key(),
+            &self.config,
+        ) else {
             return Some(Input::NotEntered(ReasonCode::BadRoomName));
         };
         self.services.plane.calls().update(&call.id, |record| {
@@ -278,7 +282,7 @@ impl Gateway {
             return;
         };
         self.deadlines.set(slot, call.deadline.take(), None);
-        self.slot_by_tag.remove(headers::tag(&call.id));
+        self.slot_by_id.remove(&call.id);
         self.ended.truncate(MAX_ENDED - 1);
         self.ended.push_front((slot, call.id.clone()));
         self.services.plane.usage().end(&call.id);

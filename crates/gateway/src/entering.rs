@@ -1,6 +1,6 @@
 //! The participant with which a call enters its room.
 
-use tandem_dispatch::Entry;
+use tandem_dispatch::{Entry, PseudonymKey};
 use tandem_model::{AGENT_DIALLED_ATTRIBUTE, Attributes, CallStatus, RoomConfig};
 use tandem_rooms::Cluster;
 
@@ -15,12 +15,13 @@ impl LiveCall {
     pub(crate) fn take_entry(
         &mut self,
         cluster: &Cluster,
+        key: &PseudonymKey,
         config: &GatewayConfig,
     ) -> Option<Entry> {
         let is_resumed = self.failover.entry.is_some();
         let mut entry = match self.failover.entry.take() {
             Some(former) => *former,
-            None => self.new_entry(cluster)?,
+            None => self.new_entry(cluster, key)?,
         };
         entry
             .attributes
@@ -46,9 +47,9 @@ impl LiveCall {
         Some(config)
     }
 
-    fn new_entry(&self, cluster: &Cluster) -> Option<Entry> {
+    fn new_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
         let mut entry = match &self.side {
-            Side::Inbound(inbound) => inbound_entry(cluster, self, inbound)?,
+            Side::Inbound(inbound) => inbound_entry(cluster, key, self, inbound)?,
             Side::Outbound(outbound) => return Some(outbound.entry(&self.id)),
         };
         // Only a caller that has dialled a PIN is answered before it enters.

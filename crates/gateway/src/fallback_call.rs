@@ -10,7 +10,6 @@ use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
 use tandem_sip_proto::Endpoint;
 
 use crate::gateway::{Gateway, GatewayCommand};
-use crate::headers;
 use crate::live::Slot;
 use crate::next_hop::{MAX_TARGETS, next_hop};
 use crate::originate::{CallOrder, Requester};
@@ -58,7 +57,8 @@ impl Gateway {
             self.new_call_id(),
             dial,
             room,
-            call.hides_number(),
+            call.hides_number()
+                .then(|| self.services.plane.vault().pseudonym_key()),
             catalog.revision(),
         );
         request.limits.max_forwards = call.facts.hops_left;
@@ -102,7 +102,7 @@ impl Gateway {
         }
         let id = order.request.call.clone();
         self.begin_outbound(order, endpoint, now);
-        let Some(callee) = self.slot_by_tag.get(headers::tag(&id)).copied() else {
+        let Some(callee) = self.slot_by_id.get(&id).copied() else {
             return self.notice(caller, ReasonCode::FallbackFailed);
         };
         self.fallback_calls

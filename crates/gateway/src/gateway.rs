@@ -51,8 +51,8 @@ pub struct Gateway {
     pub(crate) cluster: Cluster,
     pub(crate) command_sender: CommandSender<GatewayCommand>,
     pub(crate) calls: SlotMap<Slot, Box<LiveCall>>,
-    /// Calls by our dialog tag, which is the call's id.
-    pub(crate) slot_by_tag: HashMap<CallId, Slot, RandomState>,
+    /// Calls by their id, with which our dialog tag begins.
+    pub(crate) slot_by_id: HashMap<CallId, Slot, RandomState>,
     /// Calls by their received INVITEs and re-INVITEs, until the ACK arrives or times out.
     pub(crate) slot_by_invite: HashMap<ServerTx, Slot, RandomState>,
     pub(crate) deadlines: Deadlines<Slot>,
@@ -168,7 +168,7 @@ impl Gateway {
             cluster,
             command_sender,
             calls: SlotMap::with_key(),
-            slot_by_tag: HashMap::default(),
+            slot_by_id: HashMap::default(),
             slot_by_invite: HashMap::default(),
             deadlines: Deadlines::default(),
             shared: Arc::new(Shared::new(NonceKeeper::new(key), trunk_monitor, lockout)),

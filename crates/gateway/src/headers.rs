@@ -1,31 +1,11 @@
 //! Converts header fields to attributes, and attributes to header fields.
 
-use tandem_dispatch::{CALLER_IDENTITY_ATTRIBUTES, header_attributes};
-use tandem_model::{Attributes, CallId, HeaderRules};
-use tandem_sip_proto::{Message, NameAddr, check_header};
+use tandem_model::{Attributes, HeaderRules};
+use tandem_sip_proto::{Message, check_header};
 
 /// Whether the caller requests privacy (RFC 3323 §4.2, RFC 3325 §9.3).
 pub(crate) fn asks_for_privacy(invite: &Message) -> bool {
     tandem_dispatch::asks_for_privacy(invite.all_headers())
-}
-
-/// Attributes from the header fields of an INVITE. If the caller requests privacy, fields that name it are left out.
-pub(crate) fn attributes(
-    invite: &Message,
-    rules: Option<&HeaderRules>,
-    is_private: bool,
-) -> Vec<(Box<str>, Box<str>)> {
-    let mut attributes = Vec::from_iter(header_attributes(|| invite.all_headers(), rules));
-    if is_private {
-        attributes.retain(|(name, _)| !CALLER_IDENTITY_ATTRIBUTES.contains(&&**name));
-    }
-    if let Some(tag) = invite.from().ok().and_then(|from: NameAddr<'_>| from.tag()) {
-        attributes.push(("sip.callTag".into(), text(tag)));
-    }
-    if let Ok(id) = invite.call_id() {
-        attributes.push(("sip.callIDFull".into(), text(id)));
-    }
-    attributes
 }
 
 /// An attribute with the current time, in milliseconds since 1970.
@@ -104,11 +84,6 @@ pub(crate) fn peer_reason(message: &Message) -> Option<Box<str>> {
         .take(MAX_PEER_REASON)
         .collect();
     (!shown.is_empty()).then(|| shown.into())
-}
-
-/// Our tag in the dialogs of a call, which is the call's id.
-pub(crate) fn tag(id: &CallId) -> &str {
-    id.as_str()
 }
 
 /// A peer's octets as text for people, with invalid UTF-8 replaced. Never send it back to a peer.

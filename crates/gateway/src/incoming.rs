@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_call::{Input, PinCheck};
 use tandem_control_plane::calls::VerdictRecord;
-use tandem_dispatch::{Entry, PinInput, Verdict, entry};
+use tandem_dispatch::{Entry, PinInput, PseudonymKey, Verdict, entry};
 use tandem_model::ReasonCode;
 use tandem_rooms::Cluster;
 use tandem_sip_proto::{
@@ -14,6 +14,7 @@ use tandem_telemetry::spans;
 
 use crate::call_spans::note_decision;
 use crate::gateway::Gateway;
+use crate::header_filter::HeaderFilter;
 use crate::live::{Inbound, LiveCall, Side, Slot};
 use crate::media_peer::is_admitted;
 use crate::offer::reason_of;
@@ -81,13 +82,14 @@ impl Gateway {
         let Some(invite) = call.invite() else { return };
         let fields = self.services.fields(call, true);
         let timer = call.session.begin(now);
+        let tag = call.local_tag();
         let contact = call.contact();
         let local = call.media.local;
         let session = &mut call.media.session;
         let described = call.media.offer.clone().or_else(|| session.answer(local));
         let described = described.unwrap_or_default();
         let mut reply = Reply::new(200)
-            .to_tag(headers::tag(&call.id))
+            .to_tag(&tag)
             .header("Contact", &contact)
             .header("Allow", ALLOW)
             .header("Supported", crate::SUPPORTED)
@@ -130,7 +132,8 @@ impl Gateway {
         let Some(invite) = call.invite() else { return };
         let fields = self.services.closing_fields(call);
         let fields = headers::with_reason(fields, headers::reason(status, reason));
-        let mut reply = Reply::new(status).to_tag(headers::tag(&call.id));
+        let tag = call.local_tag();
+        let mut reply = Reply::new(status).to_tag(&tag);
         for (name, value) in &fields {
             reply = reply.header(name, value);
         }
@@ -166,6 +169,10 @@ impl Gateway {
             (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {
                 inbound.rule = rule;
                 inbound.trunk = decision.trunk;
+                // The rule of this PIN may hide a number that the first rule would have shown.
+                let filter = HeaderFilter::of_call(&self.services, call);
+                let from_headers = &mut call.facts.from_headers;
+                from_headers.retain(|(name, value)| !filter.hides_attribute(name, value));
                 call.facts
                     .from_headers
                     .push(headers::time_attribute("lk.sip.pinEnteredTime"));
@@ -224,14 +231,21 @@ impl LiveCall {
         }
     }
 
+    /// The tag of the responses to its INVITE.
+    fn local_tag(&mut self) -> Box<str> {
+        let tag = self
+            .dialog()
+            .map(|dialog| headers::text(dialog.local_tag()));
+        tag.unwrap_or_default()
+    }
+
     /// Sends 180, with this `RSeq` if it is reliable.
     fn respond_ringing(&mut self, number: Option<u32>, endpoint: &mut Endpoint, now: Instant) {
         let Some(invite) = self.invite() else { return };
         let contact = self.contact();
         let number = number.map(|number| number.to_string());
-        let mut reply = Reply::new(180)
-            .to_tag(headers::tag(&self.id))
-            .header("Contact", &contact);
+        let tag = self.local_tag();
+        let mut reply = Reply::new(180).to_tag(&tag).header("Contact", &contact);
         // UPDATE may follow a reliable response only (RFC 3311 §5.1).
         if let Some(number) = &number {
             let reliable = reply.header("Allow", ALLOW).header("Require", "100rel");
@@ -244,6 +258,7 @@ impl LiveCall {
 /// The room and participant that the rule gives a call, without the attributes from header fields.
 pub(crate) fn inbound_entry(
     cluster: &Cluster,
+    key: &PseudonymKey,
     call: &LiveCall,
     inbound: &Inbound,
 ) -> Option<Entry> {
@@ -256,6 +271,7 @@ pub(crate) fn inbound_entry(
         &call.facts.caller_host,
         &call.id,
         suffix,
+        key,
     );
     let mut made = made.ok()?;
     if let Some(account) = &call.facts.account {

@@ -5,8 +5,10 @@ use std::time::{Duration, Instant};
 
 use tandem_call::{Call, CallConfig, InboundCall, Liveness};
 use tandem_control_plane::calls::CallRecord;
-use tandem_dispatch::{Attempt, Decision, PinInput, Verdict, header_rules, merged_media};
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, TrunkId};
+use tandem_dispatch::{
+    Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
+};
+use tandem_model::{Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, TrunkId};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{
     Dialog, DialogClient, Endpoint, Flow, HostName, Message, Reliable, Reply, ServerTx,
@@ -19,6 +21,7 @@ use crate::auth::CredentialCheck;
 use crate::call_spans::{CallSpans, note_decision};
 use crate::dtmf::DtmfFilter;
 use crate::gateway::Gateway;
+use crate::header_filter::HeaderFilter;
 use crate::hold::CallHold;
 use crate::live::{CallMedia, Facts, Inbound, LiveCall, Side};
 use crate::offer::{RefusedOffer, accept_offer, session};
@@ -27,7 +30,7 @@ use crate::remote_headers::RemoteHeaders;
 use crate::ringing::account_media;
 use crate::session::Session;
 use crate::take_over::has_replaces;
-use crate::{headers, record};
+use crate::{Services, headers, record};
 
 /// The one refusal that strangers get.
 const UNIFORM_STATUS: u16 = 403;
@@ -94,6 +97,25 @@ pub(crate) struct Intake<'a> {
 }
 
 impl Intake<'_> {
+    /// The attributes that the INVITE gives its participant.
+    fn attributes(
+        &self,
+        services: &Services,
+        trunk: Option<&InboundTrunk>,
+        rule: &DispatchRule,
+    ) -> Vec<(Box<str>, Box<str>)> {
+        let is_hidden = self.facts.is_private || rule.spec.hide_phone_number;
+        let hidden = || HiddenParty::new(&self.facts.caller, self.invite.all_headers());
+        let filter = HeaderFilter::new(services, is_hidden.then(hidden));
+        let rules = header_rules(trunk, rule);
+        let mut attributes = Vec::from_iter(filter.attributes(self.invite, rules.as_deref()));
+        let sip_call_id = self.invite.call_id().unwrap_or_default();
+        let tag = self.invite.from().ok().and_then(|from| from.tag());
+        attributes.extend(filter.dialog_attributes(sip_call_id, tag.unwrap_or_default()));
+        attributes.push(headers::time_attribute("lk.sip.inviteTime"));
+        attributes
+    }
+
     pub(crate) fn attempt<'a>(&'a self, authenticated: Option<&'a TrunkId>) -> Attempt<'a> {
         Attempt {
             called: &self.facts.called,
@@ -160,7 +182,8 @@ impl Gateway {
             .filter(|_| decision.verdict == Verdict::Challenge)
         {
             Some(trunk) => {
-                if self.authenticate(&intake, &decision, &trunk, endpoint, now) {
+                let credentials = (&trunk.spec.auth, Some(&trunk.id));
+                if self.authenticate(&intake, Some(&decision), credentials, endpoint, now) {
                     let attempt = intake.attempt(Some(&trunk.id));
                     let decision = self.decide(&attempt, intake.spans.call());
                     self.admit(intake, &decision, endpoint, now);
@@ -184,27 +207,27 @@ impl Gateway {
     pub(crate) fn authenticate(
         &mut self,
         intake: &Intake<'_>,
-        decision: &Decision,
-        trunk: &InboundTrunk,
+        decision: Option<&Decision>,
+        credentials: (&Auth, Option<&TrunkId>),
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
         let source = intake.flow.peer.ip();
-        let account = (&trunk.spec.auth, Some(&trunk.id));
-        let is_stale = match self.check_credentials(intake.invite, account, source) {
+        let (auth, _) = credentials;
+        let is_stale = match self.check_credentials(intake.invite, credentials, source) {
             CredentialCheck::Valid => return true,
             CredentialCheck::Wrong => {
                 let refused = Refused::new(403, ReasonCode::AuthFailed);
-                self.refuse(intake, Some(decision), &refused, endpoint, now);
+                self.refuse(intake, decision, &refused, endpoint, now);
                 return false;
             }
             CredentialCheck::Missing => false,
             CredentialCheck::Stale => true,
         };
-        let challenges = self.challenges(&trunk.spec.auth, intake.invite, intake.flow, is_stale);
+        let challenges = self.challenges(auth, intake.invite, intake.flow, is_stale);
         let mut reply = Reply::new(407)
             .reason("Unauthorized")
-            .to_tag(headers::tag(&intake.id));
+            .to_tag(intake.id.as_str());
         for challenge in &challenges {
             reply = reply.header("Proxy-Authenticate", challenge);
         }
@@ -278,7 +301,8 @@ impl Gateway {
             None => None,
             Some(offer) => Some(accept_offer(&mut session, &offer)?),
         };
-        let dialog = Dialog::uas(intake.invite, headers::tag(&intake.id), intake.flow)
+        let tag = self.services.tags().of(intake.id.as_str());
+        let dialog = Dialog::uas(intake.invite, &tag, intake.flow)
             .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
             .with_host_name(self.host_name(trunk, intake.flow));
         self.admit_inbound(&intake.id, trunk.map(|trunk| &**trunk))?;
@@ -337,10 +361,7 @@ impl Gateway {
     ) {
         let sip_call_id = intake.invite.call_id().unwrap_or_default();
         let standing = self.standing(&intake, decision);
-        let rules = header_rules(decision.trunk.as_deref(), rule);
-        let mut from_headers =
-            headers::attributes(intake.invite, rules.as_deref(), intake.facts.is_private);
-        from_headers.push(headers::time_attribute("lk.sip.inviteTime"));
+        let from_headers = intake.attributes(&self.services, decision.trunk.as_deref(), rule);
         let facts = Facts {
             from_headers,
             remote_headers: RemoteHeaders::of(intake.invite),
@@ -356,7 +377,7 @@ impl Gateway {
         self.services.note_repair(&intake.id, intake.invite);
         instruments::call_began();
         let config = self.call_config(decision.trunk.as_deref(), asks_pin, intake.flow);
-        let (tag, refused) = (intake.id.clone(), endpoint.refused_networks());
+        let (id, refused) = (intake.id.clone(), endpoint.refused_networks());
         let new_call = |slot| LiveCall {
             id: intake.id,
             state_machine: Call::Inbound(InboundCall::new(config, now)),
@@ -391,7 +412,7 @@ impl Gateway {
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.begin_share(slot, standing, now);
         self.services.report_begun(&self.calls[slot]);
-        self.slot_by_tag.insert(tag, slot);
+        self.slot_by_id.insert(id, slot);
         self.shared.add_call();
         self.slot_by_invite.insert(intake.tx, slot);
         self.drive(slot, endpoint, now);
@@ -485,7 +506,7 @@ impl Gateway {
         self.remember_refused(intake, decision, refused);
         let reason = headers::reason(refused.status, refused.reason);
         let mut reply = Reply::new(refused.status)
-            .to_tag(headers::tag(&intake.id))
+            .to_tag(intake.id.as_str())
             .header("Reason", &reason);
         for (name, value) in &refused.fields {
             reply = reply.header(name, value);

@@ -18,6 +18,7 @@ pub(crate) fn invitation(
     request: &OutboundRequest,
     (name, ip): (HostName, IpAddr),
     call_id: String,
+    local_tag: String,
     (offer, session): (String, Option<Duration>),
 ) -> Invitation {
     let dial = &request.dial;
@@ -65,7 +66,7 @@ pub(crate) fn invitation(
             .map_or_else(|| made(&called), str::to_owned)
             .into_bytes(),
         call_id,
-        local_tag: request.call.to_string(),
+        local_tag,
         headers,
         body: Some(("application/sdp", offer.into())),
         host: name,

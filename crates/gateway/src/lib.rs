@@ -7,12 +7,14 @@
 
 mod announcement;
 mod auth;
+mod authority;
 mod binding;
 mod call_spans;
 mod captured;
 mod config;
 mod departure;
 mod dialog;
+mod dialog_tags;
 mod drive;
 mod dtmf;
 mod edge;
@@ -21,6 +23,7 @@ mod failover;
 mod fallback_call;
 mod forwarders;
 mod gateway;
+mod header_filter;
 mod headers;
 mod hold;
 mod incoming;

@@ -243,7 +243,8 @@ impl Gateway {
         let session = self.config.session_interval;
         let host = self.config.host_name(trunk.terms.as_deref(), flow);
         let own = (host, flow.advertised.ip());
-        let mut invitation = invitation::invitation(request, own, call_id, (offer, session));
+        let tag = self.services.tags().of(request.call.as_str());
+        let mut invitation = invitation::invitation(request, own, call_id, tag, (offer, session));
         if let Some(referral) = referral {
             referral.complete(&mut invitation, &request.dial.own);
         }
@@ -301,7 +302,7 @@ impl Gateway {
         let entry = record::outbound(request, &sip_call_id, flow);
         self.services.plane.calls().begin(entry);
         instruments::call_began();
-        let tag = id.clone();
+        let key = id.clone();
         // The span of the request must not last as long as the call.
         let requester = std::mem::replace(&mut outbound.requester.span, Span::none());
         let new_call = |slot| LiveCall {
@@ -332,14 +333,14 @@ impl Gateway {
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
         self.services.capture_begun(&self.calls[slot]);
         self.services.report_begun(&self.calls[slot]);
-        self.slot_by_tag.insert(tag, slot);
+        self.slot_by_id.insert(key, slot);
         self.shared.add_call();
         slot
     }
 
     /// Ends a call as if its participant had been removed, even if it has none yet.
     pub(crate) fn end_by_id(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(&slot) = self.slot_by_tag.get(headers::tag(call)) {
+        if let Some(&slot) = self.slot_by_id.get(call) {
             self.feed(
                 slot,
                 Input::HangupRequested(ReasonCode::Removed),
@@ -351,7 +352,7 @@ impl Gateway {
 
     /// Ends an unanswered call whose requester no longer waits.
     pub(crate) fn abandoned(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        let slot = self.slot_by_tag.get(headers::tag(call)).copied();
+        let slot = self.slot_by_id.get(call).copied();
         if let Some(slot) = slot
             && let Some(call) = self.calls.get_mut(slot)
             && !call.state_machine.is_answered()

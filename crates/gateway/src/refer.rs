@@ -9,7 +9,7 @@ use tandem_control_plane::calls::{CallEvent, CallRecord, TransferStep};
 use tandem_control_plane::outbound::{
     Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, Sponsor,
 };
-use tandem_dispatch::hashed;
+use tandem_dispatch::PseudonymKey;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
     Attributes, BRIDGE_ATTRIBUTE, CallId, Dialtone, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE,
@@ -24,6 +24,7 @@ use tandem_sip_proto::{
 };
 use tracing::Span;
 
+use crate::authority::{live_record, owns_both};
 use crate::config::RedirectPolicy;
 use crate::gateway::{Gateway, GatewayCommand};
 use crate::live::{LiveCall, Side, Slot};
@@ -207,6 +208,10 @@ impl Gateway {
             return Err((503, ReasonCode::Draining));
         }
         let refer_request = ReferRequest::of(refer).map_err(|_| (400, ReasonCode::BadRequest))?;
+        if !self.may_name_replaced(call, &refer_request) {
+            tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
+            return Err((403, ReasonCode::ForeignRequest));
+        }
         if let Some(request) = self.referred_by_phone(slot, &refer_request, endpoint) {
             return Ok((refer_request, request, resolver));
         }
@@ -226,7 +231,7 @@ impl Gateway {
             self.new_call_id(),
             dial,
             room,
-            hides_number,
+            hides_number.then(|| self.services.plane.vault().pseudonym_key()),
             catalog.revision(),
         );
         let bridge = call
@@ -265,9 +270,19 @@ impl Gateway {
     /// it receives the INVITE.
     pub(crate) fn replaced_call(&self, refer_request: &ReferRequest) -> Option<CallRecord> {
         let replaces = refer_request.to.replaces.as_ref()?;
-        let id = CallId::try_new(headers::text(&replaces.to_tag)).ok()?;
-        self.services.plane.calls().get(&id).filter(|record| {
-            record.times.ended.is_none() && record.sip_call_id == headers::text(&replaces.call_id)
+        live_record(&self.services, &replaces.to_tag)
+            .filter(|record| record.sip_call_id == headers::text(&replaces.call_id))
+    }
+
+    /// Whether a REFER replaces no call of this node, or one of the referrer's own. The new INVITE comes from this node,
+    /// so its source says nothing about the referrer.
+    fn may_name_replaced(&self, referrer: &LiveCall, refer_request: &ReferRequest) -> bool {
+        let Some(replaces) = &refer_request.to.replaces else {
+            return true;
+        };
+        live_record(&self.services, &replaces.to_tag).is_none_or(|replaced| {
+            self.services.tags().has_secret(&replaces.to_tag)
+                && owns_both(&self.services, referrer, &replaced)
         })
     }
 
@@ -346,7 +361,7 @@ impl Gateway {
             referral: Some(referral),
         };
         self.begin_outbound(order, endpoint, now);
-        if !self.slot_by_tag.contains_key(headers::tag(&call)) {
+        if !self.slot_by_id.contains_key(&call) {
             self.notify_referrer(referrer, 503, endpoint, now);
         }
     }
@@ -486,19 +501,20 @@ fn dial(
     })
 }
 
-/// A call that this gateway places by itself, into the room of another call.
+/// A call that this gateway places by itself, into the room of another call. With `hiding_key`, the room does not see
+/// its number.
 pub(crate) fn request_into_room(
     call: CallId,
     dial: Dial,
     room: RoomName,
-    hides_number: bool,
+    hiding_key: Option<&PseudonymKey>,
     revision: Revision,
 ) -> OutboundRequest {
     OutboundRequest {
         call,
         rule: None,
         sponsor: Sponsor::default(),
-        participant: participant(room, &dial.number, hides_number),
+        participant: participant(room, &dial.number, hiding_key),
         dial,
         region: None,
         limits: OutboundLimits::default(),
@@ -510,10 +526,14 @@ pub(crate) fn request_into_room(
     }
 }
 
-fn participant(room: RoomName, number: &PhoneNumber, hides_number: bool) -> OutboundParticipant {
-    let identity = match hides_number {
-        true => format!("sip_{}", hashed(number.as_str())),
-        false => format!("sip_{}", number.as_str()),
+fn participant(
+    room: RoomName,
+    number: &PhoneNumber,
+    hiding_key: Option<&PseudonymKey>,
+) -> OutboundParticipant {
+    let identity = match hiding_key {
+        Some(key) => format!("sip_{}", key.pseudonym(number.as_str())),
+        None => format!("sip_{}", number.as_str()),
     };
     OutboundParticipant {
         room,
@@ -521,7 +541,7 @@ fn participant(room: RoomName, number: &PhoneNumber, hides_number: bool) -> Outb
         name: "".into(),
         metadata: "".into(),
         attributes: Attributes::new(),
-        hide_phone_number: hides_number,
+        hide_phone_number: hiding_key.is_some(),
         dialtone: Some(Dialtone::Etsi),
         krisp_enabled: false,
     }

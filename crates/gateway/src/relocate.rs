@@ -41,7 +41,7 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> Result<(), MoveError> {
-        let slot = self.slot_by_tag.get(request.call.as_str()).copied();
+        let slot = self.slot_by_id.get(request.call.as_str()).copied();
         let slot = slot.ok_or(MoveError::UnknownCall)?;
         let call = self.calls.get(slot).ok_or(MoveError::UnknownCall)?;
         if !call.state_machine.is_answered() {

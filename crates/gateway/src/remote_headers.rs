@@ -48,6 +48,14 @@ impl RemoteHeaders {
         self.0
     }
 
+    /// The names and values.
+    pub(crate) fn fields(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+        self.0.split(|octet| *octet == b'\n').filter_map(|line| {
+            let colon = line.iter().position(|octet| *octet == b':')?;
+            Some((&line[..colon], &line[colon + 1..]))
+        })
+    }
+
     /// The fields by their names as first written. The values of a repeated field are joined by commas.
     pub(crate) fn to_map(&self, hides_number: bool) -> BTreeMap<String, String> {
         let text = String::from_utf8_lossy(&self.0);

@@ -11,6 +11,7 @@ use tandem_rooms::{RpcError, RpcRequest};
 use tandem_sip_proto::{HeaderName, check_header};
 
 use crate::Services;
+use crate::header_filter::HeaderFilter;
 use crate::live::{LiveCall, RoomParticipant};
 
 const GET_REMOTE_HEADERS: &str = "lk.sip.GetRemoteHeaders";
@@ -42,10 +43,14 @@ struct EndCall {
 }
 
 impl GetRemoteHeaders {
-    fn run(&self, call: &LiveCall) -> String {
+    fn run(&self, call: &LiveCall, filter: &HeaderFilter<'_>) -> String {
         let has =
             |names: &[String], name: &str| names.iter().any(|one| one.eq_ignore_ascii_case(name));
-        let mut headers = call.facts.remote_headers.to_map(call.hides_number());
+        let fields = call.facts.remote_headers.to_map(call.hides_number());
+        let mut headers: BTreeMap<_, _> = fields
+            .iter()
+            .filter_map(|(name, value)| Some((name, filter.shown(name, value)?)))
+            .collect();
         headers.retain(|name, _| self.include.is_empty() || has(&self.include, name));
         headers.retain(|name, _| !has(&self.exclude, name));
         json!({"headers": headers}).to_string()
@@ -107,7 +112,8 @@ impl LiveCall {
     pub(crate) fn answer_rpc(&mut self, request: &RpcRequest, services: &Services, now: Instant) {
         let result = match request.method.as_str() {
             GET_REMOTE_HEADERS => {
-                parse(&request.payload).map(|method: GetRemoteHeaders| method.run(self))
+                let filter = HeaderFilter::of_call(services, self);
+                parse(&request.payload).map(|method: GetRemoteHeaders| method.run(self, &filter))
             }
             END_CALL => parse(&request.payload).and_then(|method: EndCall| method.run(self, now)),
             _ => Err(RpcError::new(

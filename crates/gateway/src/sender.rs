@@ -1,18 +1,20 @@
 //! Checks the sender of a request inside a dialog. Every message contains Call-ID and tags, so they prove nothing: the
-//! sender also needs a known address or the trunk's password.
+//! sender also needs a known address or the password. A REFER needs more, see `authority.rs`.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_dispatch::{Attempt, PinInput};
-use tandem_model::{AllowedAddress, Auth, ReasonCode, TrunkId};
+use tandem_model::{AllowedAddress, Auth, InboundTrunk, ReasonCode, TrunkId};
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Endpoint, Flow, Message, Reply, ServerTx};
+use tandem_sip_proto::{Endpoint, Flow, Message, Method, Reply, ServerTx};
 
 use crate::auth::CredentialCheck;
+use crate::authority::Claimant;
 use crate::gateway::{Gateway, GatewayCommand};
 use crate::headers;
-use crate::live::{LiveCall, Side, Slot};
+use crate::live::{Inbound, LiveCall, Side, Slot};
 
 /// The most host names in a dialog that are looked up.
 const MAX_HOSTS: usize = 4;
@@ -75,15 +77,18 @@ impl Gateway {
         let Some(call) = self.calls.get_mut(slot) else {
             return false;
         };
-        if self.services.knows(call, request, source) {
+        let is_peer = if request.method() == Method::Refer {
+            Claimant::in_dialog(&self.services, flow).controls(call)
+        } else {
+            self.services.knows(call, request, source)
+        };
+        if is_peer {
             return true;
         }
         if let Some(account) = call.facts.account.clone() {
             return self.verify_account_or_refuse(&account, request, (tx, flow), endpoint, now);
         }
-        let account = call
-            .account()
-            .map(|(auth, trunk)| (auth.clone(), trunk.cloned()));
+        let account = self.services.credentials(call);
         let id = call.id.clone();
         let judged = account
             .as_ref()
@@ -130,24 +135,33 @@ impl LiveCall {
             || dialog.is_some_and(|dialog| dialog.knows(source))
             || self.peer_addresses.contains(&source.to_canonical())
     }
-
-    /// The trunk's credentials, if it has a password.
-    fn account(&self) -> Option<(&Auth, Option<&TrunkId>)> {
-        let account = match &self.side {
-            Side::Inbound(inbound) => {
-                let trunk = inbound.trunk.as_ref()?;
-                (&trunk.spec.auth, Some(&trunk.id))
-            }
-            Side::Outbound(outbound) => {
-                let dial = &outbound.request.dial;
-                (&dial.trunk.auth, dial.trunk_id.as_ref())
-            }
-        };
-        Some(account).filter(|(auth, _)| auth.password.is_some())
-    }
 }
 
 impl crate::Services {
+    /// The credentials of the call's trunk, if it has a password.
+    pub(crate) fn credentials(&self, call: &LiveCall) -> Option<(Auth, Option<TrunkId>)> {
+        let credentials = match &call.side {
+            Side::Inbound(inbound) => {
+                let trunk = self.current_trunk(inbound)?;
+                (trunk.spec.auth.clone(), Some(trunk.id.clone()))
+            }
+            Side::Outbound(outbound) => {
+                let dial = &outbound.request.dial;
+                (dial.trunk.auth.clone(), dial.trunk_id.clone())
+            }
+        };
+        Some(credentials).filter(|(auth, _)| auth.password.is_some())
+    }
+
+    /// The trunk of a call as it is now, so that a withdrawn password or address stops working. A deleted trunk keeps
+    /// its last settings.
+    fn current_trunk(&self, inbound: &Inbound) -> Option<Arc<InboundTrunk>> {
+        let admitted_by = inbound.trunk.as_ref()?;
+        let catalog = self.plane.catalog();
+        let current = catalog.inbound_trunk(&admitted_by.id);
+        Some(Arc::clone(current.unwrap_or(admitted_by)))
+    }
+
     /// Whether this address may send requests of the call.
     pub(crate) fn knows(&self, call: &mut LiveCall, request: &Message, source: IpAddr) -> bool {
         call.knows(request, source) || self.is_listed(call, source)
@@ -155,11 +169,11 @@ impl crate::Services {
 
     /// Whether the call's trunk or rule lists this address. For an outbound call, this is the inbound trunk of its
     /// caller number: providers send from more addresses than the one that receives calls.
-    fn is_listed(&self, call: &LiveCall, source: IpAddr) -> bool {
+    pub(crate) fn is_listed(&self, call: &LiveCall, source: IpAddr) -> bool {
         let lists = |addresses: &[AllowedAddress]| lists(addresses, source);
         match &call.side {
             Side::Inbound(inbound) => {
-                let trunk = inbound.trunk.as_ref();
+                let trunk = self.current_trunk(inbound);
                 let terms = inbound.rule.spec.terms.as_ref();
                 trunk.is_some_and(|trunk| lists(&trunk.spec.allowed_addresses))
                     || terms.is_some_and(|terms| lists(&terms.allowed_addresses))

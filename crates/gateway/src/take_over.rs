@@ -4,13 +4,15 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use tandem_call::{Input, NotReplaced, ReplacesTarget};
-use tandem_dispatch::{Attempt, Decision, PinInput, Verdict};
 use tandem_model::ReasonCode;
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
 use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Endpoint, Message, Replaces, Reply};
 
+use crate::authority::Claimant;
+use crate::dialog_tags::named_call;
 use crate::gateway::Gateway;
+use crate::header_filter::HeaderFilter;
 use crate::headers;
 use crate::intake::{Intake, Refused};
 use crate::live::{LiveCall, Side, Slot};
@@ -43,21 +45,31 @@ pub(crate) fn has_replaces(request: &Message) -> bool {
 impl Gateway {
     /// Handles an INVITE with Replaces.
     pub(crate) fn take_over(&mut self, intake: &Intake<'_>, endpoint: &mut Endpoint, now: Instant) {
-        let slot = match self.find_replaced(intake.invite) {
-            Ok(slot) => slot,
+        let (slot, replaces) = match self.find_replaced(intake.invite) {
+            Ok(found) => found,
             Err(refused) => return self.refuse(intake, None, &refused, endpoint, now),
         };
-        if !self.authorize_or_refuse(slot, intake, endpoint, now) {
+        let claimant = Claimant::of_replaces(&self.services, intake.flow, &replaces.to_tag);
+        let is_transfer = claimant.is_own_transfer(intake.invite, &endpoint.refused_networks());
+        let has_authority = is_transfer || claimant.controls(&self.calls[slot]);
+        if !has_authority && !self.authenticate_or_refuse(slot, intake, endpoint, now) {
+            tracing::debug!(call = %self.calls[slot].id, "an INVITE with Replaces lacks the authority");
             return;
         }
         match self.prepare_replacement(slot, intake) {
-            Ok(replacement) => self.replace(slot, replacement, intake, endpoint, now),
+            Ok(replacement) => {
+                // Any other new peer has proved to be the account, which so stays liable for the call.
+                if is_transfer {
+                    self.services.release_account(&mut self.calls[slot]);
+                }
+                self.replace(slot, replacement, intake, endpoint, now);
+            }
             Err(refused) => self.refuse(intake, None, &refused, endpoint, now),
         }
     }
 
-    /// The call to replace.
-    fn find_replaced(&mut self, invite: &Message) -> Result<Slot, Refused> {
+    /// The call to replace, and the field that names it.
+    fn find_replaced(&mut self, invite: &Message) -> Result<(Slot, Replaces), Refused> {
         let broken = || Refused::new(400, ReasonCode::ProtocolError);
         let fields = invite.all_headers();
         let mut fields = fields.filter(|(name, _)| name.eq_ignore_ascii_case(b"Replaces"));
@@ -74,18 +86,19 @@ impl Gateway {
                 Refused::new(500, ReasonCode::ReplacesUnknown).with("Retry-After", "1")
             }
         })?;
-        slot.ok_or_else(|| Refused::new(481, ReasonCode::ReplacesUnknown))
+        let slot = slot.ok_or_else(|| Refused::new(481, ReasonCode::ReplacesUnknown))?;
+        Ok((slot, replaces))
     }
 
     /// The call that a `Replaces` names, and whether it can be replaced.
     fn replaces_target(&mut self, replaces: &Replaces) -> (Option<Slot>, ReplacesTarget) {
-        // Our tags are ASCII, so a tag with other octets matches no call.
-        let tag = std::str::from_utf8(&replaces.to_tag).unwrap_or_default();
-        let Some(slot) = self.slot_by_tag.get(tag).copied() else {
-            let has_ended = self
-                .ended
-                .iter()
-                .any(|(_, ended)| headers::tag(ended) == tag);
+        let id = named_call(&replaces.to_tag);
+        // The id alone names the call too: applications read it from `sip.callID`. It gives no authority.
+        if id.as_bytes() != replaces.to_tag && !self.services.tags().has_secret(&replaces.to_tag) {
+            return (None, ReplacesTarget::Unknown);
+        }
+        let Some(slot) = self.slot_by_id.get(id).copied() else {
+            let has_ended = self.ended.iter().any(|(_, ended)| ended.as_str() == id);
             return match has_ended {
                 true => (None, ReplacesTarget::Ended),
                 false => (None, ReplacesTarget::Unknown),
@@ -112,61 +125,25 @@ impl Gateway {
         (Some(slot), target)
     }
 
-    /// Whether the sender may take over the call. The peer's host may; other hosts must be admitted for a call with the
-    /// same numbers. On `false`, the INVITE has been challenged or refused.
-    fn authorize_or_refuse(
+    /// Whether the INVITE has the password of the call's account or trunk. On `false`, it has been challenged or refused.
+    fn authenticate_or_refuse(
         &mut self,
         slot: Slot,
         intake: &Intake<'_>,
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
-        let Some(call) = self.calls.get_mut(slot) else {
-            return false;
-        };
-        // This node calls itself for the attended transfer of a phone.
-        let is_transfer =
-            call.facts.account.is_some() && intake.flow.peer.ip() == intake.flow.local.ip();
-        if is_transfer || call.flow.peer.ip() == intake.flow.peer.ip() {
-            return true;
+        let call = &self.calls[slot];
+        if let Some(account) = call.facts.account.clone() {
+            let sender = (intake.tx, intake.flow);
+            return self.verify_account_or_refuse(&account, intake.invite, sender, endpoint, now);
         }
-        let facts = &call.facts;
-        let (called, caller) = match &call.side {
-            Side::Inbound(_) => (&facts.called, &facts.caller),
-            Side::Outbound(_) => (&facts.caller, &facts.called),
-        };
-        let (called, caller) = (called.clone(), caller.clone());
-        let span = call.spans.call().clone();
-        let attempt = Attempt {
-            called: &called,
-            caller: &caller,
-            is_private: false,
-            source: intake.flow.peer.ip(),
-            pin: PinInput::NotAsked,
-            authenticated: None,
-            account: None,
-        };
-        let decision = self.decide(&attempt, &span);
-        match &decision.verdict {
-            Verdict::Enter(_) | Verdict::AskPin(_) => true,
-            Verdict::Challenge => self.authenticate_by_trunk(intake, &decision, endpoint, now),
-            Verdict::Refuse(refusal) => {
-                let refused = Refused::new(403, refusal.reason());
-                self.refuse(intake, Some(&decision), &refused, endpoint, now);
-                false
-            }
+        if let Some((auth, trunk)) = self.services.credentials(call) {
+            return self.authenticate(intake, None, (&auth, trunk.as_ref()), endpoint, now);
         }
-    }
-
-    fn authenticate_by_trunk(
-        &mut self,
-        intake: &Intake<'_>,
-        decision: &Decision,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) -> bool {
-        let trunk = decision.trunk.clone();
-        trunk.is_some_and(|trunk| self.authenticate(intake, decision, &trunk, endpoint, now))
+        let refused = Refused::new(403, ReasonCode::SourceNotAllowed);
+        self.refuse(intake, None, &refused, endpoint, now);
+        false
     }
 
     /// Reads the INVITE without changing the call.
@@ -193,7 +170,8 @@ impl Gateway {
         if description.webrtc().is_some() && self.services.media.is_shared_port(local.port()) {
             return Err(Refused::new(488, ReasonCode::NoCommonCrypto));
         }
-        let dialog = Dialog::uas(intake.invite, headers::tag(&call.id), intake.flow);
+        let tag = self.services.tags().of(call.id.as_str());
+        let dialog = Dialog::uas(intake.invite, &tag, intake.flow);
         Ok(Replacement {
             dialog: dialog
                 .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
@@ -226,7 +204,6 @@ impl Gateway {
         };
         self.services.capture.end(call.sip_call_id());
         self.services.end_transfer(call);
-        self.services.release_account(call);
         let was_answered = call.state_machine.is_answered();
         call.requests = DialogClient::new(owner(slot), None, rand::random());
         call.referral = None;
@@ -253,8 +230,9 @@ impl Gateway {
         self.services.peer_changed(call, replacement.stream);
         let timer = call.session.begin(now);
         let contact = call.contact();
+        let tag = self.services.tags().of(call.id.as_str());
         let mut reply = Reply::new(200)
-            .to_tag(headers::tag(&call.id))
+            .to_tag(&tag)
             .header("Contact", &contact)
             .header("Allow", ALLOW)
             .header("Supported", crate::SUPPORTED)
@@ -282,11 +260,12 @@ impl crate::Services {
             record.parties.source = flow.peer;
             record.parties.transport = flow.transport.as_str();
         });
-        let remote = call
-            .dialog()
-            .map(|dialog| headers::text(dialog.remote_tag()));
-        let remote = remote.unwrap_or_default();
-        let known = [("sip.callIDFull", &*sip_call_id), ("sip.callTag", &*remote)];
+        let remote_tag = call.dialog().map(|dialog| dialog.remote_tag().to_vec());
+        let filter = HeaderFilter::of_call(self, call);
+        let shown = filter.dialog_attributes(call.sip_call_id(), &remote_tag.unwrap_or_default());
+        // An empty value removes that of the former peer.
+        let known = ["sip.callIDFull", "sip.callTag"]
+            .map(|name| (name, shown.get(name).map_or("", |value| &**value)));
         self.set_attributes(call, &known);
         match stream {
             Some(stream) => self.apply_stream(call, stream),

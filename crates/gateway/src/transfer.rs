@@ -13,6 +13,8 @@ use tandem_sip_proto::{
 };
 use tokio::sync::oneshot;
 
+use crate::authority::live_record;
+use crate::dialog_tags::named_call;
 use crate::gateway::Gateway;
 use crate::headers;
 use crate::live::{LiveCall, Slot};
@@ -86,6 +88,21 @@ impl crate::Services {
     }
 }
 
+impl crate::Services {
+    /// Completes a Replaces that an application has made from the attributes of another call. That call must be in the
+    /// same room, because the requester's grant is for one room, and the peer learns the secret.
+    fn with_dialog_secret(&self, request: &TransferRequest) -> TransferRequest {
+        let room_of = |id: &str| live_record(self, id.as_bytes())?.room;
+        let room = room_of(request.call.as_str());
+        let is_in_room =
+            |id: &str| named_call(id.as_bytes()) == id && room.is_some() && room_of(id) == room;
+        TransferRequest {
+            to: self.tags().with_secret(&request.to, is_in_room).into(),
+            ..request.clone()
+        }
+    }
+}
+
 impl Gateway {
     /// Sends REFER, or reports why it cannot. Another request for the same target shares the outcome.
     pub(crate) fn begin_transfer(
@@ -98,7 +115,7 @@ impl Gateway {
             return;
         };
         let TransferOrder { request, requester } = order;
-        let slot = self.slot_by_tag.get(request.call.as_str()).copied();
+        let slot = self.slot_by_id.get(request.call.as_str()).copied();
         let Some((slot, call)) = slot.and_then(|slot| Some((slot, self.calls.get_mut(slot)?)))
         else {
             let _ = requester.send(Err(TransferError::UnknownCall));
@@ -118,7 +135,8 @@ impl Gateway {
             None => match self
                 .services
                 .admit_transfer(call, &request)
-                .map(|()| call.ask(refer(&request), endpoint, now))
+                .map(|()| self.services.with_dialog_secret(&request))
+                .map(|completed| call.ask(refer(&completed), endpoint, now))
             {
                 Ok(true) => {
                     call.transfer = Some(Box::new(LiveTransfer {

@@ -90,7 +90,12 @@ impl Gateway {
             return None;
         }
         let entry = match &call.side {
-            Side::Inbound(inbound) => inbound_entry(&self.cluster, call, inbound)?,
+            Side::Inbound(inbound) => inbound_entry(
+                &self.cluster,
+                self.services.plane.vault().pseudonym_key(),
+                call,
+                inbound,
+            )?,
             Side::Outbound(outbound) => outbound.entry(&call.id),
         };
         let request = MoveRequest {

@@ -34,6 +34,7 @@ pub use config::{Config, Listener, MAX_QUEUE_DELAY, REQUESTS_PER_STRANGER};
 pub use inbox::MAX_QUEUED_COMMANDS;
 pub use local::Locals;
 pub use resolver::{LookupError, LookupResult, Resolver, ResolverConfig, ResolverOwner};
+pub use routing::TAG_SEPARATOR;
 pub use shard::TransactionUser;
 pub use sip_io::{SipIo, Snapshot, StartError, start, start_threads};
 pub use tls::{CertFiles, Tls, TlsError, TlsFiles};

@@ -7,6 +7,10 @@ use tandem_sip_proto::{Endpoint, Message, Replaces};
 /// gets fewer calls.
 const READING_PERCENT: usize = 20;
 
+/// Only the part of our tag before this character chooses the thread. The rest may be a secret, which the senders of
+/// commands need not know.
+pub const TAG_SEPARATOR: char = '.';
+
 /// Chooses the thread of a message, without a table of calls.
 ///
 /// A new call goes by the hash of its `Call-ID`. Later requests go by our tag, because an INVITE with Replaces moves a
@@ -55,10 +59,11 @@ impl Routing {
     }
 
     pub(crate) fn of_tag(&self, local_tag: &[u8]) -> usize {
-        match self.threads {
-            1 => 0,
-            threads => self.hasher.hash_one(local_tag) as usize % threads,
+        if self.threads == 1 {
+            return 0;
         }
+        let mut parts = local_tag.split(|octet| char::from(*octet) == TAG_SEPARATOR);
+        self.hasher.hash_one(parts.next()) as usize % self.threads
     }
 
     fn of_new_call(&self, call_id: &[u8]) -> usize {
@@ -104,7 +109,7 @@ mod tests {
             let thread = routing.of_tag(tag.as_bytes());
             let seed = routing.seed(thread);
             let messages = [
-                format!("BYE sip:a@h SIP/2.0\nTo: <sip:a@h>;tag={tag}\ni: 1\n\n"),
+                format!("BYE sip:a@h SIP/2.0\nTo: <sip:a@h>;tag={tag}.secret\ni: 1\n\n"),
                 format!("INVITE sip:a@h SIP/2.0\nReplaces: 1;to-tag={tag};from-tag=f\ni: 2\n\n"),
                 format!("SIP/2.0 200 OK\nVia: SIP/2.0/UDP h;branch=z9hG4bK{seed:x}-7\n\n"),
             ];

@@ -186,6 +186,12 @@ impl Dialog {
         NameAddr::parse(self.names.remote()).ok()
     }
 
+    /// Our tag.
+    #[must_use]
+    pub fn local_tag(&self) -> &[u8] {
+        self.names.local_tag()
+    }
+
     /// The peer's tag; empty for RFC 2543 clients.
     #[must_use]
     pub fn remote_tag(&self) -> &[u8] {

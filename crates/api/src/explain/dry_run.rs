@@ -1,7 +1,7 @@
 //! Explains an inbound call that has not been made.
 
 use tandem_dispatch::{
-    Attempt, CALLER_IDENTITY_ATTRIBUTES, Routed, Routing, asks_for_privacy, entry,
+    Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, entry,
     header_attributes, header_rules,
 };
 use tandem_model::{Account, CallId, IdSuffix, Revision};
@@ -56,7 +56,8 @@ impl Api {
         let routed = routing.route(&call, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
-        add_participant(&mut answer, &routed, &call, account, request);
+        let key = self.plane.vault().pseudonym_key();
+        add_participant(&mut answer, &routed, &call, account, request, key);
         Ok(answer)
     }
 }
@@ -84,22 +85,30 @@ fn add_participant(
     call: &Attempt<'_>,
     account: Option<&Account>,
     request: &wire::ExplainRequest,
+    key: &PseudonymKey,
 ) {
     let id = CallId::from_random(rand::random());
     let suffix = IdSuffix::from_random(rand::random());
     let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
         return;
     };
-    let Ok(mut entry) = entry(rule, routed.trunk(), call, "", &id, suffix) else {
+    let Ok(mut entry) = entry(rule, routed.trunk(), call, "", &id, suffix, key) else {
         return;
     };
     if let Some(account) = account {
         entry.present_account(account, rule, call);
     }
     let rules = header_rules(routed.trunk(), rule);
-    let mut from_headers = header_attributes(|| fields(request), rules.as_deref());
-    from_headers
-        .retain(|name, _| !(call.is_private && CALLER_IDENTITY_ATTRIBUTES.contains(&&**name)));
+    let is_hidden = call.is_private || rule.spec.hide_phone_number;
+    let hidden = is_hidden.then(|| HiddenParty::new(call.caller, fields(request)));
+    let shown = || {
+        fields(request).filter(|(name, value)| {
+            !hidden
+                .as_ref()
+                .is_some_and(|party| party.is_shown_by(name, value))
+        })
+    };
+    let from_headers = header_attributes(shown, rules.as_deref());
     let attributes = entry.attributes.into_iter().chain(from_headers);
     answer.attributes = attributes
         .map(|(name, value)| (name.into(), value.into()))

@@ -7,7 +7,6 @@ use rand::seq::IndexedRandom as _;
 use tandem_control_plane::outbound::{
     Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _,
 };
-use tandem_dispatch::hashed;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, CallId, CountryCode, DispatchRuleId, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId, WaitPolicy,
@@ -295,7 +294,10 @@ fn outbound_request(
         request.participant_identity.as_str(),
         request.hide_phone_number,
     ) {
-        ("", true) => format!("sip_{}", hashed(called.as_str())),
+        ("", true) => {
+            let key = api.plane.vault().pseudonym_key();
+            format!("sip_{}", key.pseudonym(called.as_str()))
+        }
         ("", false) => format!("sip_{}", called.as_str()),
         (identity, _) => identity.to_owned(),
     };

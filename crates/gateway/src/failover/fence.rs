@@ -53,7 +53,7 @@ impl Gateway {
         now: Instant,
     ) {
         for id in superseded {
-            if let Some(&slot) = self.slot_by_tag.get(id) {
+            if let Some(&slot) = self.slot_by_id.get(id) {
                 instruments::failover_call("fenced");
                 self.drop_call(slot, ReasonCode::TakenOver, endpoint, now);
             }

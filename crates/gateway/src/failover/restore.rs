@@ -35,7 +35,7 @@ impl Gateway {
         now: Instant,
     ) {
         let id = saved.record.id.clone();
-        if let Some(&stale) = self.slot_by_tag.get(&id) {
+        if let Some(&stale) = self.slot_by_id.get(&id) {
             // The call returns before this node has learned that it was away. The copy is that of the new epoch.
             self.calls[stale].failover.has_copy = false;
             self.drop_call(stale, ReasonCode::TakenOver, endpoint, now);
@@ -70,7 +70,7 @@ impl Gateway {
         }
         self.services.capture_begun(call);
         self.services.report_dialog(call, DialogState::Confirmed);
-        self.slot_by_tag.insert(id, slot);
+        self.slot_by_id.insert(id, slot);
         self.shared.add_call();
         // The responses of the peer must not queue behind a flood.
         self.verify_source(flow.peer.ip(), now);

@@ -131,8 +131,9 @@ impl Gateway {
                 (info.name, info.metadata, info.attributes)
             }
             RoomParticipant::Remote(handle) => {
+                let key = self.services.plane.vault().pseudonym_key();
                 let first = match &call.side {
-                    Side::Inbound(inbound) => inbound_entry(&self.cluster, call, inbound)?,
+                    Side::Inbound(inbound) => inbound_entry(&self.cluster, key, call, inbound)?,
                     Side::Outbound(outbound) => outbound.entry(&call.id),
                 };
                 (first.name, first.metadata, handle.attributes())

@@ -3,12 +3,12 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_dispatch::header_attributes;
 use tandem_model::ReasonCode;
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{Answered, DialogClient, Message};
 
 use super::{Stage, owner};
+use crate::header_filter::HeaderFilter;
 use crate::headers;
 use crate::live::{LiveCall, Side, Slot};
 use crate::offer::reason_of;
@@ -24,7 +24,7 @@ impl crate::Services {
             self.apply_stream(call, stream);
             inputs.push(Input::EarlyMedia);
         }
-        let known = header_attributes(|| message.all_headers(), None);
+        let known = HeaderFilter::of_call(self, call).attributes(message, None);
         self.add_attributes(call, &known);
         inputs
     }
@@ -43,10 +43,11 @@ impl crate::Services {
             digest,
             ..
         } = answered;
-        let mut made = header_attributes(|| message.all_headers(), call.header_rules());
-        made.insert("sip.callTag".into(), headers::text(dialog.remote_tag()));
-        made.extend([headers::time_attribute("lk.sip.answerTime")]);
         call.facts.remote_headers = RemoteHeaders::of(&message);
+        let filter = HeaderFilter::of_call(self, call);
+        let mut made = filter.attributes(&message, call.header_rules());
+        made.extend(filter.dialog_attributes(call.sip_call_id(), dialog.remote_tag()));
+        made.extend([headers::time_attribute("lk.sip.answerTime")]);
         call.requests = DialogClient::new(owner(slot), digest, rand::random());
         call.session = Session::of_answer(&message, now);
         call.flow = flow;
@@ -57,10 +58,6 @@ impl crate::Services {
         });
         call.final_status = message.status();
         if let Side::Outbound(outbound) = &mut call.side {
-            made.insert(
-                "sip.callIDFull".into(),
-                headers::text(&outbound.sip_call_id),
-            );
             if let Some((tag, before)) = outbound.updated.take()
                 && *tag != *dialog.remote_tag()
             {

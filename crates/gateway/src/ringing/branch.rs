@@ -86,7 +86,7 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let Some(slot) = self.slot_by_tag.get(headers::tag(call)).copied() else {
+        let Some(slot) = self.slot_by_id.get(call).copied() else {
             return;
         };
         match settlement {

@@ -169,7 +169,7 @@ impl Callees<'_> {
         };
         let id = self.gateway.new_call_id();
         let mut request =
-            request_into_room(id, dial, self.room.clone(), false, self.catalog.revision());
+            request_into_room(id, dial, self.room.clone(), None, self.catalog.revision());
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.facts.hops_left;
         request.ends_with_asker = true;

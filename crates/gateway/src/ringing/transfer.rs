@@ -77,11 +77,6 @@ impl Gateway {
         let mut request = match (call.facts.account_id(), self.replaced_call(refer)) {
             (None, Some(_)) => return None,
             (None, None) => callees.account(&*self.account_at(uri, call)?),
-            (Some(own), Some(replaced))
-                if replaced.verdict.as_ref()?.account.as_ref() != Some(own) =>
-            {
-                return None;
-            }
             (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
                 return self.call_to_self(slot, replaced, endpoint);
             }
@@ -193,7 +188,7 @@ impl Gateway {
 
     fn transfer_callee(&self, order: &TransferOrder) -> Option<(Slot, RoomName, OutboundRequest)> {
         let request = &order.request;
-        let slot = *self.slot_by_tag.get(request.call.as_str())?;
+        let slot = *self.slot_by_id.get(request.call.as_str())?;
         let call = self
             .calls
             .get(slot)
@@ -262,8 +257,9 @@ impl Gateway {
 
     fn move_to_phone(&mut self, slot: Slot, room: RoomName) -> Option<()> {
         let call = self.calls.get_mut(slot)?;
+        let key = self.services.plane.vault().pseudonym_key();
         let entry = match &call.side {
-            Side::Inbound(inbound) => inbound_entry(&self.cluster, call, inbound)?,
+            Side::Inbound(inbound) => inbound_entry(&self.cluster, key, call, inbound)?,
             Side::Outbound(outbound) => outbound.entry(&call.id),
         };
         self.services.join_bridge(call, room.as_str());

@@ -148,7 +148,7 @@ impl Gateway {
         now: Instant,
     ) {
         let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
-        let slot = self.slot_by_tag.get(id.as_str());
+        let slot = self.slot_by_id.get(id.as_str());
         let call = slot.and_then(|slot| {
             self.calls
                 .get(*slot)
@@ -261,7 +261,7 @@ impl Gateway {
             let calls = self.services.plane.calls();
             calls.update(call, |record| record.notice(ReasonCode::SiprecFailed));
             // The search among ended calls is linear, so running calls skip it.
-            if !self.slot_by_tag.contains_key(call.as_str()) {
+            if !self.slot_by_id.contains_key(call.as_str()) {
                 calls.notice_after_end(call, ReasonCode::SiprecFailed);
             }
         }

@@ -21,7 +21,7 @@ use crate::gateway::Gateway;
 use crate::intake::Refused;
 use crate::live::{LiveCall, Side};
 use crate::next_hop::destination;
-use crate::{Services, headers, record};
+use crate::{Services, record};
 
 /// Checks a call of the API, and counts it at all nodes. A refusal is recorded.
 pub(crate) async fn reserve(plane: &ControlPlane, request: &OutboundRequest) -> Result<(), Denied> {
@@ -65,7 +65,7 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if let Some(&slot) = self.slot_by_tag.get(headers::tag(call)) {
+        if let Some(&slot) = self.slot_by_id.get(call) {
             self.feed(slot, Input::HangupRequested(reason), endpoint, now);
         }
     }

@@ -12,8 +12,8 @@ use tandem_gateway::{
     AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
 use tandem_model::{
-    Attributes, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin, RoomName,
-    RoomOptions, RuleKind, RuleScope,
+    AllowedAddress, Attributes, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
+    RoomName, RoomOptions, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command, Envelope};
 use tandem_rooms::{ParticipantInfo, RoomDefaults, Rooms};
@@ -221,6 +221,15 @@ impl Bench {
         };
         self.execute(Command::CreateInboundTrunk(Box::new(InboundTrunkSpec {
             auth,
+            ..InboundTrunkSpec::default()
+        })));
+    }
+
+    /// Creates an inbound trunk for all numbers that lists this network.
+    pub(crate) fn list_network(&self, network: &str) {
+        let network = AllowedAddress::try_new(network).expect("a network");
+        self.execute(Command::CreateInboundTrunk(Box::new(InboundTrunkSpec {
+            allowed_addresses: vec![network],
             ..InboundTrunkSpec::default()
         })));
     }

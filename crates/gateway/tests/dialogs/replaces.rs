@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use tandem_control_plane::calls::CallKey;
-use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
+use tandem_model::{AllowedAddress, InboundTrunkSpec, PhoneNumber, ReasonCode};
 use tandem_provisioning::Command;
 
 use crate::bench::{Bench, Phone, SDP, field};
@@ -11,6 +11,7 @@ use crate::bench::{Bench, Phone, SDP, field};
 #[test]
 fn replaced_call_keeps_participant() {
     let bench = Bench::new();
+    bench.list_network("127.0.0.1");
     let mut first = Phone::new(&bench);
     first.call("");
     let before = bench.participant();
@@ -38,6 +39,7 @@ fn replaced_call_keeps_participant() {
 #[test]
 fn replaces_without_offer() {
     let bench = Bench::new();
+    bench.list_network("127.0.0.1");
     let mut first = Phone::new(&bench);
     first.call("");
     let mut second = Phone::new(&bench);
@@ -55,6 +57,7 @@ fn replaces_without_offer() {
 #[test]
 fn refused_replaces() {
     let bench = Bench::new();
+    bench.list_network("127.0.0.1");
     let mut first = Phone::new(&bench);
     first.call("");
     let good = first.replaces();
@@ -124,4 +127,45 @@ fn replaces_with_password() {
     let record = record.expect("found by its first name");
     let ids: Vec<&str> = record.sip_call_ids().collect();
     assert_eq!(ids, [first.id(), second.id()]);
+}
+
+#[test]
+fn open_trunk_authorises_only_the_own_flow() {
+    let bench = Bench::new();
+    bench.execute(Command::CreateInboundTrunk(Box::new(InboundTrunkSpec {
+        numbers: vec![PhoneNumber::new("room")],
+        ..InboundTrunkSpec::default()
+    })));
+    let mut first = Phone::new(&bench);
+    first.call("");
+    let replaces = format!("{}\r\n", first.replaces());
+    for last in [1, 9] {
+        let host = IpAddr::V4(Ipv4Addr::new(127, 0, 0, last));
+        let other = Phone::at(&bench, host);
+        assert_eq!(other.ask("INVITE", 1, &replaces, SDP).status(), 403);
+        let other = Phone::in_call(&bench, &first, host);
+        let refer = other.ask("REFER", 2, "Refer-To: <sip:eve@127.0.0.9>\r\n", "");
+        assert_eq!(refer.status(), 403);
+    }
+    let shown = replaces.replace(&first.to_tag, &bench.participant().attributes["sip.callID"]);
+    first.to_tag.clear();
+    first.own_tag = "f2".to_owned();
+    assert_eq!(first.ask("INVITE", 5, &shown, SDP).status(), 403);
+    assert_eq!(first.ask("INVITE", 6, &replaces, SDP).status(), 200);
+}
+
+#[test]
+fn neighbour_needs_the_password_of_the_trunk() {
+    let bench = Bench::new();
+    bench.require_password("p");
+    let mut first = Phone::new(&bench);
+    first.call_as("", "p");
+    let replaces = format!("{}\r\n", first.replaces());
+    assert_eq!(
+        Phone::new(&bench).ask("INVITE", 1, &replaces, SDP).status(),
+        407
+    );
+    let neighbour = Phone::in_call(&bench, &first, first.address().ip());
+    let refer = neighbour.ask("REFER", 3, "Refer-To: <sip:eve@127.0.0.9>\r\n", "");
+    assert_eq!(refer.status(), 407);
 }

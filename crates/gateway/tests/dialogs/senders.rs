@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
+use tandem_control_plane::calls::CallFilter;
 use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
 use tandem_provisioning::Command;
 use tandem_sip_proto::Method;
@@ -153,4 +154,29 @@ fn phone_that_moves_to_another_network() {
     assert_eq!(moved.ask("INFO", 6, "", "").status(), 200);
     bench.hang_up_all();
     moved.expect_bye();
+}
+
+#[test]
+fn attributes_are_not_enough_to_act_in_a_dialog() {
+    let bench = Bench::new();
+    let mut phone = Phone::new(&bench);
+    phone.call("");
+    let attributes = bench.participant().attributes;
+    assert!(
+        !format!(
+            "{attributes:?}{:?}",
+            bench.plane.calls().list(CallFilter::Live, 1)
+        )
+        .contains(&phone.to_tag)
+    );
+    let mut neighbour = Phone::in_call(&bench, &phone, host(1));
+    neighbour.to_tag = attributes["sip.callID"].to_string();
+    for (number, method) in (2..).zip(["BYE", "INVITE", "UPDATE", "INFO", "REFER", "NOTIFY"]) {
+        assert_eq!(
+            neighbour.ask(method, number, "", "").status(),
+            481,
+            "{method}"
+        );
+    }
+    assert_eq!(phone.ask("BYE", 2, "", "").status(), 200);
 }

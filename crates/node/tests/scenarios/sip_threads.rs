@@ -41,6 +41,8 @@ pub(crate) fn await_metric(node: &Node, line: &str) {
 fn inbound_outbound_and_replaced_calls() {
     let data = tempfile::tempdir().expect("a folder");
     let node = node(data.path(), "8000-8599", "");
+    let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &listed);
     for _ in 0..REPEATS {
         let (mut anna, mut desk) = (phone(&node, "anna"), phone(&node, "desk"));
         anna.call();

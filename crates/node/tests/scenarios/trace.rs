@@ -214,6 +214,8 @@ fn inbound_call_trace() {
 fn replaced_call_is_one_trace() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::start(data.path(), "47600-47699", &["--answer", "at-once"]);
+    let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &listed);
     node.sip_api("CreateSIPDispatchRule", &rule("meeting"));
     let phone = |name| Phone::new(node.sip, name, "100", Codec::Pcmu, 440.0);
     let (mut anna, mut desk) = (phone("anna"), phone("desk"));

@@ -172,6 +172,8 @@ fn replaces_ringing_call() {
     let Some(testbed) = Testbed::new("44820-44839") else {
         return;
     };
+    let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    testbed.node.sip_api("CreateSIPInboundTrunk", &listed);
     let provider = testbed.provider("ring", &[]);
     let more = json!({"wait_until_answered": false});
     let (status, info) = testbed.create(&provider, &more);
