@@ -181,7 +181,7 @@ async function history() {
 }
 
 async function accounts() {
-  const objects = Array.from({length: 50}, (_, n) => ({account: {user: `desk${200 + n}`, password: "unused"}}));
+  const objects = Array.from({length: 50}, (_, n) => ({account: {user: `desk${200 + n}`, password: "never-used"}}));
   await api("Apply", {draft: {objects}});
   await follow("Accounts");
   await follow("New account");

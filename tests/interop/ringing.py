@@ -296,13 +296,93 @@ def test_no_transfer_into_the_same_room():
     answered.gets("BYE")
 
 
-def test_revoked_account_cannot_transfer():
-    for method, change in (("DeleteSIPAccount", {}), ("UpdateSIPAccount", {"update": {"password": PASSWORD[::-1]}})):
-        ann, bob = phones(2)
-        call, answered = connect(ann, bob)
+def test_changed_password_cannot_transfer():
+    ann, bob = phones(2)
+    call, answered = connect(ann, bob)
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"password": PASSWORD[::-1]}}, ADMIN)
+    call.refer(bob.user, status=404).hang_up()
+    answered.gets("BYE")
+
+
+def test_revoked_account_loses_its_calls():
+    for method, change in (("DeleteSIPAccount", {}), ("UpdateSIPAccount", {"update": {"disabled": True}})):
+        ann, bob, cat = phones(3)
+        (placed, first), (second, received) = connect(ann, bob), connect(cat, ann)
         write(method, {"sip_account_id": ann.user, **change}, ADMIN)
-        call.refer(bob.user, status=404).hang_up()
-        answered.gets("BYE")
+        assert all("account-disabled" in call.gets("BYE")["Reason"] for call in (placed, received))
+        first.gets("BYE")
+        second.gets("BYE")
+
+
+def test_disabled_account_pays_no_transferred_call():
+    (bob,), (server, trunk) = phones(1), provider()
+    ann = account(outbound_trunk_id=trunk)
+    call, answered = connect(ann, bob)
+    call.refer("+49301234567")
+    outside = server.rings().answer()
+    assert call.transfer_status() == 200
+    call.gets("BYE")
+    write("UpdateSIPAccount", {"sip_account_id": ann.user, "update": {"disabled": True}}, ADMIN)
+    outside.gets("BYE")
+    answered.gets("BYE")
+
+
+def test_account_pays_for_outside_calls():
+    (bob,), (server, trunk) = phones(1), provider()
+    ann = account(outbound_trunk_id=trunk, limits={"calls_per_day": 1})
+    call = ann.call("+49301234567")
+    server.rings().answer(486)
+    call.ends_with(486)
+    ann.call("+49301234567").ends_with(480, "calls-per-day")
+    call, answered = connect(ann, bob)
+    assert call.refer("+49301234567").transfer_status() == 480
+    call.hang_up()
+    answered.gets("BYE")
+    own = presence(ann)["sip_account_id"]
+    usage = until(lambda: [one for one in api("ListUsage", {}, ADMIN)["items"] if one["id"] == own and one["known_destinations"]])[0]
+    assert (usage["calls_today"], usage["known_destinations"], usage["limits"]["calls_at_once"]) == (1, ["DE"], 5), usage
+
+
+def test_replaces_needs_the_password_of_the_account():
+    ann, bob = phones(2)
+    call, answered = connect(ann, bob)
+    replaces = {"Replaces": f"{call.call_id};to-tag={call.remote.split(';tag=')[1]};from-tag={call.local.split(';tag=')[1]}"}
+    DeskPhone("nobody", ann.node).dialog_to("x").send("INVITE", replaces).ends_with(401)
+    DeskPhone(bob.user, ann.node).call("x", **replaces).ends_with(403)
+    mobile = DeskPhone(ann.user, ann.node, STRANGER_HOST).call("x", **replaces).ends_with(200)
+    call.gets("BYE")
+    write("DeleteSIPAccount", {"sip_account_id": ann.user}, ADMIN)
+    mobile.gets("BYE")
+    answered.gets("BYE")
+
+
+def test_refer_replaces_no_call_of_another_account():
+    ann, bob, eve, cat = phones(4)
+    eve.node = ann.node
+    (victim, first), (own, second) = connect(ann, bob), connect(eve, cat)
+    own.refer(bob.user, replaces=victim, status=403).hang_up()
+    victim.hang_up()
+    first.gets("BYE")
+    second.gets("BYE")
+
+
+def test_transfer_shows_no_dialled_number():
+    (bob,), eve, number = phones(1), account(), rule({"tandem.wait.music": "default"})
+    call = eve.call(number).ends_with(200)
+    call.send("REFER", {"Refer-To": f"<tel:{bob.number}>", "Referred-By": '"Boss" <sip:999@example.test>'}).ends_with(202)
+    invite = bob.rings().answer(486).invite
+    assert all(f"<sip:{eve.number}@" in invite[name] for name in ("From", "Referred-By")), invite.fields
+    assert call.transfer_status() == 486
+    call.hang_up()
+
+
+def test_named_account_is_challenged_at_a_carriers_address():
+    ann, bob = account(), registered(account())
+    for call in (lambda: DeskPhone(ann.user, ann.node, PROVIDER_HOST).call(bob.number),
+                 lambda: DeskPhone(ann.number, ann.node, PROVIDER_HOST).dialog_to(bob.number).send("INVITE")):
+        placed = call()
+        bob.rings().answer(486)
+        placed.ends_with(486)
 
 
 def test_hangup_after_forbidden_transfer():

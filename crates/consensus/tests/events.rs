@@ -553,6 +553,7 @@ fn account_samples() -> Vec<Envelope> {
         attributes: trunk.spec.headers.literal,
         allowed_addresses: trunk.spec.allowed_addresses,
         allowed_destinations: AllowedDestinations::try_new(&["DE"]).expect("a country"),
+        quota: tandem_model::Quota::default(),
         region: Region::try_new("eu").ok(),
         outbound_trunk: Some(trunk.id),
         media: trunk.spec.media.map(Box::new),

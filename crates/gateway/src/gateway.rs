@@ -37,7 +37,7 @@ use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
 use crate::refer::Referred;
 use crate::relocate::MoveOrder;
-use crate::ringing::{RingCommand, Ringing};
+use crate::ringing::{Revocations, RingCommand, Ringing};
 use crate::shared::Shared;
 use crate::siprec::RecordingSessions;
 use crate::take_over::has_replaces;
@@ -67,6 +67,7 @@ pub struct Gateway {
     pub(crate) failover: Failover,
     pub(crate) fallback_calls: FallbackCalls,
     pub(crate) ringing: Ringing,
+    pub(crate) revocations: Revocations,
     pub(crate) siprec: RecordingSessions,
     /// Looks up hosts that peers name. Absent until [`GatewayCommand::Resolver`] arrives.
     pub(crate) resolver: Option<Resolver>,
@@ -180,6 +181,7 @@ impl Gateway {
             failover: Failover::default(),
             fallback_calls: FallbackCalls::default(),
             ringing: Ringing::default(),
+            revocations: Revocations::new(Instant::now()),
             siprec: RecordingSessions::default(),
             resolver: None,
             is_draining: false,
@@ -480,6 +482,7 @@ impl TransactionUser for Gateway {
         }
         self.delayed_requests_due(endpoint, now);
         self.phones_due(endpoint, now);
+        self.revocations_due(endpoint, now);
         self.save_due(now);
         self.siprec_due(endpoint, now);
         while let Some((_, slot)) = self.deadlines.pop_due(now) {
@@ -515,6 +518,7 @@ impl TransactionUser for Gateway {
         [
             of_calls,
             self.phones.poll_timeout(),
+            (!self.calls.is_empty()).then(|| self.revocations.due_at()),
             self.failover.poll_timeout(),
             self.siprec.poll_timeout(),
             self.unconfirmed.poll_timeout(),

@@ -410,6 +410,7 @@ impl Gateway {
             spans: intake.spans,
         };
         let slot = self.calls.insert_with_key(|slot| Box::new(new_call(slot)));
+        self.calls[slot].pin_dialog_of_phone();
         self.begin_share(slot, standing, now);
         self.services.report_begun(&self.calls[slot]);
         self.slot_by_id.insert(id, slot);

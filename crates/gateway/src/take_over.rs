@@ -226,6 +226,7 @@ impl Gateway {
             }
             Side::Outbound(outbound) => outbound.continue_in(dialog, endpoint, now),
         }
+        call.pin_dialog_of_phone();
         self.slot_by_invite.insert(intake.tx, slot);
         self.services.peer_changed(call, replacement.stream);
         let timer = call.session.begin(now);

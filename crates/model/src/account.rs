@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 use smol_str::SmolStr;
 
 use crate::{
-    AccountId, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Region,
-    Sealed, Stamps, TrunkId,
+    AccountId, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Quota,
+    Region, Sealed, Stamps, TrunkId,
 };
 
 /// The credentials and settings with which phones register, call and are called.
@@ -38,7 +38,7 @@ pub struct AccountSpec {
 /// The settings that most accounts leave at their default.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct AccountOptions {
-    /// The account cannot register, call or be called.
+    /// The account cannot register, call or be called, and its calls end.
     pub is_disabled: bool,
     /// The participant's identity in rooms; empty derives it as for other calls.
     pub identity: Box<str>,
@@ -50,6 +50,8 @@ pub struct AccountOptions {
     pub allowed_addresses: Vec<AllowedAddress>,
     /// The outside numbers that the account may call, and transfer calls to.
     pub allowed_destinations: AllowedDestinations,
+    /// Limits on calls to outside numbers. Here 0 stands for the default, see [`Self::effective_quota`].
+    pub quota: Quota,
     /// The only region whose gateways accept the account's requests; `None` allows every region.
     pub region: Option<Region>,
     /// The trunk for calls to numbers outside the cluster.
@@ -89,6 +91,32 @@ impl AccountSpec {
 }
 
 impl AccountOptions {
+    /// Enough for a busy desk, and little for a thief of its password.
+    pub const DEFAULT_QUOTA: Quota = Quota {
+        calls_per_day: 100,
+        minutes_per_day: 500,
+        calls_at_once: 5,
+        calls_per_second: 5,
+    };
+
+    /// The account's own limits, and the defaults for the others. An account is never unlimited.
+    #[must_use]
+    pub fn effective_quota(&self) -> Quota {
+        let or = |own: u32, default: u32| if own == 0 { default } else { own };
+        Quota {
+            calls_per_day: or(self.quota.calls_per_day, Self::DEFAULT_QUOTA.calls_per_day),
+            minutes_per_day: or(
+                self.quota.minutes_per_day,
+                Self::DEFAULT_QUOTA.minutes_per_day,
+            ),
+            calls_at_once: or(self.quota.calls_at_once, Self::DEFAULT_QUOTA.calls_at_once),
+            calls_per_second: or(
+                self.quota.calls_per_second,
+                Self::DEFAULT_QUOTA.calls_per_second,
+            ),
+        }
+    }
+
     /// The form that [`AccountSpec`] stores.
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {

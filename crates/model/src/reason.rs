@@ -222,14 +222,16 @@ reasons! {
     DestinationNotAllowed = "destination-not-allowed", "The trunk, API key, token or account does not allow the destination.", "Add the country or prefix to its allowed destinations.";
     /// The API key or token is limited to other trunks.
     TrunkNotAllowed = "trunk-not-allowed", "The API key or token is limited to other trunks.", "Call over one of its trunks, without another host in the request.";
-    /// The trunk or API key has used up its calls for today.
-    CallsPerDay = "calls-per-day", "The trunk or API key has used up its calls for today.", "Check with tandem usage that the calls are yours; raise calls_per_day, or wait until 00:00 UTC.";
-    /// The trunk or API key has used up its minutes for today.
-    MinutesPerDay = "minutes-per-day", "The trunk or API key has used up its minutes for today.", "Check with tandem usage that the calls are yours; raise minutes_per_day, or wait until 00:00 UTC.";
-    /// The trunk or API key has reached its limit of concurrent calls.
-    CallsAtOnce = "calls-at-once", "The trunk or API key has reached its limit of concurrent calls.", "Wait until a call ends, or raise calls_at_once.";
-    /// The trunk or API key has reached its limit of new calls a second.
-    CallsPerSecond = "calls-per-second", "The trunk or API key has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second.";
+    /// The trunk, API key or account has used up its calls for today.
+    CallsPerDay = "calls-per-day", "The trunk, API key or account has used up its calls for today.", "Check with tandem usage that the calls are yours; raise calls_per_day, or wait until 00:00 UTC.";
+    /// The trunk, API key or account has used up its minutes for today.
+    MinutesPerDay = "minutes-per-day", "The trunk, API key or account has used up its minutes for today.", "Check with tandem usage that the calls are yours; raise minutes_per_day, or wait until 00:00 UTC.";
+    /// The trunk, API key or account has reached its limit of concurrent calls.
+    CallsAtOnce = "calls-at-once", "The trunk, API key or account has reached its limit of concurrent calls.", "Wait until a call ends, or raise calls_at_once.";
+    /// The trunk, API key or account has reached its limit of new calls a second.
+    CallsPerSecond = "calls-per-second", "The trunk, API key or account has reached its limit of new calls a second.", "Call more slowly, or raise calls_per_second.";
+    /// The call's account was disabled or deleted.
+    AccountDisabled = "account-disabled", "The call's account was disabled or deleted.", "Enable the account, and call again.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -1,6 +1,6 @@
 use tandem_model::{
-    AccountSpec, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Region,
-    Sealed, TrunkId,
+    AccountSpec, AllowedAddress, AllowedDestinations, Attributes, MediaConfig, PhoneNumber, Quota,
+    Region, Sealed, TrunkId,
 };
 
 use crate::merge::{change_list, check_list, merge_attributes, set};
@@ -29,12 +29,40 @@ pub struct AccountUpdate {
     pub allowed_addresses: Option<ListChange<AllowedAddress>>,
     /// Entries of [`AllowedDestinations`], in the spelling of its `to_texts`.
     pub allowed_destinations: Option<ListChange<String>>,
+    /// Limits on calls to outside numbers.
+    pub quota: QuotaUpdate,
     /// The only region that accepts the account.
     pub region: Option<Option<Region>>,
     /// The trunk for calls to outside numbers.
     pub outbound_trunk: Option<Option<TrunkId>>,
     /// Replaces all media settings.
     pub media: Option<Option<Box<MediaConfig>>>,
+}
+
+/// A partial change of a [`Quota`]. `None` keeps a limit.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct QuotaUpdate {
+    /// See [`Quota::calls_per_day`].
+    pub calls_per_day: Option<u32>,
+    /// See [`Quota::minutes_per_day`].
+    pub minutes_per_day: Option<u32>,
+    /// See [`Quota::calls_at_once`].
+    pub calls_at_once: Option<u32>,
+    /// See [`Quota::calls_per_second`].
+    pub calls_per_second: Option<u32>,
+}
+
+impl QuotaUpdate {
+    /// The limits after this change.
+    #[must_use]
+    pub fn applied_to(self, stored: Quota) -> Quota {
+        Quota {
+            calls_per_day: self.calls_per_day.unwrap_or(stored.calls_per_day),
+            minutes_per_day: self.minutes_per_day.unwrap_or(stored.minutes_per_day),
+            calls_at_once: self.calls_at_once.unwrap_or(stored.calls_at_once),
+            calls_per_second: self.calls_per_second.unwrap_or(stored.calls_per_second),
+        }
+    }
 }
 
 impl AccountUpdate {
@@ -63,6 +91,7 @@ impl AccountUpdate {
             options.allowed_destinations =
                 changed_destinations(&options.allowed_destinations, change)?;
         }
+        options.quota = self.quota.applied_to(options.quota);
         set(&mut options.region, self.region.as_ref());
         set(&mut options.outbound_trunk, self.outbound_trunk.as_ref());
         set(&mut options.media, self.media.as_ref());

@@ -21,7 +21,7 @@ mod refusal;
 pub mod texts;
 mod validate;
 
-pub use account_update::AccountUpdate;
+pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
 pub use catalog::Catalog;

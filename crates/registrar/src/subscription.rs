@@ -47,11 +47,12 @@ impl Subscription {
     /// The [`Refusal`] to answer with.
     pub fn new(
         (request, flow): (&Message, Flow),
-        (dialog, tag): (Dialog, String),
+        (mut dialog, tag): (Dialog, String),
         subscriber: &Account,
         resource: Option<&Account>,
     ) -> Result<Self, Refusal> {
         let package = checked_package(request)?;
+        dialog.pin_to_peer();
         let resource = match package {
             // Phones name their own account or the number of the voicemail service.
             Package::MessageSummary if resource.is_none_or(|one| one.id == subscriber.id) => {

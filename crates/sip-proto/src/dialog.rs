@@ -37,6 +37,8 @@ pub struct Dialog {
     is_caller: bool,
     /// Networks that the route set must not lead into.
     refused: RefusedNetworks,
+    /// See [`Self::pin_to_peer`].
+    is_pinned: bool,
     /// The host name of this node in Via and Contact.
     host: HostName,
 }
@@ -96,6 +98,7 @@ impl Dialog {
             via_addresses: via_addresses(invite),
             flow,
             refused: RefusedNetworks::default(),
+            is_pinned: false,
             host: HostName::default(),
         })
     }
@@ -131,6 +134,7 @@ impl Dialog {
             via_addresses: SmallVec::new(),
             flow,
             refused: RefusedNetworks::default(),
+            is_pinned: false,
             host: invite.host.clone(),
         };
         dialog.confirm(response);
@@ -142,6 +146,12 @@ impl Dialog {
     #[must_use]
     pub fn with_refused_networks(self, refused: RefusedNetworks) -> Self {
         Self { refused, ..self }
+    }
+
+    /// Sends requests only to the peer's own host, whatever its Contact and Record-Route say. In a refused network they
+    /// also go only to the peer's own port. For peers that must not make this node send to a provider or a local service.
+    pub fn pin_to_peer(&mut self) {
+        self.is_pinned = true;
     }
 
     /// Sets the host name in Via and Contact. Dialogs of outgoing calls inherit it from the INVITE.
@@ -360,15 +370,18 @@ impl Dialog {
             Transport::Tcp | Transport::Tls => SocketAddr::new(self.flow.peer.ip(), port),
             Transport::Ws | Transport::Wss => return self.flow,
         };
-        Flow {
-            peer: address.filter(is_reachable).unwrap_or(source),
-            ..self.flow
+        let peer = address.filter(is_reachable).unwrap_or(source);
+        if self.is_pinned
+            && (self.refused.contains(peer.ip()) || self.refused.is_own(transport, peer, local))
+        {
+            return self.flow;
         }
+        Flow { peer, ..self.flow }
     }
 
     /// Whether the route set may lead to this address.
     fn is_routed_to(&self, ip: IpAddr) -> bool {
-        !self.route_set.is_empty() && !self.refused.contains(ip)
+        !self.is_pinned && !self.route_set.is_empty() && !self.refused.contains(ip)
     }
 
     /// Our Contact value for this flow.

@@ -3,18 +3,16 @@
 use std::fmt::Display;
 
 use tandem_model::{
-    Account, AccountOptions, AccountSpec, AllowedDestinations, MediaConfig, PhoneNumber, Region,
-    Sealed, TrunkId,
+    Account, AccountOptions, AccountSpec, AllowedDestinations, MediaConfig, PhoneNumber, Quota,
+    Region, Sealed, TrunkId,
 };
-use tandem_provisioning::AccountUpdate;
+use tandem_provisioning::{AccountUpdate, QuotaUpdate};
 use tandem_wire::admin as wire;
 use tandem_wire::livekit::SipMediaConfig;
 
+use super::password;
 use crate::ApiError;
 use crate::livekit::from_wire::{Reader, address, addresses, list, map, media};
-
-/// The longest password, in bytes. Every registration opens and hashes it.
-const MAX_PASSWORD_BYTES: usize = 256;
 
 impl Reader<'_> {
     /// Reads a new account, or the replacement of `stored`.
@@ -30,17 +28,20 @@ impl Reader<'_> {
             attributes: map(info.attributes),
             allowed_addresses: addresses(&info.allowed_addresses)?,
             allowed_destinations: destinations(&info.allowed_destinations)?,
+            quota: quota_update(info.limits).applied_to(Quota::default()),
             region: region(&info.region)?,
             outbound_trunk: trunk(&info.outbound_trunk_id)?,
             media: boxed_media(info.media.unwrap_or_default())?,
         };
-        Ok(AccountSpec {
+        let spec = AccountSpec {
             user: info.user.into(),
             password: self.account_password(&info.password, stored)?,
             name: info.name.into(),
             number: number(&info.number),
             options: options.boxed(),
-        })
+        };
+        self.check_password_differs(&spec, stored)?;
+        Ok(spec)
     }
 
     pub(crate) fn account_update(
@@ -50,7 +51,7 @@ impl Reader<'_> {
     ) -> Result<AccountUpdate, ApiError> {
         let password = |text: String| self.account_password(&text, stored);
         let addresses = update.allowed_addresses;
-        Ok(AccountUpdate {
+        let update = AccountUpdate {
             user: update.user.map(Into::into),
             password: update.password.map(password).transpose()?,
             name: update.name.map(Into::into),
@@ -64,33 +65,69 @@ impl Reader<'_> {
                 .allowed_destinations
                 .map(|change| list(&change, destination))
                 .transpose()?,
+            quota: quota_update(update.limits),
             region: update.region.as_deref().map(region).transpose()?,
             outbound_trunk: update.outbound_trunk_id.as_deref().map(trunk).transpose()?,
             media: update.media.map(boxed_media).transpose()?,
-        })
+        };
+        let before = stored.map(|account| account.spec.clone());
+        self.check_password_differs(&update.applied_to(before.unwrap_or_default())?, stored)?;
+        Ok(update)
     }
 
-    /// An unchanged password keeps its ciphertext, because a new one ends the account's registrations.
+    /// Checks the password against user and number, if any of the three changes. So an account from before this rule can
+    /// still be edited and disabled.
+    fn check_password_differs(
+        &self,
+        spec: &AccountSpec,
+        stored: Option<&Account>,
+    ) -> Result<(), ApiError> {
+        let stored = stored.map(|account| &account.spec);
+        let sealed = spec.password.as_ref().or_else(|| stored?.password.as_ref());
+        let is_unchanged = stored.is_some_and(|stored| {
+            stored.password.as_ref() == sealed
+                && stored.user == spec.user
+                && stored.number == spec.number
+        });
+        match sealed
+            .filter(|_| !is_unchanged)
+            .map(|sealed| self.0.open(sealed))
+        {
+            Some(Ok(text)) => password::check_differs(&text, spec),
+            // A missing password is refused with the command.
+            Some(Err(_)) | None => Ok(()),
+        }
+    }
+
+    /// An unchanged password keeps its ciphertext, because a new one ends the account's registrations. It may be
+    /// shorter than a new one.
     fn account_password(
         &self,
         text: &str,
         stored: Option<&Account>,
     ) -> Result<Option<Sealed>, ApiError> {
-        if text.len() > MAX_PASSWORD_BYTES {
-            return Err(wrong(
-                "password",
-                format!("shorten it to {MAX_PASSWORD_BYTES} bytes"),
-            ));
-        }
         let unchanged = stored
             .and_then(|account| account.spec.password.clone())
             .filter(|sealed| self.0.open(sealed).is_ok_and(|old| old == text));
+        if unchanged.is_none() && !text.is_empty() {
+            password::check_length(text)?;
+        }
         Ok(unchanged.or_else(|| self.secret(text)))
     }
 }
 
 pub(super) fn wrong(field: &'static str, text: impl Display) -> ApiError {
     ApiError::invalid(format!("{field}: {text}")).with("field", field)
+}
+
+fn quota_update(limits: Option<wire::SipAccountLimits>) -> QuotaUpdate {
+    let limits = limits.unwrap_or_default();
+    QuotaUpdate {
+        calls_per_day: limits.calls_per_day,
+        minutes_per_day: limits.minutes_per_day,
+        calls_at_once: limits.calls_at_once,
+        calls_per_second: limits.calls_per_second,
+    }
 }
 
 fn number(text: &str) -> Option<PhoneNumber> {
@@ -120,4 +157,38 @@ fn trunk(text: &str) -> Result<Option<TrunkId>, ApiError> {
 fn boxed_media(message: SipMediaConfig) -> Result<Option<Box<MediaConfig>>, ApiError> {
     let media = media(message)?;
     Ok((media != MediaConfig::default()).then(|| Box::new(media)))
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_control_plane::Vault;
+    use tandem_model::{AccountId, Stamps};
+
+    use super::*;
+
+    #[test]
+    fn stored_weak_password_keeps_working() {
+        let vault = Vault::from_key([1; 32]);
+        let stored = Account {
+            id: AccountId::from_random(0),
+            stamps: Stamps::default(),
+            spec: AccountSpec {
+                user: "101".into(),
+                password: Some(vault.seal("101")),
+                ..AccountSpec::default()
+            },
+        };
+        let info = |password: &str| wire::SipAccountInfo {
+            user: "101".into(),
+            password: password.into(),
+            disabled: true,
+            ..wire::SipAccountInfo::default()
+        };
+        let is_accepted = |password| {
+            Reader(&vault)
+                .account(info(password), Some(&stored))
+                .is_ok()
+        };
+        assert_eq!(["", "101", "102"].map(is_accepted), [true, true, false]);
+    }
 }

@@ -1,6 +1,6 @@
 //! Converts accounts to responses.
 
-use tandem_model::{Account, PhoneNumber, Region, TrunkId};
+use tandem_model::{Account, PhoneNumber, Quota, Region, TrunkId};
 use tandem_wire::admin as wire;
 
 use crate::livekit::to_wire::{ShownSecrets, Writer, map, media, timestamp};
@@ -29,11 +29,23 @@ impl Writer<'_> {
             region: options.region.as_ref().map_or("", Region::as_str).into(),
             outbound_trunk_id: trunk.map_or("", TrunkId::as_str).into(),
             media: options.media.as_deref().map(media),
+            limits: limits(options.quota),
             disabled: options.is_disabled,
             created_at: Some(timestamp(account.stamps.created_at)),
             updated_at: Some(timestamp(account.stamps.updated_at)),
         }
     }
+}
+
+/// Only the account's own limits, so that a client that writes them back keeps the defaults.
+fn limits(quota: Quota) -> Option<wire::SipAccountLimits> {
+    let own = |limit: u32| (limit > 0).then_some(limit);
+    (quota != Quota::default()).then(|| wire::SipAccountLimits {
+        calls_per_day: own(quota.calls_per_day),
+        minutes_per_day: own(quota.minutes_per_day),
+        calls_at_once: own(quota.calls_at_once),
+        calls_per_second: own(quota.calls_per_second),
+    })
 }
 
 /// Empty for an account without a number.

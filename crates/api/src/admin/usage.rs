@@ -1,11 +1,11 @@
-//! The usage of trunks and API keys, and the event for a new destination.
+//! The usage of trunks, API keys and accounts, and the event for a new destination.
 
 use std::collections::BTreeMap;
 
 use serde_json::json;
 use tandem_control_plane::ControlPlane;
-use tandem_control_plane::usage::Payer;
-use tandem_model::UsageLimits;
+use tandem_control_plane::usage::{Payer, Totals};
+use tandem_model::{ACCOUNTS_TRUNK, Account, Quota, UsageLimits};
 use tandem_telemetry::instruments;
 use tandem_wire::admin as wire;
 
@@ -38,18 +38,40 @@ impl Api {
             .key_limits
             .iter()
             .map(|(key, limits)| self.usage_of(&Payer::Key(key.as_str().into()), &limits.usage));
-        let items = keys.chain(trunks).collect();
+        let accounts = catalog
+            .accounts()
+            .iter()
+            .filter_map(|account| self.usage_of_account(account));
+        let items = keys.chain(trunks).chain(accounts).collect();
         Ok(Answer::at(
             catalog.revision(),
             wire::ListUsageResponse { items },
         ))
     }
 
+    /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such.
+    fn usage_of_account(&self, account: &Account) -> Option<wire::Usage> {
+        let options = account.spec.options();
+        options.outbound_trunk.as_ref()?;
+        let payer = Payer::Account(account.id.clone());
+        if options.quota == Quota::default()
+            && self.plane.usage().totals(&payer) == Totals::default()
+        {
+            return None;
+        }
+        let limits = UsageLimits {
+            destinations: options.allowed_destinations.clone(),
+            quota: options.effective_quota(),
+        };
+        Some(self.usage_of(&payer, &limits))
+    }
+
     fn usage_of(&self, payer: &Payer, limits: &UsageLimits) -> wire::Usage {
         let usage = self.plane.usage();
         let (kind, id, known_destinations) = match payer {
             Payer::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
-            Payer::Key(key) => ("key", &**key, usage.destinations_of(key)),
+            Payer::Key(key) => ("key", &**key, usage.destinations_of(payer)),
+            Payer::Account(id) => ("account", id.as_str(), usage.destinations_of(payer)),
         };
         let totals = usage.totals(payer);
         let capped = |count| u32::try_from(count).unwrap_or(u32::MAX);
@@ -88,8 +110,14 @@ pub(crate) fn report_new_destinations(
     for key in config.limits_by_key().keys() {
         instruments::new_destination(key, 0);
     }
+    instruments::new_destination(ACCOUNTS_TRUNK, 0);
     plane.usage().observe(move |new| {
-        let fields = json!({"destination": {"apiKey": new.key, "name": new.destination, "callId": new.call.as_str()}});
+        let (field, payer) = match new.payer {
+            Payer::Key(key) => ("apiKey", &**key),
+            Payer::Account(id) => ("accountId", id.as_str()),
+            Payer::Trunk(id) => ("trunkId", id.as_str()),
+        };
+        let fields = json!({"destination": {field: payer, "name": new.destination, "callId": new.call.as_str()}});
         events.send(Event::livekit("new_destination", None, fields).of_call(new.call));
     });
 }

@@ -45,6 +45,7 @@ impl Api {
         }
         Ok(Sponsor {
             key: caller.key().into(),
+            account: None,
             limits: key.usage,
             narrowed,
             trunks,

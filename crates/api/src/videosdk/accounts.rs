@@ -134,6 +134,10 @@ fn update(body: &[u8]) -> Result<wire::SipAccountUpdate, ApiError> {
         set: texts.into_iter().map(Into::into).collect(),
         ..ListUpdate::default()
     };
+    let limit = |name| {
+        let limit = fields.number(name, u32::MAX.into())?;
+        Ok::<_, ApiError>(limit.and_then(|limit| u32::try_from(limit).ok()))
+    };
     Ok(wire::SipAccountUpdate {
         user: text("user")?,
         password: text("password")?,
@@ -149,6 +153,12 @@ fn update(body: &[u8]) -> Result<wire::SipAccountUpdate, ApiError> {
         region: text("geoRegion")?,
         outbound_trunk_id: text("gatewayId")?,
         media: None,
+        limits: Some(wire::SipAccountLimits {
+            calls_per_day: limit("callsPerDay")?,
+            minutes_per_day: limit("minutesPerDay")?,
+            calls_at_once: limit("callsAtOnce")?,
+            calls_per_second: limit("callsPerSecond")?,
+        }),
         disabled: fields.flag("disabled")?,
     })
 }
@@ -170,6 +180,7 @@ fn with_own_field_name(mut error: ApiError) -> ApiError {
 
 fn account(info: &wire::SipAccountInfo) -> Value {
     let text = |text: &str| json!((!text.is_empty()).then_some(text));
+    let limits = info.limits.unwrap_or_default();
     json!({
         "id": info.sip_account_id,
         "user": info.user,
@@ -182,6 +193,10 @@ fn account(info: &wire::SipAccountInfo) -> Value {
         "allowedDestinations": info.allowed_destinations,
         "geoRegion": text(&info.region),
         "gatewayId": text(&info.outbound_trunk_id),
+        "callsPerDay": limits.calls_per_day(),
+        "minutesPerDay": limits.minutes_per_day(),
+        "callsAtOnce": limits.calls_at_once(),
+        "callsPerSecond": limits.calls_per_second(),
         "disabled": info.disabled,
         "createdAt": info.created_at.map(iso_time),
         "updatedAt": info.updated_at.map(iso_time),

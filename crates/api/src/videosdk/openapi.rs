@@ -397,6 +397,8 @@ fn account_schemas() -> Value {
         "user": some_text(), "name": text_or_null(), "number": text_or_null(), "identity": text_or_null(),
         "allowedAddresses": texts(), "allowedDestinations": texts(), "geoRegion": text_or_null(),
         "gatewayId": text_or_null(), "disabled": flag(), "attributes": map(), "metadata": {"type": "object"},
+        "callsPerDay": whole_number(), "minutesPerDay": whole_number(), "callsAtOnce": whole_number(),
+        "callsPerSecond": whole_number(),
     });
     let written = with(
         shown.clone(),

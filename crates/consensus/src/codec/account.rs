@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    Account, AccountId, AccountOptions, AccountSpec, AllowedDestinations, PhoneNumber, Region,
-    Sealed, TrunkId,
+    Account, AccountId, AccountOptions, AccountSpec, AllowedDestinations, PhoneNumber, Quota,
+    Region, Sealed, TrunkId,
 };
 
 use super::from_wire::{all, invalid, required};
@@ -35,6 +35,10 @@ pub(super) fn encode(account: &Account) -> wire::Account {
             .as_ref()
             .map_or("", TrunkId::as_str)
             .into(),
+        calls_per_day: options.quota.calls_per_day,
+        minutes_per_day: options.quota.minutes_per_day,
+        calls_at_once: options.quota.calls_at_once,
+        calls_per_second: options.quota.calls_per_second,
         media: options.media.as_deref().map(to_wire::media),
     }
 }
@@ -50,6 +54,12 @@ pub(super) fn decode(account: wire::Account) -> Result<Arc<Account>, DecodeError
         allowed_addresses: all(account.allowed_addresses, |text| from_wire::address(&text))?,
         allowed_destinations: AllowedDestinations::try_new(&account.allowed_destinations)
             .map_err(|_| invalid("allowed_destinations"))?,
+        quota: Quota {
+            calls_per_day: account.calls_per_day,
+            minutes_per_day: account.minutes_per_day,
+            calls_at_once: account.calls_at_once,
+            calls_per_second: account.calls_per_second,
+        },
         region: region.transpose().map_err(|_| invalid("region"))?,
         outbound_trunk: trunk.transpose().map_err(|_| invalid("trunk_id"))?,
         media: account

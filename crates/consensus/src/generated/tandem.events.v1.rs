@@ -610,6 +610,15 @@ pub struct Account {
     pub media: ::core::option::Option<MediaConfig>,
     #[prost(string, repeated, tag = "15")]
     pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Limits on calls to outside numbers. 0 stands for the default.
+    #[prost(uint32, tag = "16")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "17")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "18")]
+    pub calls_at_once: u32,
+    #[prost(uint32, tag = "19")]
+    pub calls_per_second: u32,
 }
 /// The events of one command. They are recorded together or not at all, as one revision.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -83,6 +83,7 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
 fn sponsor(sponsor: wire::Sponsor) -> Option<Sponsor> {
     Some(Sponsor {
         key: sponsor.key.into(),
+        account: AccountId::try_new(sponsor.account_id).ok(),
         trunks: sponsor.trunk_ids,
         narrowed: AllowedDestinations::try_new(&sponsor.narrowed_destinations).ok()?,
         limits: UsageLimits {

@@ -42,6 +42,8 @@ pub struct OutboundRequest {
 pub struct Sponsor {
     /// The API key; empty for a call that no client of the API requested.
     pub key: Box<str>,
+    /// The account whose phone has dialled. Its limits are read from the catalog.
+    pub account: Option<AccountId>,
     /// The limits of the key.
     pub limits: UsageLimits,
     /// The destinations of the token or account. They never allow more than trunk and key do.

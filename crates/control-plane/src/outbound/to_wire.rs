@@ -75,6 +75,11 @@ fn sponsor(sponsor: &Sponsor) -> wire::Sponsor {
     let quota = sponsor.limits.quota;
     wire::Sponsor {
         key: sponsor.key.to_string(),
+        account_id: sponsor
+            .account
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
         trunk_ids: sponsor.trunks.clone(),
         narrowed_destinations: sponsor.narrowed.to_texts(),
         allowed_destinations: sponsor.limits.destinations.to_texts(),

@@ -158,8 +158,13 @@ impl ControlPlane {
 
     fn end_calls_without_minutes(&self) {
         let catalog = self.catalog();
-        // An operator who raises the limit of a trunk saves its live calls.
+        // An operator who raises the limit of a trunk or account saves its live calls.
         let limit = |budget: &Budget| {
+            if let Payer::Account(id) = &budget.payer
+                && let Some(account) = catalog.accounts().by_id(id.as_str())
+            {
+                return Budget::of_account(account).quota.minutes_per_day;
+            }
             let Payer::Trunk(id) = &budget.payer else {
                 return budget.quota.minutes_per_day;
             };

@@ -1,4 +1,4 @@
-use tandem_model::TrunkId;
+use tandem_model::{AccountId, TrunkId};
 use tandem_wire::internal::{self as wire, usage_count};
 
 use super::Payer;
@@ -11,6 +11,7 @@ pub(super) fn report(report: wire::UsageReport) -> Report {
         let payer = match sent.payer? {
             usage_count::Payer::TrunkId(id) => Payer::Trunk(TrunkId::try_new(id).ok()?),
             usage_count::Payer::Key(key) => Payer::Key(key.into()),
+            usage_count::Payer::AccountId(id) => Payer::Account(AccountId::try_new(id).ok()?),
         };
         let count = Count {
             version: sent.version,

@@ -17,11 +17,11 @@ const LONGEST_STEP_MS: u64 = 60_000;
 #[derive(Default, Debug)]
 pub(super) struct Report {
     pub(super) counts: Vec<(Payer, NodeId, Count)>,
-    /// Pairs of API key and destination.
+    /// Pairs of a payer's stored name and a destination.
     pub(super) destinations: Vec<(String, String)>,
 }
 
-/// The counts of all nodes, without I/O and clock. The numbers of trunks, keys and countries bound its size.
+/// The counts of all nodes, without I/O and clock. The numbers of trunks, keys, accounts and countries bound its size.
 #[derive(Default)]
 pub(super) struct Ledger {
     node: NodeId,
@@ -167,7 +167,12 @@ impl Ledger {
             .insert(destination.to_owned())
     }
 
-    /// Pairs of API key and destination.
+    pub(super) fn destinations_of(&self, name: &str) -> Vec<String> {
+        let known = self.destinations.get(name);
+        known.into_iter().flatten().cloned().collect()
+    }
+
+    /// Pairs of a payer's stored name and a destination.
     pub(super) fn destinations(&self) -> impl Iterator<Item = (&str, &str)> {
         let keys = self.destinations.iter();
         keys.flat_map(|(key, known)| known.iter().map(move |one| (&**key, &**one)))

@@ -1,4 +1,4 @@
-//! Counts the calls of trunks and API keys that have a quota, over the whole cluster and without the Raft log.
+//! Counts the calls of accounts, and of trunks and API keys with a quota, over the whole cluster and without the Raft log.
 //!
 //! Each node counts its own calls, and sends every change to the others. The sum decides. Calls without a quota are not
 //! counted.
@@ -16,7 +16,7 @@ mod to_wire;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
-use tandem_model::CallId;
+use tandem_model::{ACCOUNTS_TRUNK, CallId};
 use tandem_telemetry::instruments;
 use tokio::sync::Notify;
 
@@ -26,11 +26,11 @@ use file::UsageFile;
 use ledger::Ledger;
 pub use payer::{Budget, Denied, Payer};
 
-/// The first call of an API key to a destination.
+/// The first call of an API key or account to a destination.
 #[derive(Clone, Copy, Debug)]
 pub struct NewDestination<'a> {
-    /// The API key.
-    pub key: &'a str,
+    /// The API key or account.
+    pub payer: &'a Payer,
     /// As in [`tandem_model::DialledNumber::destination`].
     pub destination: &'a str,
     /// The call that is placed, redirected or transferred there.
@@ -85,18 +85,26 @@ impl Usage {
         self.change_call(call, Ledger::cancel);
     }
 
-    /// Remembers a destination, and reports it if the key has never called it.
+    /// Remembers a destination, and reports it if the payer has never called it.
     pub fn note_destination(&self, called: NewDestination<'_>) {
         let NewDestination {
-            key,
+            payer,
             destination,
             call,
         } = called;
-        if key.is_empty() || !self.ledger().add_destination(key, destination) {
+        if !self
+            .ledger()
+            .add_destination(&payer.stored_name(), destination)
+        {
             return;
         }
-        tracing::info!(key, destination, %call, "an API key calls a new destination");
-        instruments::new_destination(key, 1);
+        tracing::info!(%payer, destination, %call, "the first call to a destination");
+        let label = match payer {
+            Payer::Key(key) => key,
+            // A series for each account would be too many.
+            Payer::Account(_) | Payer::Trunk(_) => ACCOUNTS_TRUNK,
+        };
+        instruments::new_destination(label, 1);
         if let Some(observer) = self.observer.get() {
             observer(called);
         }
@@ -116,12 +124,10 @@ impl Usage {
         self.ledger().totals(payer, now_ms())
     }
 
-    /// The destinations that a key has ever called.
+    /// The destinations that a key or account has ever called.
     #[must_use]
-    pub fn destinations_of(&self, key: &str) -> Vec<String> {
-        let ledger = self.ledger();
-        let of_key = ledger.destinations().filter(|known| known.0 == key);
-        of_key.map(|known| known.1.to_owned()).collect()
+    pub fn destinations_of(&self, payer: &Payer) -> Vec<String> {
+        self.ledger().destinations_of(&payer.stored_name())
     }
 
     fn change_call(&self, call: &CallId, change: fn(&mut Ledger, &CallId, u64)) {

@@ -1,16 +1,29 @@
 use std::fmt;
 
-use tandem_model::{Quota, ReasonCode, TrunkId, TrunkTerms};
+use tandem_model::{Account, AccountId, Quota, ReasonCode, TrunkId, TrunkTerms};
 
 use crate::outbound::{NotTaken, Sponsor};
 
-/// A trunk or API key whose calls are counted.
+/// A trunk, API key or account whose calls are counted.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Payer {
     /// An inbound or outbound trunk.
     Trunk(TrunkId),
     /// An API key, by its name.
     Key(Box<str>),
+    /// An account, for its calls to outside numbers.
+    Account(AccountId),
+}
+
+impl Payer {
+    /// The name under which its known destinations are stored. That of a key is plain, as in earlier releases.
+    pub(super) fn stored_name(&self) -> String {
+        match self {
+            Self::Trunk(id) => format!("trunk:{id}"),
+            Self::Key(key) => key.to_string(),
+            Self::Account(id) => format!("account:{id}"),
+        }
+    }
 }
 
 impl fmt::Display for Payer {
@@ -18,6 +31,7 @@ impl fmt::Display for Payer {
         match self {
             Self::Trunk(id) => write!(formatter, "trunk {id}"),
             Self::Key(key) => write!(formatter, "API key {key:?}"),
+            Self::Account(id) => write!(formatter, "account {id}"),
         }
     }
 }
@@ -40,6 +54,15 @@ impl Budget {
             payer: Payer::Trunk(id.clone()),
             quota,
         })
+    }
+
+    /// Every account has a quota.
+    #[must_use]
+    pub fn of_account(account: &Account) -> Self {
+        Self {
+            payer: Payer::Account(account.id.clone()),
+            quota: account.spec.options().effective_quota(),
+        }
     }
 
     /// `None` if the key has no quota.

@@ -11,6 +11,7 @@ pub(super) fn report(report: Report) -> wire::UsageReport {
             payer: Some(match payer {
                 Payer::Trunk(id) => usage_count::Payer::TrunkId(id.to_string()),
                 Payer::Key(key) => usage_count::Payer::Key(key.into()),
+                Payer::Account(id) => usage_count::Payer::AccountId(id.to_string()),
             }),
             node,
             version: count.version,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_call::{Call, InboundCall, Liveness, OutboundCall, Resumption};
+use tandem_call::{Call, InboundCall, Input, Liveness, OutboundCall, Resumption};
 use tandem_control_plane::phones::DialogState;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
@@ -56,6 +56,7 @@ impl Gateway {
                 .by_id(id.as_str())
                 .cloned()
         });
+        let is_account_deleted = account.is_some() && saved.facts.account.is_none();
         let request = saved.request.as_ref().filter(|_| saved.has_login);
         let login = request
             .and_then(|request| outbound_login(request, self.services.plane.vault()).ok()?);
@@ -65,6 +66,7 @@ impl Gateway {
         let slot = self.calls.insert(Box::new(call));
         let call = &mut self.calls[slot];
         call.requests = DialogClient::new(owner(slot), None, rand::random());
+        call.pin_dialog_of_phone();
         if let Some(login) = login {
             call.requests.log_in(login);
         }
@@ -76,6 +78,11 @@ impl Gateway {
         self.verify_source(flow.peer.ip(), now);
         self.open_leg(slot);
         self.drive(slot, endpoint, now);
+        self.revocations.reset();
+        if is_account_deleted {
+            let input = Input::HangupRequested(ReasonCode::AccountDisabled);
+            self.feed(slot, input, endpoint, now);
+        }
     }
 
     fn restore_side(&self, saved: &SavedCall, flow: Flow, endpoint: &Endpoint) -> Option<Side> {

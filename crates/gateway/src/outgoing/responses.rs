@@ -65,6 +65,7 @@ impl crate::Services {
             }
             outbound.stage = Stage::Talking(Box::new(dialog));
         }
+        call.pin_dialog_of_phone();
         self.add_attributes(call, &made);
         let agreed = match message.session_description() {
             // A provisional response had the SDP answer.

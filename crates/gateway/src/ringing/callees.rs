@@ -14,6 +14,7 @@ use tandem_model::{
 use tandem_provisioning::Catalog;
 
 use crate::gateway::Gateway;
+use crate::invitation::escaped;
 use crate::live::{LiveCall, Side, Slot};
 use crate::refer::request_into_room;
 
@@ -123,7 +124,7 @@ impl Callees<'_> {
         self.with_own_identity(request.to_account(account, false))
     }
 
-    /// The call to a number over the trunk of the peer's account, within the account's destinations.
+    /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
     pub(super) fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = &self.call.facts.account.as_ref()?.id;
         let spec = &self.catalog.accounts().by_id(account.as_str())?.spec;
@@ -131,6 +132,7 @@ impl Callees<'_> {
         let number = PhoneNumber::new(dialled);
         number.check().ok()?;
         let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
+        request.sponsor.account = Some(account.clone());
         request.sponsor.narrowed = options.allowed_destinations.clone();
         let dial = &mut request.dial;
         // An extension means nothing outside.
@@ -182,17 +184,32 @@ impl Callees<'_> {
         request
     }
 
-    /// Shows a phone the party that is transferred to it, in place of the phone that transfers.
+    /// Shows a phone the party that is transferred to it, in place of the phone that transfers. That must be the caller of
+    /// the phone, or an account that it has called. Any other dialled number is the phone's own choice, so the phone's
+    /// account is shown then.
     pub(super) fn show_other_party(&self, dial: &mut Dial) {
-        if dial.phones.is_some() && self.call.facts.account.is_some() {
-            (dial.from_number, dial.display_name) = match &self.call.side {
-                Side::Inbound(_) => (PhoneNumber::new(&self.call.facts.called), None),
-                Side::Outbound(outbound) => {
-                    let shown = &outbound.request.dial;
-                    (shown.from_number.clone(), shown.display_name.clone())
-                }
-            };
+        if dial.phones.is_none() || self.call.facts.account.is_none() {
+            return;
         }
+        if let Side::Outbound(outbound) = &self.call.side {
+            dial.from_number = outbound.request.dial.from_number.clone();
+            dial.display_name
+                .clone_from(&outbound.request.dial.display_name);
+        } else if self.call.built_in_rule() == Some(BuiltInRule::Account)
+            && let Some(called) = self.catalog.accounts().dialled(&self.call.facts.called)
+        {
+            dial.from_number = PhoneNumber::new(called.spec.caller_id());
+            dial.display_name = Some(called.spec.name.clone()).filter(|name| !name.is_empty());
+        }
+    }
+
+    /// The Referred-By of a transfer by the peer (RFC 3892). Phones display it, so that of an account names the account.
+    pub(super) fn referred_by(&self, written: &[u8]) -> Vec<u8> {
+        if self.call.facts.account.is_none() {
+            return written.to_vec();
+        }
+        let (number, _) = caller_id(self.call);
+        format!("<sip:{}@{}>", escaped(number), self.call.flow.advertised).into_bytes()
     }
 
     /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 §6.1). `None` if that phone is

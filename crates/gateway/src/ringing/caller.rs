@@ -1,55 +1,61 @@
 //! Admits the calls of accounts, and reports the dialogs of their phones.
 
-use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_control_plane::phones::{DialogRole, DialogState};
+use tandem_control_plane::phones::{Binding, DialogRole, DialogState};
 use tandem_dispatch::{Decision, Verdict};
 use tandem_model::{Account, MediaConfig, MediaEncryption, ReasonCode};
 use tandem_sip_proto::{Endpoint, Flow, Message, ServerTx, Uri};
 
+use super::claim::Origin;
 use crate::Services;
 use crate::gateway::Gateway;
 use crate::headers;
 use crate::intake::{Intake, Refused};
 use crate::live::{LiveCall, Side, Slot};
-use crate::sender::lists;
 
 impl Gateway {
     /// Whether an INVITE must bring the credentials of an account. `decision` is the one without them.
-    ///
-    /// The user in From only matters at the addresses of that user's phones, so strangers cannot try out names.
     pub(crate) fn needs_account(&self, intake: &Intake<'_>, decision: &Decision) -> bool {
-        let (plane, source) = (&self.services.plane, intake.flow.peer.ip());
-        let matcher = plane.matcher();
+        let matcher = self.services.plane.matcher();
         if matcher.accounts().is_empty() {
             return false;
         }
-        let is_provider = decision
-            .trunk
-            .as_ref()
-            .is_some_and(|trunk| lists(&trunk.spec.allowed_addresses, source));
-        let is_refused = matches!(decision.verdict, Verdict::Refuse(_));
-        let is_registered_there = |account: &Arc<Account>| {
-            plane
-                .bindings(&account.id)
-                .iter()
-                .any(|binding| binding.flow.peer.ip() == source)
-        };
+        let trunk = decision.trunk.as_ref();
+        let challenging = trunk.filter(|_| decision.verdict == Verdict::Challenge);
+        let trunk_auth = challenging.map(|trunk| &trunk.spec.auth);
         // A trunk may have the same realm as accounts.
-        let trunk_realm = decision
-            .trunk
-            .as_ref()
-            .filter(|_| decision.verdict == Verdict::Challenge)
-            .map(|trunk| self.realm(&trunk.spec.auth).as_bytes());
-        (is_refused && !is_provider && !self.config.hide_unmatched)
-            || Self::account_credentials(intake.invite)
-                .is_some_and(|credentials| Some(credentials.realm()) != trunk_realm)
-            || matcher
-                .accounts()
-                .dialled(&intake.facts.caller)
-                .is_some_and(is_registered_there)
+        let trunk_realm = trunk_auth.map(|auth| self.realm(auth).as_bytes());
+        if Self::account_credentials(intake.invite)
+            .is_some_and(|credentials| Some(credentials.realm()) != trunk_realm)
+        {
+            return true;
+        }
+        // Any trunk counts, because a call to an unknown number has none.
+        let is_listed = matcher.lists_source(intake.flow.peer.ip());
+        let is_refused = matches!(decision.verdict, Verdict::Refuse(_));
+        if is_refused && !is_listed && !self.config.hide_unmatched {
+            // Whichever user it names, so that a refusal does not show which users exist.
+            return true;
+        }
+        let from_user = &*intake.facts.caller;
+        // A PBX writes the username of its trunk into From.
+        if trunk_auth.is_some_and(|auth| &*auth.username == from_user) {
+            return false;
+        }
+        matcher
+            .accounts()
+            .dialled(from_user)
+            .is_some_and(|account| {
+                let is_carrier = is_listed || trunk_auth.is_some();
+                let origin = origin(
+                    intake,
+                    &self.services.plane.bindings(&account.id),
+                    is_carrier,
+                );
+                origin.claims(&account.spec, from_user)
+            })
     }
 
     /// Challenges the INVITE, or decides it again for its account.
@@ -123,6 +129,31 @@ impl Gateway {
             Self::refuse_request(tx, (403, ReasonCode::ForeignRequest), &[], endpoint, now);
         }
         sender.id == account.id
+    }
+}
+
+fn origin(intake: &Intake<'_>, bindings: &[Binding], is_carrier: bool) -> Origin {
+    let (source, from_host) = (intake.flow.peer, &*intake.facts.caller_host);
+    let is_dialled_domain = Uri::parse(intake.invite.request_uri())
+        .is_ok_and(|uri| uri.host().eq_ignore_ascii_case(from_host.as_bytes()));
+    let mut registered = bindings.iter().map(|binding| binding.flow.peer);
+    Origin {
+        is_carrier,
+        // A carrier on this node's host writes its own address, which is ours too.
+        has_our_domain: is_dialled_domain && from_host.parse() != Ok(source.ip()),
+        has_registered_address: registered.clone().any(|peer| peer.ip() == source.ip()),
+        has_registered_flow: registered.any(|peer| peer == source),
+    }
+}
+
+impl LiveCall {
+    /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
+    pub(crate) fn pin_dialog_of_phone(&mut self) {
+        if self.facts.account.is_some()
+            && let Some(dialog) = self.dialog()
+        {
+            dialog.pin_to_peer();
+        }
     }
 }
 

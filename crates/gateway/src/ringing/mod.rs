@@ -8,6 +8,8 @@ mod branch;
 mod bridge;
 mod callees;
 mod caller;
+mod claim;
+mod revocation;
 mod transfer;
 
 use std::time::Instant;
@@ -29,6 +31,7 @@ pub(crate) use self::branch::fork_targets;
 use self::bridge::ReferredBridge;
 use self::callees::Callees;
 pub(crate) use self::caller::account_media;
+pub(crate) use self::revocation::Revocations;
 use self::transfer::AccountTransfer;
 use crate::gateway::{Gateway, GatewayCommand};
 use crate::live::{LiveCall, Side, Slot};

@@ -94,7 +94,13 @@ impl Gateway {
             .as_ref()
             .filter(|_| self.replaced_call(refer).is_none());
         for (name, value) in [
-            ("Referred-By", refer.referred_by.clone()),
+            (
+                "Referred-By",
+                refer
+                    .referred_by
+                    .as_deref()
+                    .map(|written| callees.referred_by(written)),
+            ),
             ("Replaces", foreign.map(Replaces::value)),
         ] {
             let field = value.map(|value| (name.into(), headers::text(&value)));

@@ -10,7 +10,7 @@ use std::time::Instant;
 use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
 use tandem_control_plane::outbound::{OutboundRequest, Sponsor, TransferRequest};
-use tandem_control_plane::usage::{Budget, Denied, NewDestination};
+use tandem_control_plane::usage::{Budget, Denied, NewDestination, Payer};
 use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, PhoneNumber, ReasonCode};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Endpoint, ReferRequest};
@@ -167,6 +167,7 @@ impl Services {
                 trunk: inbound.trunk.as_ref().map(|trunk| &trunk.id),
                 terms: call.terms(),
                 sponsor,
+                account: None,
                 home: PhoneNumber::new(&call.facts.called).country(),
                 caller_country: None,
             },
@@ -190,10 +191,14 @@ impl Services {
     }
 
     fn note_destinations(&self, sponsor: &Sponsor, call: &CallId, destinations: &[String]) {
-        let key = &*sponsor.key;
+        let payer = match &sponsor.account {
+            Some(account) => Payer::Account(account.clone()),
+            None if sponsor.key.is_empty() => return,
+            None => Payer::Key(sponsor.key.clone()),
+        };
         for destination in destinations {
             self.plane.usage().note_destination(NewDestination {
-                key,
+                payer: &payer,
                 destination,
                 call,
             });

@@ -1,8 +1,10 @@
+use std::sync::Arc;
+
 use tandem_control_plane::outbound::{OutboundRequest, Sponsor};
 use tandem_control_plane::usage::{Budget, Denied};
 use tandem_model::{
-    AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId, TrunkTerms,
-    international, international_prefix,
+    Account, AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId,
+    TrunkTerms, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_sip_proto::NameAddr;
@@ -13,6 +15,8 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) trunk: Option<&'a TrunkId>,
     pub(super) terms: Option<&'a TrunkTerms>,
     pub(super) sponsor: &'a Sponsor,
+    /// The sponsor's account, as it is now.
+    pub(super) account: Option<Arc<Account>>,
     /// The country of national numbers.
     pub(super) home: Option<CountryCode>,
     /// The country of the calling number. Some providers read national numbers by it.
@@ -35,6 +39,11 @@ impl<'a> TollPolicy<'a> {
             trunk: dial.trunk_id.as_ref(),
             terms: dial.trunk.terms.as_deref(),
             sponsor: &request.sponsor,
+            account: request
+                .sponsor
+                .account
+                .as_ref()
+                .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
             home: home.or(caller_country),
             caller_country,
         }
@@ -45,11 +54,23 @@ impl<'a> TollPolicy<'a> {
         of_trunk
             .into_iter()
             .chain(Budget::of_key(self.sponsor))
+            .chain(self.account.as_deref().map(Budget::of_account))
             .collect()
     }
 
-    /// Checks that the sponsor may use the trunk.
+    /// Checks that the sponsor may use the trunk. A disabled or deleted account may use none.
     pub(super) fn check_trunk(&self) -> Result<(), Denied> {
+        if let Some(id) = &self.sponsor.account
+            && self
+                .account
+                .as_ref()
+                .is_none_or(|account| account.spec.options().is_disabled)
+        {
+            return Err(Denied {
+                reason: ReasonCode::AccountDisabled,
+                text: format!("account {id} is disabled or deleted"),
+            });
+        }
         check_trunk(self.sponsor, self.trunk.map(TrunkId::as_str))
     }
 

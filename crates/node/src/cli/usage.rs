@@ -1,4 +1,4 @@
-//! The limits of trunks, and the usage of trunks and API keys.
+//! The limits of trunks, and the usage of trunks, API keys and accounts.
 
 use std::io::Write;
 

@@ -3,8 +3,11 @@
 use std::net::SocketAddr;
 use std::process::Command;
 
+use serde_json::json;
+use tandem_rtp_proto::Codec;
+
 use crate::cluster::Cluster;
-use crate::support::{Node, write_node_config};
+use crate::support::{Node, Phone, write_node_config};
 
 const SCRIPT: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
@@ -40,4 +43,19 @@ fn phones_at_one_gateway() {
 fn phones_at_three_gateways() {
     let cluster = Cluster::start();
     run_cases(&[0, 1, 2].map(|node| (cluster.http(node), cluster.sip(node), cluster.pid(node))));
+}
+
+#[test]
+fn listed_carrier_gets_404_beside_accounts() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::serve(&write_node_config(folder.path(), "29560-29563", "", ""));
+    let trunk = json!({"trunk": {"numbers": ["+15550100"], "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &trunk);
+    let account = json!({"account": {"user": "ann", "password": "correct horse"}});
+    let (status, answer) = node.post("/twirp/tandem.admin.v1.Admin/CreateSIPAccount", &account);
+    assert_eq!(status, 200, "{answer}");
+    let carrier = Phone::new(node.sip, "+15550199", "+15550777", Codec::Pcmu, 440.0);
+    carrier.invite(1, "");
+    let refusal = carrier.expect("a refusal", |message| message.status() >= 300);
+    assert_eq!(refusal.status(), 404);
 }

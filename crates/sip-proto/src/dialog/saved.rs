@@ -69,6 +69,7 @@ impl SavedDialog {
             is_secure: self.is_secure,
             is_caller: self.is_caller,
             refused: RefusedNetworks::default(),
+            is_pinned: false,
             host: HostName::default(),
         }
     }

@@ -7,7 +7,8 @@ pub struct SipAccountInfo {
     /// The user of the SIP address, and the digest username. Required, unique and case-sensitive.
     #[prost(string, tag = "2")]
     pub user: ::prost::alloc::string::String,
-    /// Required. Empty in responses, unless the node reveals secrets. An empty password in a replace keeps the stored one.
+    /// Required: at least 10 characters, and neither the user nor the number.
+    /// Empty in responses, unless the node reveals secrets. An empty password in a replace keeps the stored one.
     #[prost(string, tag = "3")]
     pub password: ::prost::alloc::string::String,
     /// The display name.
@@ -41,13 +42,32 @@ pub struct SipAccountInfo {
     pub outbound_trunk_id: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "12")]
     pub media: ::core::option::Option<super::super::super::livekit::SipMediaConfig>,
-    /// The account cannot register, call or be called.
+    /// The account cannot register, call or be called, and its calls end.
     #[prost(bool, tag = "13")]
     pub disabled: bool,
     #[prost(message, optional, tag = "14")]
     pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "15")]
     pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "17")]
+    pub limits: ::core::option::Option<SipAccountLimits>,
+}
+/// Limits on an account's calls to outside numbers, for the whole cluster. 0 stands for the default. A day begins at
+/// 00:00 UTC.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SipAccountLimits {
+    /// 100 by default.
+    #[prost(uint32, optional, tag = "1")]
+    pub calls_per_day: ::core::option::Option<u32>,
+    /// 500 by default.
+    #[prost(uint32, optional, tag = "2")]
+    pub minutes_per_day: ::core::option::Option<u32>,
+    /// 5 by default.
+    #[prost(uint32, optional, tag = "3")]
+    pub calls_at_once: ::core::option::Option<u32>,
+    /// 5 by default.
+    #[prost(uint32, optional, tag = "4")]
+    pub calls_per_second: ::core::option::Option<u32>,
 }
 /// Absent fields are kept.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -86,6 +106,9 @@ pub struct SipAccountUpdate {
     pub media: ::core::option::Option<super::super::super::livekit::SipMediaConfig>,
     #[prost(bool, optional, tag = "13")]
     pub disabled: ::core::option::Option<bool>,
+    /// Absent limits are kept.
+    #[prost(message, optional, tag = "17")]
+    pub limits: ::core::option::Option<SipAccountLimits>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateSipAccountRequest {
@@ -935,10 +958,10 @@ pub struct ListUsageResponse {
 /// The counts of the whole cluster. A day begins at 00:00 UTC.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Usage {
-    /// "trunk" or "key".
+    /// "trunk", "key" or "account".
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
-    /// The id of the trunk, or the API key.
+    /// The id of the trunk or account, or the API key.
     #[prost(string, tag = "2")]
     pub id: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "3")]
@@ -949,7 +972,7 @@ pub struct Usage {
     pub seconds_today: u32,
     #[prost(uint32, tag = "6")]
     pub calls_now: u32,
-    /// The destinations that a key has ever called, such as "DE".
+    /// The destinations that a key or account has ever called, such as "DE".
     #[prost(string, repeated, tag = "7")]
     pub known_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }

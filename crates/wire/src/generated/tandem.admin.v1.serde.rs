@@ -14414,6 +14414,9 @@ impl serde::Serialize for SipAccountInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_account_id", &self.sip_account_id)?;
@@ -14459,6 +14462,7 @@ impl serde::Serialize for SipAccountInfo {
         }
         struct_ser.serialize_field("created_at", &self.created_at)?;
         struct_ser.serialize_field("updated_at", &self.updated_at)?;
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -14491,6 +14495,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
             "createdAt",
             "updated_at",
             "updatedAt",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -14511,6 +14516,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
             Disabled,
             CreatedAt,
             UpdatedAt,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -14549,6 +14555,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                             "disabled" => Ok(GeneratedField::Disabled),
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -14584,6 +14591,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                 let mut disabled__ = None;
                 let mut created_at__ = None;
                 let mut updated_at__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipAccountId => {
@@ -14684,6 +14692,12 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                             }
                             updated_at__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -14706,10 +14720,169 @@ impl<'de> serde::Deserialize<'de> for SipAccountInfo {
                     disabled: disabled__.unwrap_or_default(),
                     created_at: created_at__,
                     updated_at: updated_at__,
+                    limits: limits__,
                 })
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.SIPAccountInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipAccountLimits {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.SIPAccountLimits", len)?;
+        if let Some(v) = self.calls_per_day.as_ref() {
+            struct_ser.serialize_field("calls_per_day", v)?;
+        }
+        if let Some(v) = self.minutes_per_day.as_ref() {
+            struct_ser.serialize_field("minutes_per_day", v)?;
+        }
+        if let Some(v) = self.calls_at_once.as_ref() {
+            struct_ser.serialize_field("calls_at_once", v)?;
+        }
+        if let Some(v) = self.calls_per_second.as_ref() {
+            struct_ser.serialize_field("calls_per_second", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipAccountLimits {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "calls_per_day",
+            "callsPerDay",
+            "minutes_per_day",
+            "minutesPerDay",
+            "calls_at_once",
+            "callsAtOnce",
+            "calls_per_second",
+            "callsPerSecond",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            CallsPerDay,
+            MinutesPerDay,
+            CallsAtOnce,
+            CallsPerSecond,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "callsPerDay" | "calls_per_day" => Ok(GeneratedField::CallsPerDay),
+                            "minutesPerDay" | "minutes_per_day" => Ok(GeneratedField::MinutesPerDay),
+                            "callsAtOnce" | "calls_at_once" => Ok(GeneratedField::CallsAtOnce),
+                            "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipAccountLimits;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.SIPAccountLimits")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipAccountLimits, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut calls_per_day__ = None;
+                let mut minutes_per_day__ = None;
+                let mut calls_at_once__ = None;
+                let mut calls_per_second__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::CallsPerDay => {
+                            if calls_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerDay"));
+                            }
+                            calls_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::MinutesPerDay => {
+                            if minutes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutesPerDay"));
+                            }
+                            minutes_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::CallsAtOnce => {
+                            if calls_at_once__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsAtOnce"));
+                            }
+                            calls_at_once__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::CallsPerSecond => {
+                            if calls_per_second__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsPerSecond"));
+                            }
+                            calls_per_second__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipAccountLimits {
+                    calls_per_day: calls_per_day__,
+                    minutes_per_day: minutes_per_day__,
+                    calls_at_once: calls_at_once__,
+                    calls_per_second: calls_per_second__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.SIPAccountLimits", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SipAccountUpdate {
@@ -14720,6 +14893,9 @@ impl serde::Serialize for SipAccountUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -14793,6 +14969,7 @@ impl serde::Serialize for SipAccountUpdate {
         if let Some(v) = self.disabled.as_ref() {
             struct_ser.serialize_field("disabled", v)?;
         }
+        struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
     }
 }
@@ -14819,6 +14996,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
             "outboundTrunkId",
             "media",
             "disabled",
+            "limits",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -14836,6 +15014,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
             OutboundTrunkId,
             Media,
             Disabled,
+            Limits,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -14871,6 +15050,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                             "outboundTrunkId" | "outbound_trunk_id" => Ok(GeneratedField::OutboundTrunkId),
                             "media" => Ok(GeneratedField::Media),
                             "disabled" => Ok(GeneratedField::Disabled),
+                            "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -14903,6 +15083,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                 let mut outbound_trunk_id__ = None;
                 let mut media__ = None;
                 let mut disabled__ = None;
+                let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::User => {
@@ -14985,6 +15166,12 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                             }
                             disabled__ = map_.next_value()?;
                         }
+                        GeneratedField::Limits => {
+                            if limits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limits"));
+                            }
+                            limits__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15004,6 +15191,7 @@ impl<'de> serde::Deserialize<'de> for SipAccountUpdate {
                     outbound_trunk_id: outbound_trunk_id__,
                     media: media__,
                     disabled: disabled__,
+                    limits: limits__,
                 })
             }
         }

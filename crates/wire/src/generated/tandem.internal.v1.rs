@@ -127,6 +127,9 @@ pub struct Sponsor {
     /// The trunks that key and token may use. Empty for all.
     #[prost(string, repeated, tag = "8")]
     pub trunk_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The account whose phone has dialled. Empty for other calls.
+    #[prost(string, tag = "9")]
+    pub account_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PlacedWord {
@@ -3873,7 +3876,7 @@ pub struct UsageReport {
     #[prost(message, repeated, tag = "2")]
     pub destinations: ::prost::alloc::vec::Vec<KnownDestination>,
 }
-/// The calls of one trunk or key at one node.
+/// The calls of one trunk, key or account at one node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UsageCount {
     #[prost(uint64, tag = "3")]
@@ -3893,7 +3896,7 @@ pub struct UsageCount {
     /// The calls that began in each tenth of the last second, latest first.
     #[prost(uint32, repeated, tag = "9")]
     pub recent: ::prost::alloc::vec::Vec<u32>,
-    #[prost(oneof = "usage_count::Payer", tags = "1, 2")]
+    #[prost(oneof = "usage_count::Payer", tags = "1, 2, 10")]
     pub payer: ::core::option::Option<usage_count::Payer>,
 }
 /// Nested message and enum types in `UsageCount`.
@@ -3904,10 +3907,13 @@ pub mod usage_count {
         TrunkId(::prost::alloc::string::String),
         #[prost(string, tag = "2")]
         Key(::prost::alloc::string::String),
+        #[prost(string, tag = "10")]
+        AccountId(::prost::alloc::string::String),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct KnownDestination {
+    /// An API key, or "account:" and the id of an account.
     #[prost(string, tag = "1")]
     pub key: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]

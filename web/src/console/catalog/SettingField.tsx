@@ -134,7 +134,7 @@ export function SettingField({
       return (
         <Field
           {...field}
-          placeholder="No limit"
+          placeholder={setting.unset ?? "No limit"}
           value={String(value || "")}
           onValue={(text) => onValue(Number(text.replace(/\D/g, "")))}
         />

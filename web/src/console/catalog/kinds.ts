@@ -120,6 +120,10 @@ export const ACCOUNT: Kind = {
     {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
     {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
     {group: "Outside calls", ...DESTINATIONS},
+    {...LIMIT, group: "Outside calls", name: "calls_at_once", label: "Calls at once", unset: "5"},
+    {...LIMIT, group: "Outside calls", name: "calls_per_second", label: "Calls a second", unset: "5"},
+    {...LIMIT, group: "Outside calls", name: "calls_per_day", label: "Calls a day", unset: "100"},
+    {...LIMIT, group: "Outside calls", name: "minutes_per_day", label: "Minutes a day", unset: "500"},
   ],
 };
 

@@ -11,7 +11,7 @@ use crate::cli::input::{Fields, from_options, list, map, pair};
 /// Fields of an account. An empty value removes a setting.
 #[derive(Debug, Args, Serialize)]
 pub struct AccountOptions {
-    /// Password of the phones; - reads it from standard input
+    /// Password of the phones, of at least 10 characters; - reads it from standard input
     #[arg(long, alias = "auth-pass")]
     password: Option<String>,
     /// Name that other phones show
@@ -37,7 +37,7 @@ pub struct AccountOptions {
     /// Admit phones only at the gateways of this region
     #[arg(long)]
     region: Option<String>,
-    /// Block the account; --disabled=false ends the block
+    /// Block the account, and end its calls; --disabled=false ends the block
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     disabled: Option<bool>,
     /// Attribute of the participant; may be repeated
@@ -47,6 +47,32 @@ pub struct AccountOptions {
     /// Any text, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,
+    #[command(flatten)]
+    #[serde(skip_serializing_if = "AccountLimits::is_unset")]
+    limits: AccountLimits,
+}
+
+/// The limits on an account's calls to outside numbers.
+#[derive(PartialEq, Default, Debug, Args, Serialize)]
+struct AccountLimits {
+    /// Most outside calls in a day (UTC); 0 restores the default of 100
+    #[arg(long, value_name = "N")]
+    calls_per_day: Option<u32>,
+    /// Most minutes of outside calls in a day (UTC); 0 restores the default of 500
+    #[arg(long, value_name = "N")]
+    minutes_per_day: Option<u32>,
+    /// Most concurrent outside calls; 0 restores the default of 5
+    #[arg(long, value_name = "N")]
+    calls_at_once: Option<u32>,
+    /// Most new outside calls in a second; 0 restores the default of 5
+    #[arg(long, value_name = "N")]
+    calls_per_second: Option<u32>,
+}
+
+impl AccountLimits {
+    fn is_unset(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 impl AccountOptions {

@@ -13,7 +13,7 @@ fn expect(user: &User, steps: &[(&str, i32, &str)]) {
     for (line, code, expected) in steps {
         let ran = user
             .command(line)
-            .env("ANN_PASSWORD", "hunter1")
+            .env("ANN_PASSWORD", "hunter1-long")
             .output()
             .expect("it runs");
         let printed = String::from_utf8([ran.stdout, ran.stderr].concat()).expect("text");
@@ -34,11 +34,15 @@ fn commands_and_history() {
     expect(
         &user,
         &[
-            ("account create bob --password hunter1", 0, &server),
+            ("account create bob --password hunter1-long", 0, &server),
             ("account create 101", 3, text(&ann, "sip_account_id")),
-            ("account update bob --password hunter1", 0, "sip:bob@"),
+            ("account update bob --password hunter1-long", 0, "sip:bob@"),
             ("diff 2", 0, ""),
-            ("account update bob --password hunter2 --disabled", 0, ""),
+            (
+                "account update bob --password hunter2-long --disabled",
+                0,
+                "",
+            ),
             ("diff 2 3", 2, "password = (secret) -> (secret)"),
             ("account presence --state disabled", 0, "bob"),
             ("account presence --state away", 1, "available"),
@@ -65,7 +69,7 @@ fn documented_file_applies_and_exports() {
     .expect("written");
     user.write(
         "plain.json",
-        &json!({"accounts": [{"user": "eve", "password": "hunter2"}]}),
+        &json!({"accounts": [{"user": "eve", "password": "hunter2-long"}]}),
     );
     expect(
         &user,
@@ -99,7 +103,7 @@ fn both_apis_share_accounts_and_page() {
             .post(&format!("/twirp/tandem.admin.v1.Admin/{method}"), &body)
     };
     for name in ["cy", "ann", "bob"] {
-        let body = json!({"user": name, "password": "hunter1", "allowedDestinations": ["DE"]});
+        let body = json!({"user": name, "password": "hunter1-long", "allowedDestinations": ["DE"]});
         assert_eq!(rest("POST", "", body).0, 200);
     }
     let (_, page) = rest("GET", "?page=2&perPage=2", json!({}));
@@ -145,4 +149,60 @@ fn both_apis_share_accounts_and_page() {
         [(); 2].map(|()| rest("DELETE", "/cy", json!({})).0),
         [200, 404]
     );
+}
+
+#[test]
+fn guessable_passwords_are_refused() {
+    let user = User::new("29552-29555");
+    expect(
+        &user,
+        &[
+            (
+                "account create ann --password hunter789",
+                1,
+                "at least 10 characters",
+            ),
+            (
+                "account create reception-1 --password Reception-1",
+                1,
+                "equals the account's user",
+            ),
+            (
+                "account create ann --number +14155550100 --password 14155550100",
+                1,
+                "equals the account's number",
+            ),
+            ("account create ann --password 14155550100", 0, ""),
+            (
+                "account update ann --number +14155550100",
+                1,
+                "equals the account's number",
+            ),
+            (
+                "account update ann --password hunter",
+                1,
+                "at least 10 characters",
+            ),
+        ],
+    );
+    let body = json!({"user": "bob", "password": "hunter"}).to_string();
+    let refused = send_request(
+        user.node.http,
+        "POST",
+        "/v2/sip/accounts",
+        &manager(),
+        &body,
+    );
+    assert_eq!(refused.expect("a response").1["field"], "password");
+}
+
+#[test]
+fn limits_change_one_by_one() {
+    let user = User::new("29556-29559");
+    user.run_json("account create ann --calls-per-day 7 --calls-at-once 2");
+    let ann = user.run_json("account update ann --calls-at-once 0 --minutes-per-day 9");
+    let limits = ["calls_per_day", "minutes_per_day", "calls_at_once"]
+        .map(|name| ann["limits"][name].as_u64());
+    assert_eq!(limits, [Some(7), Some(9), None]);
+    expect(&user, &[("export", 0, "minutes_per_day: 9")]);
 }

@@ -201,6 +201,14 @@ fn subscriptions() {
 }
 
 #[test]
+fn notify_stays_at_the_subscriber() {
+    let (_data, _node, [mut ann, _]) = start("");
+    let lines = "Event: message-summary\r\nRecord-Route: <sip:127.0.0.9:5999;lr>\r\n";
+    assert_eq!(ann.ask("SUBSCRIBE", lines).status(), 200);
+    ann.expect_request_with("Messages-Waiting: no");
+}
+
+#[test]
 fn bindings_outlive_their_gateway() {
     let mut cluster = Cluster::start();
     create(cluster.http(0), "ann");

@@ -1,0 +1,88 @@
+//! Ends the calls of accounts that were disabled or deleted. Each SIP thread of each node does so for its own calls.
+
+use std::time::{Duration, Instant};
+
+use tandem_call::Input;
+use tandem_model::{AccountId, ReasonCode, Revision};
+use tandem_provisioning::Catalog;
+use tandem_sip_proto::Endpoint;
+
+use crate::gateway::Gateway;
+use crate::live::{LiveCall, Side};
+
+/// How often a thread with calls looks for a new catalog. This also bounds the cost of a burst of changes.
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Tells when the calls of a thread must be compared with the catalog.
+pub(crate) struct Revocations {
+    due_at: Instant,
+    checked: Revision,
+}
+
+impl Revocations {
+    pub(crate) fn new(now: Instant) -> Self {
+        Self {
+            due_at: now,
+            checked: Revision::ZERO,
+        }
+    }
+
+    pub(crate) fn due_at(&self) -> Instant {
+        self.due_at
+    }
+
+    /// Has all calls checked again, because one was admitted by another process.
+    pub(crate) fn reset(&mut self) {
+        self.checked = Revision::ZERO;
+    }
+
+    /// Whether a check is due with the catalog of this revision.
+    fn take_due(&mut self, revision: Revision, now: Instant) -> bool {
+        if now < self.due_at {
+            return false;
+        }
+        self.due_at = now + CHECK_INTERVAL;
+        std::mem::replace(&mut self.checked, revision) != revision
+    }
+}
+
+/// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
+/// transferred and left.
+fn is_revoked(call: &LiveCall, catalog: &Catalog) -> bool {
+    let payer = match &call.side {
+        Side::Inbound(_) => None,
+        Side::Outbound(outbound) => outbound.request.sponsor.account.as_ref(),
+    };
+    let is_blocked = |id: &AccountId| {
+        let account = catalog.accounts().by_id(id.as_str());
+        account.is_none_or(|account| account.spec.options().is_disabled)
+    };
+    call.closing.is_none()
+        && call
+            .facts
+            .account_id()
+            .into_iter()
+            .chain(payer)
+            .any(is_blocked)
+}
+
+impl Gateway {
+    pub(crate) fn revocations_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if !self
+            .revocations
+            .take_due(self.services.plane.revision(), now)
+        {
+            return;
+        }
+        let catalog = self.services.plane.catalog();
+        let revoked = self
+            .calls
+            .iter()
+            .filter(|(_, call)| is_revoked(call, &catalog));
+        for slot in revoked.map(|(slot, _)| slot).collect::<Vec<_>>() {
+            tracing::debug!(?slot, "a call ends with its account");
+            let input = Input::HangupRequested(ReasonCode::AccountDisabled);
+            self.feed(slot, input, endpoint, now);
+        }
+    }
+}
