@@ -334,6 +334,7 @@ def test_account_pays_for_outside_calls():
     server.rings().answer(486)
     call.ends_with(486)
     ann.call("+49301234567").ends_with(480, "calls-per-day")
+    ann.call(group([account()], fallback="number:+49303000", trunk=trunk)).ends_with(480, "calls-per-day")
     call, answered = connect(ann, bob)
     assert call.refer("+49301234567").transfer_status() == 480
     call.hang_up()

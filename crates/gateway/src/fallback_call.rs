@@ -61,6 +61,7 @@ impl Gateway {
                 .then(|| self.services.plane.vault().pseudonym_key()),
             catalog.revision(),
         );
+        request.sponsor.account = call.facts.account_id().cloned();
         request.limits.max_forwards = call.facts.hops_left;
         // Several callers may wait in one room, and equal identities would replace each other.
         request.participant.identity =

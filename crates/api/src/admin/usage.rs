@@ -52,7 +52,6 @@ impl Api {
     /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such.
     fn usage_of_account(&self, account: &Account) -> Option<wire::Usage> {
         let options = account.spec.options();
-        options.outbound_trunk.as_ref()?;
         let payer = Payer::Account(account.id.clone());
         if options.quota == Quota::default()
             && self.plane.usage().totals(&payer) == Totals::default()

@@ -132,7 +132,6 @@ impl Callees<'_> {
         let number = PhoneNumber::new(dialled);
         number.check().ok()?;
         let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
-        request.sponsor.account = Some(account.clone());
         request.sponsor.narrowed = options.allowed_destinations.clone();
         let dial = &mut request.dial;
         // An extension means nothing outside.
@@ -146,11 +145,13 @@ impl Callees<'_> {
         Some(request)
     }
 
+    /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
     fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
         let trunk = self.catalog.outbound_trunk(trunk)?;
         let prefix = international_prefix(trunk.spec.terms.as_deref());
         let mut request = self.request(number.without_prefix(prefix));
         request.dial.from_number = trunk.spec.numbers.first()?.clone();
+        request.sponsor.account = self.call.facts.account_id().cloned();
         request.dial.trunk_id = Some(trunk.id.clone());
         request.dial.trunk = trunk.spec.clone();
         Some(self.with_own_identity(request))
