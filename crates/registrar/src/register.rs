@@ -239,11 +239,15 @@ impl<'a> Register<'a> {
         let (Some(hop), Ok(via)) = (binding.named_hop(), self.message.top_via()) else {
             return false;
         };
-        if transport.is_websocket() || refused.is_own(transport, hop, local.ip()) {
+        // In a refused network the source may be a proxy, whose host has other services.
+        if transport.is_websocket()
+            || refused.contains(hop.ip())
+            || refused.is_own(transport, hop, local.ip())
+        {
             return false;
         }
         if !self.path.is_empty() {
-            return hop.ip() == peer.ip() && !refused.contains(hop.ip());
+            return hop.ip() == peer.ip();
         }
         let via_port = via.port().unwrap_or(transport.default_port());
         let has_other_port =

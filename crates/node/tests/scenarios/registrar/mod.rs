@@ -209,6 +209,26 @@ fn notify_stays_at_the_subscriber() {
 }
 
 #[test]
+fn contact_in_a_refused_network_is_not_followed() {
+    let (_data, node, [mut ann, _]) =
+        start("[sip.outbound]\nrefused_networks = [\"127.0.0.1/32\"]\n");
+    let with_other_port = |request: String| {
+        request
+            .replace("<sip:ann@10.0.0.2>", "<sip:ann@127.0.0.1:5999>")
+            .replace("UDP 10.0.0.2", "UDP 127.0.0.1")
+    };
+    let request = with_other_port(ann.authorized("SUBSCRIBE", "Event: message-summary\r\n"));
+    assert!(request.contains(":5999"), "{request}");
+    assert_eq!(ann.exchange(&request).status(), 200);
+    ann.expect_request_with("Messages-Waiting: no");
+    let request = with_other_port(ann.authorized("REGISTER", ""));
+    assert_eq!(ann.exchange(&request).status(), 200);
+    let call = json!({"sip_trunk_id": "accounts", "sip_call_to": "ann", "room_name": "desk"});
+    node.sip_api("CreateSIPParticipant", &call);
+    ann.expect_request_with("INVITE sip:ann@127.0.0.1:5999 ");
+}
+
+#[test]
 fn bindings_outlive_their_gateway() {
     let mut cluster = Cluster::start();
     create(cluster.http(0), "ann");
