@@ -74,6 +74,41 @@ async def same_identity(http):
     assert (await expect(first, "leave")).reason == models.DUPLICATE_IDENTITY
 
 
+async def refusal(http, access_token, **request):
+    """The status of a refused request to join; None if it is admitted."""
+    try:
+        await (await connect(http, access_token, **request)).close()
+    except aiohttp.WSServerHandshakeError as error:
+        return error.status
+
+
+async def long_list(http):
+    assert await refusal(http, token("lister"), add_track_requests=[{}] * 33) == 400
+
+
+async def endless_joins(http):
+    # Requests to resume a session count as joins, and disturb nobody in the room.
+    statuses = await asyncio.gather(*(refusal(http, token("looper"), reconnect=True) for _ in range(60)))
+    assert set(statuses) == {None, 429}, statuses
+    assert await refusal(http, token("bystander"), reconnect=True) is None
+
+
+async def attributes_of_phones(http):
+    access_token = token("pretender", can_update_own_metadata=True)
+    assert await refusal(http, access_token, participant_attributes={"sip.phoneNumber": "+15550100"}) == 401
+    socket = await connect(http, access_token)
+    await send(socket, update_metadata={"attributes": {"sip.callID": "SCL_1"}})
+    assert (await expect(socket, "request_response")).reason == signal.RequestResponse.NOT_ALLOWED
+
+
+async def renewed_grants(http):
+    grants = api.VideoGrants(room_join=True, room=os.environ["ROOM"], room_create=True)
+    first = api.AccessToken().with_identity("renewer").with_grants(grants).with_sip_grants(api.SIPGrants(admin=True, call=True))
+    claims = api.TokenVerifier().verify(await expect(await connect(http, first.to_jwt()), "refresh_token"))
+    assert claims.video.room_join and not claims.video.room_create
+    assert not claims.sip.admin and not claims.sip.call
+
+
 async def data_flood(receiver):
     dora = Client("dora")
     await dora.join()
@@ -92,10 +127,11 @@ async def main():
         client.room.on("reconnecting", lambda: interruptions.append("reconnecting"))
         await client.join()
     async with aiohttp.ClientSession() as http:
-        attacks = [refused_tokens, no_ice, ignored_frames, large_requests, same_identity]
+        attacks = [refused_tokens, no_ice, ignored_frames, large_requests, same_identity, long_list, endless_joins,
+                   attributes_of_phones, renewed_grants]
         await asyncio.gather(data_flood(ben), *(attack(http) for attack in attacks))
         metrics = await (await http.get(f"{URL}/metrics")).text()
-    for limit in ["token", "connect-timeout", "frame", "candidates", "description"]:
+    for limit in ["token", "connect-timeout", "frame", "candidates", "description", "join-rate"]:
         assert f'tandem_webrtc_limited_total{{limit="{limit}"}}' in metrics, limit
     assert 'tandem_webrtc_ended_total{cause="replaced"} 1' in metrics
     for client in [ben, cleo]:

@@ -17,7 +17,7 @@ use tandem_webhooks::Webhooks;
 
 use crate::accounts::servers::SipServers;
 use crate::agents::Agents;
-use crate::auth::Grant;
+use crate::auth::{Caller, Grant};
 use crate::call::Reply;
 use crate::context::Context;
 use crate::egress::Recordings;
@@ -81,13 +81,19 @@ impl<T> From<T> for Answer<T> {
 }
 
 impl Api {
-    /// Checks a command, and has it decided and recorded.
-    pub(crate) async fn execute(
-        &self,
-        context: &Context,
-        command: Command,
-    ) -> Result<Receipt, ApiError> {
-        let key = context.caller.key();
+    /// Checks that a caller may change the catalog or the cluster, or take a copy of them.
+    ///
+    /// # Errors
+    /// `unauthenticated` without `sip.admin`, and `permission_denied` for a key with `deny_changes`.
+    pub(crate) fn check_operator(&self, caller: &Caller) -> Result<(), ApiError> {
+        caller.check(Grant::SipAdmin)?;
+        self.check_key_may_change(caller)
+    }
+
+    /// # Errors
+    /// `permission_denied` for a key with `deny_changes`.
+    pub(crate) fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
+        let key = caller.key();
         if self
             .key_limits
             .get(key)
@@ -96,6 +102,16 @@ impl Api {
             let text = format!("api.key_limits.{key}.deny_changes is set: use another API key");
             return Err(ApiError::new(Code::PermissionDenied, text));
         }
+        Ok(())
+    }
+
+    /// Checks a command, and has it decided and recorded.
+    pub(crate) async fn execute(
+        &self,
+        context: &Context,
+        command: Command,
+    ) -> Result<Receipt, ApiError> {
+        self.check_key_may_change(&context.caller)?;
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
         self.recordings
             .endpoints

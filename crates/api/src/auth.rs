@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -34,15 +35,7 @@ struct Ring {
     /// The same secrets, to sign tokens for clients.
     signing_key_by_name: BTreeMap<String, EncodingKey>,
     /// Cache of verified tokens.
-    verified: Mutex<HashMap<Box<str>, Verified>>,
-}
-
-/// A token that was verified.
-#[derive(Clone)]
-struct Verified {
-    caller: Caller,
-    /// Expiry in Unix seconds.
-    expires: u64,
+    verified: Mutex<HashMap<Box<str>, Caller>>,
 }
 
 impl Keys {
@@ -75,14 +68,13 @@ impl Keys {
         if let Some(caller) = self.cached(token) {
             return Ok(caller);
         }
-        let verified = self.verify(token)?;
-        let caller = verified.caller.clone();
+        let caller = self.verify(token)?;
         if token.len() <= LONGEST_CACHED_TOKEN {
             let mut cached = self.lock();
             if cached.len() >= MOST_CACHED_TOKENS {
                 cached.clear();
             }
-            cached.insert(token.into(), verified);
+            cached.insert(token.into(), caller.clone());
         }
         Ok(caller)
     }
@@ -131,28 +123,26 @@ impl Keys {
     /// The caller of a cached token that has not expired. `nbf` needs no second check.
     fn cached(&self, token: &str) -> Option<Caller> {
         let cached = self.lock();
-        let verified = cached.get(token)?;
-        let is_valid = get_current_timestamp() <= verified.expires.saturating_add(LEEWAY_S);
-        is_valid.then(|| verified.caller.clone())
+        let caller = cached.get(token)?;
+        let is_valid = get_current_timestamp() <= caller.expires?.saturating_add(LEEWAY_S);
+        is_valid.then(|| caller.clone())
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<Box<str>, Verified>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<Box<str>, Caller>> {
         // A panic cannot corrupt the map: at worst one entry is missing.
         let verified = &self.0.verified;
         verified.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn verify(&self, token: &str) -> Result<Verified, String> {
+    fn verify(&self, token: &str) -> Result<Caller, String> {
         let issuer: Issuer = unverified(token)?;
         let claims: Claims = verified(token, self.key(&issuer)?)?;
-        Ok(Verified {
-            caller: Caller {
-                identity: claims.sub.unwrap_or_default(),
-                key: Some(issuer.iss),
-                video: claims.video,
-                sip: claims.sip,
-            },
-            expires: claims.exp as u64,
+        Ok(Caller {
+            identity: claims.sub.unwrap_or_default(),
+            key: Some(issuer.iss),
+            video: claims.video,
+            sip: claims.sip,
+            expires: Some(claims.exp as u64),
         })
     }
 }
@@ -284,6 +274,8 @@ pub struct Caller {
     pub(crate) identity: String,
     video: VideoGrant,
     sip: SipGrant,
+    /// The token's expiry in Unix seconds, where this node has verified it.
+    expires: Option<u64>,
 }
 
 /// The grant that a method requires.
@@ -317,6 +309,7 @@ impl Caller {
     pub(crate) fn of_video_sdk(key: String) -> Self {
         Self {
             key: Some(key),
+            expires: None,
             identity: String::new(),
             sip: SipGrant {
                 admin: true,
@@ -359,6 +352,17 @@ impl Caller {
         self.key.is_some()
     }
 
+    /// The time until the token ends; `None` if that is unknown. A token that only the tolerance for clocks has let in
+    /// keeps the rest of that tolerance.
+    pub(crate) fn time_left(&self) -> Option<Duration> {
+        let now = get_current_timestamp();
+        let expires = self.expires?;
+        let leeway = if expires > now { 0 } else { LEEWAY_S };
+        Some(Duration::from_secs(
+            expires.saturating_add(leeway).saturating_sub(now),
+        ))
+    }
+
     /// The API key; empty for an anonymous caller.
     #[must_use]
     pub fn key(&self) -> &str {
@@ -397,6 +401,7 @@ impl Caller {
     pub(crate) fn from_wire(claims: wire::Claims) -> Self {
         Self {
             key: Some(claims.key).filter(|key| !key.is_empty()),
+            expires: None,
             identity: String::new(),
             video: VideoGrant {
                 room_create: claims.room_create,

@@ -49,6 +49,7 @@ pub use auth::{Caller, Keys};
 pub use egress::{CallLayout, RecordingsConfig};
 pub use error::{ApiError, Code};
 pub use forward::service::ForwardService;
+pub use methods::METHODS;
 pub use objects::draft::check_objects;
 pub use serve::{ApiConfig, Options, Running, ServeError, serve, serve_with};
 pub use signal::{IceServers, RelayedParticipants};

@@ -96,6 +96,9 @@ macro_rules! methods {
         /// The full names of all services.
         pub(crate) const SERVICES: &[&str] = &[$($service),+];
 
+        /// The service and the name of every method.
+        pub const METHODS: &[(&str, &str)] = &[$($(($service, $name)),+),+];
+
         /// The node that serves a method; `None` if the method does not exist.
         fn served_by(method: MethodName<'_>) -> Option<ServedBy> {
             match method {
@@ -322,6 +325,14 @@ impl Api {
         if needs_own_rooms(method)
             && call.context.caller.is_known()
             && let Err(error) = self.check_own_rooms()
+        {
+            return Some(Err(error));
+        }
+        // Also before a write is forwarded, because each node has the limits of keys in its own configuration. Methods with a
+        // dry run are checked when they record.
+        if served_by == ServedBy::Leader
+            && !matches!(method.1, "Apply" | "Rollback")
+            && let Err(error) = self.check_key_may_change(&call.context.caller)
         {
             return Some(Err(error));
         }

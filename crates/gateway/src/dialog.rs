@@ -151,7 +151,7 @@ impl Gateway {
             // Before the call is in a room, keys belong to its PIN.
             match &call.participant {
                 Some(RoomParticipant::Local(handle)) => {
-                    self.services.rooms.send(handle, Data::key(key))
+                    self.services.rooms.send(handle, Data::key(key));
                 }
                 Some(RoomParticipant::Remote(participant)) => participant.send_key(key),
                 Some(RoomParticipant::Removed(_)) | None => {}

@@ -16,6 +16,7 @@ use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reliable};
 use tandem_telemetry::{instruments, spans};
 
+use crate::entering::refusal_reason;
 use crate::forwarders::{media_cookie, sink};
 use crate::gateway::Gateway;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
@@ -160,6 +161,7 @@ impl Gateway {
             leg: call.media.leg,
             client: None,
             room_config,
+            may_replace: call.may_replace(),
             sink,
             at: tandem_control_plane::now(),
         };
@@ -173,7 +175,9 @@ impl Gateway {
                     Some(Input::Entered { heard }),
                 )
             }
-            Entering::Now(Err(_)) => return Some(Input::NotEntered(ReasonCode::RoomFull)),
+            Entering::Now(Err(error)) => {
+                return Some(Input::NotEntered(refusal_reason(error.into())));
+            }
             Entering::Later(handle) => (RoomParticipant::Remote(handle), None),
         };
         if let Some(call) = self.calls.get_mut(slot) {

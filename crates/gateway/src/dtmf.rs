@@ -1,8 +1,13 @@
 use std::time::{Duration, Instant};
 
+use tandem_limits::{Rate, TokenBucket};
+
 /// A key that is detected in the audio and signalled within this time counts once. INFO may follow only when the key is
 /// released.
 const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
+/// The keys of a call. A dialler sends at most 12 a second (ITU-T Q.24), but each key costs a webhook and a message to every
+/// participant.
+const KEY_RATE: Rate = Rate::per_second(20, 40);
 
 /// How DTMF arrives from the peer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,12 +27,18 @@ pub(crate) struct DtmfFilter {
     source: Option<DtmfSource>,
     /// The last key that was detected in the audio.
     heard: Option<(char, Instant)>,
+    presses: TokenBucket,
 }
 
 impl DtmfFilter {
-    /// Whether this is a new key press. Once the peer has signalled a key, only keys that arrive in the same way count.
-    /// Tones stop counting then, because a voice may be mistaken for a key and must not displace the signalled ones.
+    /// Whether this is a new key press, within the call's rate.
     pub(crate) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
+        self.is_new(source, key, now) && self.presses.take(KEY_RATE, now)
+    }
+
+    /// Once the peer has signalled a key, only keys that arrive in the same way count.
+    /// Tones stop counting then, because a voice may be mistaken for a key and must not displace the signalled ones.
+    fn is_new(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
         if source == DtmfSource::Tone {
             let is_new = self.source.is_none();
             self.heard = is_new.then_some((key, now));
@@ -45,6 +56,17 @@ impl DtmfFilter {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn keys_of_a_call_have_a_rate() {
+        let mut keys = DtmfFilter::default();
+        let start = Instant::now();
+        let times = (0..1_000).map(|ms| start + Duration::from_millis(ms));
+        let counted = times
+            .filter(|now| keys.register_press(DtmfSource::Info, '1', *now))
+            .count();
+        assert_eq!(counted, 59);
+    }
 
     #[test]
     fn duplicate_keys_count_once() {

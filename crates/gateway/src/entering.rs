@@ -1,8 +1,8 @@
 //! The participant with which a call enters its room.
 
 use tandem_dispatch::{Entry, PseudonymKey};
-use tandem_model::{AGENT_DIALLED_ATTRIBUTE, Attributes, CallStatus, RoomConfig};
-use tandem_rooms::Cluster;
+use tandem_model::{AGENT_DIALLED_ATTRIBUTE, Attributes, CallStatus, ReasonCode, RoomConfig};
+use tandem_rooms::{Cluster, NotEntered};
 
 use crate::GatewayConfig;
 use crate::announcement::Announcement;
@@ -47,6 +47,14 @@ impl LiveCall {
         Some(config)
     }
 
+    /// Whether the call removes a participant that has its identity. An API client needs a grant for that.
+    pub(crate) fn may_replace(&self) -> bool {
+        match &self.side {
+            Side::Inbound(_) => true,
+            Side::Outbound(outbound) => outbound.request.participant.may_replace,
+        }
+    }
+
     fn new_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
         let mut entry = match &self.side {
             Side::Inbound(inbound) => inbound_entry(cluster, key, self, inbound)?,
@@ -62,5 +70,15 @@ impl LiveCall {
             .attributes
             .insert("sip.callStatus".into(), status.as_str().into());
         Some(entry)
+    }
+}
+
+pub(crate) fn refusal_reason(refusal: NotEntered) -> ReasonCode {
+    match refusal {
+        NotEntered::Full => ReasonCode::RoomFull,
+        NotEntered::IdentityTaken => ReasonCode::IdentityTaken,
+        NotEntered::Unreachable => ReasonCode::RoomLost,
+        NotEntered::BackendUnreachable => ReasonCode::LiveKitUnreachable,
+        NotEntered::BackendRefused => ReasonCode::LiveKitRefused,
     }
 }

@@ -544,5 +544,6 @@ fn participant(
         hide_phone_number: hiding_key.is_some(),
         dialtone: Some(Dialtone::Etsi),
         krisp_enabled: false,
+        may_replace: false,
     }
 }

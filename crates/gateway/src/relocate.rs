@@ -86,6 +86,7 @@ impl Gateway {
             leg: call.media.leg,
             client: None,
             room_config: None,
+            may_replace: true,
             sink: sink.clone(),
             at: tandem_control_plane::now(),
         };

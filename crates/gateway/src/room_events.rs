@@ -4,9 +4,10 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_model::ReasonCode;
-use tandem_rooms::{Checkpoint, NotEntered, RemovalReason, RoomEvent, RpcRequest};
+use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 use tandem_sip_proto::Endpoint;
 
+use crate::entering::refusal_reason;
 use crate::forwarders::sink;
 use crate::gateway::Gateway;
 use crate::live::{RoomParticipant, Slot};
@@ -28,16 +29,8 @@ impl Gateway {
                 self.ringing.entered(slot);
                 Input::Entered { heard }
             }
-            RoomEvent::NotEntered(NotEntered::Full) => Input::NotEntered(ReasonCode::RoomFull),
-            RoomEvent::NotEntered(NotEntered::Unreachable) | RoomEvent::Lost => {
-                Input::NotEntered(ReasonCode::RoomLost)
-            }
-            RoomEvent::NotEntered(NotEntered::BackendUnreachable) => {
-                Input::NotEntered(ReasonCode::LiveKitUnreachable)
-            }
-            RoomEvent::NotEntered(NotEntered::BackendRefused) => {
-                Input::NotEntered(ReasonCode::LiveKitRefused)
-            }
+            RoomEvent::NotEntered(refusal) => Input::NotEntered(refusal_reason(refusal)),
+            RoomEvent::Lost => Input::NotEntered(ReasonCode::RoomLost),
             RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
         };
         if event == RoomEvent::Removed(RemovalReason::DuplicateIdentity) {

@@ -129,7 +129,9 @@ impl LiveCall {
             .unwrap_or_default();
         for answer in request.answers(&identity, result) {
             match &self.participant {
-                Some(RoomParticipant::Local(handle)) => services.rooms.send(handle, answer),
+                Some(RoomParticipant::Local(handle)) => {
+                    services.rooms.send(handle, answer);
+                }
                 Some(RoomParticipant::Remote(participant)) => participant.send_packet(answer),
                 Some(RoomParticipant::Removed(_)) | None => {}
             }

@@ -65,6 +65,8 @@ reasons! {
     NoPort = "no-port", "All RTP ports are in use.", "Widen rtp.ports, or add a gateway.";
     /// The room has its maximum number of participants.
     RoomFull = "room-full", "The room has its maximum number of participants.", "Raise max_participants.";
+    /// Another participant has the identity that the request names.
+    IdentityTaken = "identity-taken", "The room already has a participant with this identity.", "Choose another participant_identity, or replace that participant with a token that has roomAdmin for the room.";
     /// The rule produces an invalid room name for this call.
     BadRoomName = "bad-room-name", "The rule produces an invalid room name for this call.", "Shorten the prefix, or give the room a name.";
     /// No participant of the room listened in time.

@@ -1,4 +1,4 @@
-use tandem_model::{Attributes, ParticipantSid, RoomName, RoomSid, Timestamp};
+use tandem_model::{Attributes, CallStatus, ParticipantSid, RoomName, RoomSid, Timestamp};
 
 use crate::{ClientFeatures, Permissions, TrackInfo};
 
@@ -46,6 +46,20 @@ pub struct ParticipantInfo {
     pub client: ClientFeatures,
     /// The published tracks, in the order in which they were published.
     pub tracks: Vec<TrackInfo>,
+}
+
+impl ParticipantInfo {
+    /// Whether this participant loses anything if the call with this id takes its identity. A call may follow itself, as after
+    /// the loss of its gateway, and one that is hanging up.
+    #[must_use]
+    pub fn is_replaced_by(&self, call: &str) -> bool {
+        let is_same_call = self
+            .attributes
+            .get("sip.callID")
+            .is_some_and(|id| **id == *call);
+        let is_leaving = CallStatus::of(&self.attributes) == Some(CallStatus::Hangup);
+        self.kind != ParticipantKind::Sip || !(is_same_call || is_leaving)
+    }
 }
 
 /// The kind of a participant. Values on the wire are those of LiveKit's `ParticipantInfo.Kind`.

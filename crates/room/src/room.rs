@@ -50,6 +50,9 @@ pub enum JoinError {
         /// The room's `max_participants`.
         most: u32,
     },
+    /// The participant may not replace the one that has its identity.
+    #[error("the room already has a participant with this identity")]
+    IdentityTaken,
 }
 
 /// The participant is not in the room.
@@ -396,7 +399,9 @@ impl Room {
         Some(&self.participants[index].profile.attributes)
     }
 
-    pub(crate) fn is_echo(&self) -> bool {
+    /// Whether this is the built-in room that returns each caller its own audio.
+    #[must_use]
+    pub fn is_echo(&self) -> bool {
         self.name.as_str() == Self::ECHO
     }
 

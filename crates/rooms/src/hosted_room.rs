@@ -89,7 +89,16 @@ impl HostedRoom {
         self.has_ended
     }
 
+    fn would_replace(&self, join: &Join) -> bool {
+        let call = join.attributes.get("sip.callID").map_or("", |id| id);
+        let other = self.state.participant(&join.identity);
+        !self.state.is_echo() && other.is_some_and(|other| other.is_replaced_by(call))
+    }
+
     pub(crate) fn join(&mut self, join: Join) -> Result<Joined, JoinError> {
+        if !join.may_replace && self.would_replace(&join) {
+            return Err(JoinError::IdentityTaken);
+        }
         let sid = ParticipantSid::from_random(rand::random());
         let track = caller_track(&sid, &join.identity).expect("a generated id is short");
         let leg = join.leg.map(|leg| (leg, track));
@@ -378,26 +387,29 @@ impl HostedRoom {
     }
 
     /// Sends a message of a participant, or of an API client, to others.
-    pub(crate) fn send(&self, from: Option<&ParticipantSid>, mut data: Data) {
+    pub(crate) fn send(&self, from: Option<&ParticipantSid>, mut data: Data) -> usize {
         if let Some((sid, identity)) = from.and_then(|sid| Some((sid, self.state.identity(sid)?))) {
             data.from.sid = sid.as_str().into();
             data.from.identity = identity.into();
         }
         let update = RoomUpdate::Data(Arc::new(data));
         let RoomUpdate::Data(data) = &update else {
-            return;
+            return 0;
         };
+        let mut receivers = 0;
         for (sid, sink) in &self.sink_by_participant {
             let is_meant = data.to.is_empty()
                 || data.to.iter().any(|to| **to == *sid.as_str())
                 || self.state.is_one_of(sid, &data.to);
             if Some(sid) != from && is_meant {
                 sink.room_update(&update);
+                receivers += 1;
             }
         }
         for listener in data.to.iter().filter_map(|to| self.listeners.get(to)) {
             listener.room_update(&update);
         }
+        receivers
     }
 
     /// Remembers the nonce of an API client's message. Returns whether it is new; an empty nonce always is.

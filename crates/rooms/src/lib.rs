@@ -32,9 +32,10 @@ pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, JoinError, Lifecycle, LifecycleEvent,
-    ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing, RemovalReason,
-    RoomInfo, RoomSnapshot, Subject, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo,
-    TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
+    MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError, Publishing,
+    RemovalReason, RoomInfo, RoomSnapshot, Subject, SubscribeError, TooManyDispatches,
+    TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant,
+    UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,

@@ -76,7 +76,7 @@ impl Default for RoomDefaults {
 pub struct Join {
     /// The room to join. It is created if it does not exist.
     pub room: RoomName,
-    /// Unique in the room: a participant that already has it is removed.
+    /// Unique in the room.
     pub identity: Box<str>,
     /// The display name.
     pub name: Box<str>,
@@ -91,6 +91,8 @@ pub struct Join {
     pub client: Option<Box<Client>>,
     /// Settings of the room, if this request creates it.
     pub room_config: Option<Box<RoomConfig>>,
+    /// Whether to remove a participant that has the identity. Otherwise the request fails.
+    pub may_replace: bool,
     /// Receives the events of the participant.
     pub sink: Arc<dyn ParticipantSink>,
     /// The current wall-clock time.
@@ -158,7 +160,7 @@ impl Rooms {
     /// identity do not replace each other.
     ///
     /// # Errors
-    /// [`JoinError::Full`].
+    /// [`JoinError`].
     pub fn join(&self, join: Join) -> Result<Joined, JoinError> {
         let mut shard = self.shard(&join.room);
         let room = match shard.rooms_by_name.get_mut(&join.room) {
@@ -360,8 +362,10 @@ impl Rooms {
     }
 
     /// Sends a message of a participant to others in its room.
-    pub fn send(&self, from: &ParticipantHandle, data: Data) {
-        self.change(&from.room, |room| room.send(Some(&from.participant), data));
+    /// Returns the number of its receivers.
+    pub fn send(&self, from: &ParticipantHandle, data: Data) -> usize {
+        self.change(&from.room, |room| room.send(Some(&from.participant), data))
+            .unwrap_or(0)
     }
 
     /// The current attributes of a participant; `None` if it has left.

@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use tandem_model::{Attributes, ParticipantSid, ReasonCode, TrackId};
-use tandem_room::{Departure, ParticipantInfo, RemovalReason, RoomInfo};
+use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
 use crate::Checkpoint;
@@ -139,10 +139,21 @@ pub enum RoomEvent {
 pub enum NotEntered {
     /// The room has its maximum number of participants.
     Full,
+    /// Another participant has the identity, and may not be replaced.
+    IdentityTaken,
     /// No node that may host the room answers.
     Unreachable,
     /// The external server does not answer, or has been lost for too long.
     BackendUnreachable,
     /// The external server refuses the key or the participant.
     BackendRefused,
+}
+
+impl From<JoinError> for NotEntered {
+    fn from(error: JoinError) -> Self {
+        match error {
+            JoinError::Full { .. } => Self::Full,
+            JoinError::IdentityTaken => Self::IdentityTaken,
+        }
+    }
 }

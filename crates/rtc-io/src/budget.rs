@@ -26,6 +26,15 @@ impl Budget {
         self.full_at = self.full_at.max(now) + time;
     }
 
+    /// Counts octets, unless the bucket is overdrawn. Returns whether they were accepted.
+    pub fn try_spend(&mut self, octets: usize, now: Instant) -> bool {
+        let is_accepted = self.overdrawn_until(now).is_none();
+        if is_accepted {
+            self.spend(octets, now);
+        }
+        is_accepted
+    }
+
     /// The time until which nothing may be accepted; `None` unless the bucket is overdrawn.
     #[must_use]
     pub fn overdrawn_until(&self, now: Instant) -> Option<Instant> {

@@ -12,7 +12,7 @@ use rtc::shared::marshal::{Marshal as _, Unmarshal as _};
 use tandem_rtp_proto::sdp::DtlsRole;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use crate::sctp::{Sctp, SctpMessage};
+use crate::sctp::{MESSAGE_OVERHEAD, Sctp, SctpMessage};
 use crate::{Budget, Channel};
 
 /// The labels of LiveKit's data channels.
@@ -52,6 +52,7 @@ pub(crate) struct Channels {
     early_octets: usize,
     budget: Budget,
     slow_until: Instant,
+    resumes_at: Instant,
 }
 
 impl Channels {
@@ -65,6 +66,7 @@ impl Channels {
             early: Vec::new(),
             early_octets: 0,
             slow_until: now,
+            resumes_at: now,
             budget: Budget::new(OCTETS_PER_SECOND, BURST, now),
         }
     }
@@ -123,7 +125,7 @@ impl Channels {
             }
             None if channel == Channel::Lossy => {}
             None if self.early_octets + octets.len() <= MAX_EARLY => {
-                self.early_octets += octets.len();
+                self.early_octets += octets.len().max(MESSAGE_OVERHEAD);
                 self.early.push(octets);
             }
             Some(_) | None => webrtc_limited(WebrtcLimit::DataBuffer),
@@ -212,8 +214,14 @@ impl Channels {
         self.slow_until = now + SLOW_TIME;
     }
 
+    /// Leaves the client's messages unread until a time.
+    pub(crate) fn pause(&mut self, until: Instant) {
+        self.resumes_at = self.resumes_at.max(until);
+    }
+
     fn paused_until(&self, now: Instant) -> Option<Instant> {
-        self.budget.overdrawn_until(now)
+        let ordered = Some(self.resumes_at).filter(|at| now < *at);
+        self.budget.overdrawn_until(now).max(ordered)
     }
 
     pub(crate) fn poll_timeout(&self, now: Instant) -> Option<Instant> {

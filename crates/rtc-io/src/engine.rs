@@ -8,6 +8,7 @@ use tandem_model::TrackId;
 use tandem_rtp_io::queue::Receiver;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use crate::backlog::{Backlog, WaitingPacket};
 use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
@@ -34,6 +35,9 @@ const SPEAKER_INTERVAL: Duration = Duration::from_millis(400);
 const QUALITY_INTERVAL: Duration = Duration::from_secs(5);
 /// Commands may take this long before the port is read again, so that many offers at once delay no media.
 const COMMAND_TIME: Duration = Duration::from_millis(10);
+/// Copies for subscribers may take this long before the port is read again. If reading took longer, they get as much, so that an
+/// overloaded thread does not read packets only to drop them.
+const FORWARD_TIME: Duration = Duration::from_millis(3);
 
 /// The thread of the port.
 pub(crate) struct Engine {
@@ -42,6 +46,7 @@ pub(crate) struct Engine {
     peers: Peers,
     links: Links,
     tracks: HashMap<TrackId, Track, RandomState>,
+    backlog: Backlog,
     ended_inputs: EndedInputs,
     speakers_due: Instant,
     quality_due: Instant,
@@ -57,6 +62,7 @@ impl Engine {
             peers: Peers::default(),
             links: Links::default(),
             tracks: HashMap::default(),
+            backlog: Backlog::new(),
             ended_inputs: EndedInputs::default(),
             speakers_due: now,
             quality_due: now,
@@ -75,9 +81,7 @@ impl Engine {
                 self.handle(command, begun);
             }
             self.tick(readable, Instant::now());
-            if self.peers.len().max(self.links.by_peer.len()) > FEW_PEERS
-                || self.port.tcp.is_stalled
-            {
+            if self.may_rest() {
                 std::thread::sleep(TICK.saturating_sub(begun.elapsed()));
             }
         }
@@ -86,8 +90,19 @@ impl Engine {
         }
     }
 
+    /// Whether to collect datagrams for the rest of a tick. A flood would fill the socket's buffer meanwhile, and displace
+    /// those of other clients.
+    fn may_rest(&self) -> bool {
+        let has_many = self.peers.len().max(self.links.by_peer.len()) > FEW_PEERS;
+        let is_behind = !self.backlog.is_empty() || self.port.is_flooded(self.peers.len());
+        (has_many || self.port.tcp.is_stalled) && !is_behind
+    }
+
     /// Returns once there is work.
     fn wait(&self) -> Readable {
+        if !self.backlog.is_empty() {
+            return self.port.wait(&self.commands, Duration::ZERO);
+        }
         let due = self
             .peers
             .next_timeout()
@@ -112,12 +127,20 @@ impl Engine {
         self.ended_inputs.handle_timeout(now);
         for (id, received) in self.peers.take_received() {
             match received {
-                Received::Media(track, packet) => self.forward(&track, &packet, false, now),
+                Received::Media(track, media) => self.backlog.push(
+                    id,
+                    WaitingPacket {
+                        track,
+                        media,
+                        is_muted: false,
+                    },
+                ),
                 Received::PictureLost(track) => {
                     self.report(id, ReceiverReport::PictureLost(track), now)
                 }
             }
         }
+        self.forward_backlog(now);
         if now >= self.speakers_due {
             self.speakers_due = now + SPEAKER_INTERVAL;
             self.report_speakers();
@@ -130,6 +153,16 @@ impl Engine {
             self.port.tcp.close_idle(now);
         }
         self.peers.flush(&mut self.port, now);
+    }
+
+    fn forward_backlog(&mut self, now: Instant) {
+        let begun = Instant::now();
+        let time = FORWARD_TIME.max(begun - now);
+        while begun.elapsed() < time
+            && let Some(packet) = self.backlog.pop()
+        {
+            self.forward(&packet.track, &packet.media, packet.is_muted, now);
+        }
     }
 
     fn handle(&mut self, command: Command, now: Instant) {
@@ -221,6 +254,7 @@ impl Engine {
             | PeerCommand::LimitBitrate(..)
             | PeerCommand::SetPaused(..)
             | PeerCommand::SlowDown
+            | PeerCommand::PauseData(_)
             | PeerCommand::ExpectTraffic => {}
         }
         self.deliver(id, command, now);
@@ -330,7 +364,12 @@ impl Engine {
             // Packets from a room's node go to no further node, so that none can circle while a room moves.
             Some(_) => self.forward_here(track, media, packet.is_muted, now),
             None if self.publisher(track) == Some(id) => {
-                self.forward(track, media, packet.is_muted, now)
+                let packet = WaitingPacket {
+                    track: packet.track,
+                    media: packet.media,
+                    is_muted: packet.is_muted,
+                };
+                self.backlog.push(id, packet);
             }
             None => {}
         }

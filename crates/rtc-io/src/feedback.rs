@@ -3,6 +3,7 @@
 
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use rtc::rtcp::payload_feedbacks::full_intra_request::FullIntraRequest;
 use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication;
 use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEstimatedMaximumBitrate;
@@ -62,6 +63,24 @@ impl Bandwidth {
     }
 }
 
+/// The parts of a compound packet that a connection acts on. The others are not parsed: some are far larger once they are
+/// decoded. A malformed part ends the list.
+pub(crate) fn used_packets(mut compound: Bytes) -> Vec<Box<dyn rtc::rtcp::Packet>> {
+    let mut used = Vec::new();
+    while let Some(&[first, kind, high, low]) = compound.first_chunk() {
+        let length = 4 * (usize::from(u16::from_be_bytes([high, low])) + 1);
+        if length > compound.len() {
+            break;
+        }
+        let mut part = compound.split_to(length);
+        // Sender and receiver reports (RFC 3550 §12.1), NACK, and feedback on payloads (RFC 4585 §6.1).
+        if matches!((kind, first & 0x1f), (200 | 201 | 206, _) | (205, 1)) {
+            used.extend(rtc::rtcp::packet::unmarshal(&mut part).unwrap_or_default());
+        }
+    }
+    used
+}
+
 /// The SSRCs for which keyframes are requested.
 pub(crate) fn requested_pictures(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Vec<u32> {
     let requests = packets.iter().filter(|packet| {
@@ -84,6 +103,18 @@ pub(crate) fn estimated_bitrate(packets: &[Box<dyn rtc::rtcp::Packet>]) -> Optio
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_used_parts_of_rtcp_are_parsed() {
+        let goodbye = rtc::rtcp::goodbye::Goodbye::default();
+        let parts = [Box::new(goodbye), Feedback::PictureLost.packet(7)];
+        let compound = rtc::rtcp::packet::marshal(&parts).expect("valid").freeze();
+        let used = used_packets(compound.clone());
+        assert_eq!((used.len(), requested_pictures(&used)), (1, vec![7]));
+        for length in 0..compound.len() {
+            assert!(used_packets(compound.slice(..length)).is_empty());
+        }
+    }
 
     #[test]
     fn estimate_limits_videos_once_it_has_fallen() {

@@ -6,13 +6,16 @@
 //! In a cluster, a connection may be on another node than its room: see [`Rtc::open_remote`].
 //! [`ClientConnection`] is the opposite side, for rooms of another server.
 
+mod backlog;
 mod budget;
 mod channels;
+mod chunk_limits;
 mod client;
 mod description;
 mod engine;
 mod feedback;
 mod filler;
+mod history;
 mod local_description;
 mod media;
 mod negotiation;
@@ -32,6 +35,7 @@ mod stun;
 mod subscription;
 mod tcp;
 mod track;
+mod track_rate;
 mod transport;
 
 pub use budget::Budget;

@@ -8,15 +8,16 @@ use tandem_model::TrackId;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::channels::Channels;
-use crate::feedback::{Bandwidth, Feedback, estimated_bitrate, requested_pictures};
+use crate::feedback::{Bandwidth, Feedback, estimated_bitrate, requested_pictures, used_packets};
 use crate::local_description::Candidates;
 use crate::media::{Media, MediaKind};
 use crate::negotiation::Negotiation;
 use crate::port::Route;
 use crate::rtp_session::RtpSession;
-use crate::stun::{is_media, is_rtcp};
+use crate::stun::{is_media, is_rtcp, is_stun};
 use crate::subscription::Subscription;
 use crate::track::MediaPacket;
+use crate::track_rate::TrackRate;
 use crate::transport::Transport;
 use crate::{Budget, PeerCommand, PeerEvent, TrackHeader};
 
@@ -43,6 +44,7 @@ struct Publication {
     /// The id of the track in the client's offers.
     client_id: String,
     track: TrackId,
+    rate: TrackRate,
 }
 
 /// Input of a client that concerns other clients.
@@ -80,7 +82,7 @@ impl Peer {
             }
             PeerCommand::Answer { id, sdp } => self.take_answer(id, sdp, now),
             PeerCommand::RestartIce => self.restart_ice(),
-            PeerCommand::Publish { track, client_id } => self.publish(client_id, track.id),
+            PeerCommand::Publish { track, client_id } => self.publish(client_id, track, now),
             PeerCommand::Unpublish(track) => self.publications.retain(|one| one.track != track),
             // Packets are withheld where they are forwarded.
             PeerCommand::SetMuted(..) => {}
@@ -95,14 +97,19 @@ impl Peer {
                 channel, octets, ..
             } => self.channels.send(channel, octets, now),
             PeerCommand::ExpectTraffic => self.transport.expect_traffic(now),
+            PeerCommand::PauseData(time) => self.channels.pause(now + time),
             PeerCommand::SlowDown => self.channels.slow_down(now),
         }
         None
     }
 
     /// Names a track that the client has offered under its own id.
-    fn publish(&mut self, client_id: String, track: TrackId) {
-        self.publications.push(Publication { client_id, track });
+    fn publish(&mut self, client_id: String, track: TrackHeader, now: Instant) {
+        self.publications.push(Publication {
+            client_id,
+            track: track.id,
+            rate: TrackRate::new(track.kind, now),
+        });
     }
 
     /// The sections in which the client has offered a track.
@@ -136,7 +143,24 @@ impl Peer {
         subscriptions.find(|one| one.track == *track && !one.is_ended)
     }
 
-    /// Handles DTLS, RTP or RTCP from a route that the client has checked, and passes on its media and feedback.
+    /// Answers a connectivity check. `None` if it is not authentic, or beyond the client's budget.
+    pub(crate) fn receive_check(
+        &mut self,
+        datagram: &[u8],
+        route: Route,
+        now: Instant,
+    ) -> Option<()> {
+        if self.budget.overdrawn_until(now).is_some() {
+            webrtc_limited(WebrtcLimit::DatagramRate);
+            return None;
+        }
+        self.transport.receive_check(datagram, route, now)?;
+        // Only authentic checks count, or a stranger could use up the budget.
+        self.budget.spend(LEAST_COST, now);
+        Some(())
+    }
+
+    /// Handles a STUN response, DTLS, RTP or RTCP from a route that the client has checked, and passes on its media and feedback.
     pub(crate) fn receive(
         &mut self,
         datagram: &[u8],
@@ -144,11 +168,13 @@ impl Peer {
         received: impl FnMut(Received),
         now: Instant,
     ) {
-        if self.budget.overdrawn_until(now).is_some() {
+        if !self.budget.try_spend(datagram.len().max(LEAST_COST), now) {
             return webrtc_limited(WebrtcLimit::DatagramRate);
         }
-        self.budget.spend(datagram.len().max(LEAST_COST), now);
-        self.transport.select(route);
+        if is_stun(datagram) {
+            return self.transport.receive_answer(datagram);
+        }
+        self.transport.select(route, now);
         if !is_media(datagram) {
             self.receive_dtls(datagram, now);
         } else if let Some(packet) = self.transport.receive_media(datagram, now) {
@@ -173,16 +199,18 @@ impl Peer {
     fn receive_rtp(&mut self, mut octets: Bytes, now: Instant) -> Option<Received> {
         let packet = rtc::rtp::Packet::unmarshal(&mut octets).ok()?;
         let (packet, media) = self.rtp.receive_rtp(packet, now)?;
-        let mut publications = self.publications.iter();
+        let mut publications = self.publications.iter_mut();
         let publication = publications.find(|one| media.published() == Some(&one.client_id))?;
+        if !publication.rate.admits(&packet.payload, now) {
+            webrtc_limited(WebrtcLimit::TrackRate);
+            return None;
+        }
         let packet = MediaPacket::from_rtp(packet, media.extension(AUDIO_LEVEL_URI));
         Some(Received::Media(publication.track.clone(), packet))
     }
 
-    fn receive_rtcp(&mut self, mut octets: Bytes, received: impl FnMut(Received), now: Instant) {
-        let Ok(packets) = rtc::rtcp::packet::unmarshal(&mut octets) else {
-            return;
-        };
+    fn receive_rtcp(&mut self, octets: Bytes, received: impl FnMut(Received), now: Instant) {
+        let packets = used_packets(octets);
         let requested = requested_pictures(&packets);
         let lost = self.subscriptions.iter().filter(|one| {
             let sent = one.sent.as_ref();

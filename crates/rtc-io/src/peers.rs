@@ -9,7 +9,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::peer::{Peer, Received};
 use crate::port::{Port, Route};
-use crate::stun::{is_media, is_rtcp, is_stun, receiver_ufrag};
+use crate::stun::{is_media, is_response, is_rtcp, is_stun, receiver_ufrag};
 use crate::{PeerEvent, PeerEvents, PeerId};
 
 /// The most routes of one client. It has one for each of its addresses and transports.
@@ -89,7 +89,7 @@ impl Peers {
 
     /// Gives a datagram to its connection, and returns whether it has one. Checks name it; others follow their route.
     pub(crate) fn receive(&mut self, datagram: &[u8], route: Route, now: Instant) -> bool {
-        if is_stun(datagram) {
+        if is_stun(datagram) && !is_response(datagram) {
             return self.receive_check(datagram, route, now).is_some();
         }
         let Some((id, used_at)) = self.id_by_route.get_mut(&route) else {
@@ -97,13 +97,14 @@ impl Peers {
         };
         *used_at = now;
         let id = *id;
-        if let Some(entry) = self.entries.get_mut(&id) {
-            entry.guarded(|peer, _| {
-                peer.receive(datagram, route, |one| self.received.push((id, one)), now)
-            });
-        }
-        // RTP causes neither a response nor an event.
-        if !is_media(datagram) || is_rtcp(datagram) {
+        let Some(entry) = self.entries.get_mut(&id) else {
+            return true;
+        };
+        entry.guarded(|peer, _| {
+            peer.receive(datagram, route, |one| self.received.push((id, one)), now)
+        });
+        // RTP causes no event, and a response only on a new route.
+        if !is_media(datagram) || is_rtcp(datagram) || entry.peer.transport.has_output() {
             self.with(id, |_| ());
         }
         true
@@ -115,9 +116,7 @@ impl Peers {
         if holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD) {
             return None;
         }
-        self.with(id, |peer| {
-            peer.transport.receive_check(datagram, route, now)
-        })??;
+        self.with(id, |peer| peer.receive_check(datagram, route, now))??;
         if let Some(holder) = holder.and_then(|(holder, _)| self.entries.get_mut(&holder)) {
             holder.routes.retain(|other| *other != route);
         }

@@ -11,6 +11,9 @@ use crate::tcp::TcpPort;
 
 /// Datagrams read in one tick at most, so that timers and commands are never delayed for long.
 const MAX_DATAGRAMS: usize = 4096;
+/// More datagrams than this in one round, beyond two for each connection, are a flood. The smallest buffer of a socket holds
+/// about 100.
+const FLOOD_DATAGRAMS: usize = 32;
 /// The longest datagram in octets, over UDP and TCP.
 pub(crate) const LONGEST_DATAGRAM: usize = 2048;
 /// Octets of each buffer of the UDP socket, if the system allows them. Its default holds one tick of 1,000 clients.
@@ -40,6 +43,8 @@ pub(crate) struct Port {
     udp: UdpSocket,
     pub(crate) tcp: TcpPort,
     epoll: Epoll,
+    /// The datagrams of the last round.
+    last_read: usize,
 }
 
 /// The sockets that may have input.
@@ -62,7 +67,12 @@ impl Port {
         epoll.add(&udp, EpollEvent::new(EpollFlags::EPOLLIN, UDP))?;
         epoll.add(tcp.descriptor(), EpollEvent::new(EpollFlags::EPOLLIN, TCP))?;
         commands.register(&epoll, COMMANDS)?;
-        Ok(Self { udp, tcp, epoll })
+        Ok(Self {
+            udp,
+            tcp,
+            epoll,
+            last_read: 0,
+        })
     }
 
     /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
@@ -89,6 +99,7 @@ impl Port {
         now: Instant,
         mut receive: impl FnMut(&[u8], Route) -> bool,
     ) {
+        self.last_read = 0;
         if udp {
             self.read_udp(&mut receive);
         }
@@ -97,13 +108,18 @@ impl Port {
         }
     }
 
-    fn read_udp(&self, mut receive: impl FnMut(&[u8], Route) -> bool) {
+    pub(crate) fn is_flooded(&self, connections: usize) -> bool {
+        self.last_read > FLOOD_DATAGRAMS + 2 * connections
+    }
+
+    fn read_udp(&mut self, mut receive: impl FnMut(&[u8], Route) -> bool) {
         let mut buffer = [0; LONGEST_DATAGRAM];
         for _ in 0..MAX_DATAGRAMS {
             // Nothing is left to read, or an earlier datagram did not arrive at a client.
             let Ok((length, source)) = self.udp.recv_from(&mut buffer) else {
                 break;
             };
+            self.last_read += 1;
             receive(&buffer[..length], Route::Udp(source));
         }
     }

@@ -1,10 +1,12 @@
+use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
+use ahash::RandomState;
 use rtc::interceptor::{
-    AttributedPacket, Interceptor, NackGeneratorBuilder, NackResponderBuilder, Packet,
-    ReceiverReportBuilder, Registry, SenderReportBuilder, Slot, StreamInfo, TaggedPacket,
-    TwccReceiverBuilder,
+    AttributedPacket, Interceptor, NackGeneratorBuilder, Packet, ReceiverReportBuilder, Registry,
+    SenderReportBuilder, Slot, StreamInfo, TaggedPacket, TwccReceiverBuilder,
 };
+use rtc::rtcp::transport_feedbacks::transport_layer_nack::TransportLayerNack;
 use rtc::rtp::Header;
 use rtc::sdp::extmap::{SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
 use rtc::shared::TransportContext;
@@ -12,18 +14,21 @@ use rtc::shared::marshal::{Marshal as _, MarshalSize as _};
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::Budget;
+use crate::history::History;
 use crate::media::Media;
 use crate::section::Section;
 use crate::transport::Transport;
 
-/// Sent packets of a track that are kept for retransmission: 5 s of audio, or 1 s of a sharp video.
-const NACK_HISTORY: u16 = 256;
+/// The most packets in one request for retransmission: 1 s of a sharp video.
+const MAX_REQUESTED: usize = 256;
 /// How often a lost packet is requested. Later it would be too late to play.
 const MAX_NACKS: u16 = 3;
 /// The sequence numbers that a client may skip in a second. The interceptors visit each one, also for each subscriber.
 const SKIPPED_PER_SECOND: u32 = 1 << 15;
+/// The packets that a client may request again in a second. One datagram can ask for thousands.
+const RETRANSMISSIONS_PER_SECOND: u32 = 1_000;
 
-/// The RTP streams of a connection. The library's interceptors send their reports, and repair losses.
+/// The RTP streams of a connection. The library's interceptors send their reports, and request lost packets.
 ///
 /// Errors of the interceptors are ignored: each concerns one packet, and their chain only logs them.
 pub(crate) struct RtpSession {
@@ -32,6 +37,12 @@ pub(crate) struct RtpSession {
     /// The highest number of transport-cc.
     highest: Option<u16>,
     skipped: Budget,
+    retransmissions: Budget,
+    /// The SSRCs of the sent streams for which the client has agreed to NACK.
+    repairable: HashSet<u32, RandomState>,
+    history: History,
+    /// Requested packets that wait for [`Self::transmit`].
+    repeats: Vec<rtc::rtp::Packet>,
 }
 
 /// A section in which the client sends.
@@ -44,14 +55,12 @@ pub(crate) struct Source {
     highest: Option<u16>,
 }
 
-/// Reports (RFC 3550), retransmissions (RFC 4585 §6.2.1) and transport-cc.
+/// Reports (RFC 3550), requests for retransmission (RFC 4585 §6.2.1) and transport-cc.
 pub(crate) fn interceptors() -> Registry {
-    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
     let generator = NackGeneratorBuilder::new().with_max_nacks_per_packet(MAX_NACKS);
     Registry::new()
         .with(Slot::ReceiverReport, ReceiverReportBuilder::new().build())
         .with(Slot::SenderReport, SenderReportBuilder::new().build())
-        .with(Slot::NackResponder, responder.build())
         .with(Slot::NackGenerator, generator.build())
         .with(Slot::TwccReceiver, TwccReceiverBuilder::new().build())
 }
@@ -61,8 +70,16 @@ impl RtpSession {
         Self {
             interceptors: Box::new(interceptors().build()),
             sources: Vec::new(),
+            repairable: HashSet::default(),
+            history: History::default(),
+            repeats: Vec::new(),
             highest: None,
             skipped: Budget::new(SKIPPED_PER_SECOND, Duration::from_secs(1), now),
+            retransmissions: Budget::new(
+                RETRANSMISSIONS_PER_SECOND,
+                Duration::from_millis(500),
+                now,
+            ),
         }
     }
 
@@ -110,11 +127,15 @@ impl RtpSession {
 
     /// Begins a stream to the client.
     pub(crate) fn add_sent(&mut self, ssrc: u32, media: &Media) {
+        if media.feedback.contains(&"nack") {
+            self.repairable.insert(ssrc);
+        }
         self.interceptors
             .bind_local_stream(&media.stream_info(ssrc));
     }
 
     pub(crate) fn remove_sent(&mut self, ssrc: u32, transport: &mut Transport) {
+        self.repairable.remove(&ssrc);
         self.interceptors.unbind_local_stream(&stream(ssrc));
         if let Some(protector) = transport.protector() {
             protector.forget(ssrc);
@@ -195,22 +216,53 @@ impl RtpSession {
 
     /// Takes reports and requests for retransmission.
     pub(crate) fn receive_rtcp(&mut self, packets: Vec<Box<dyn rtc::rtcp::Packet>>, now: Instant) {
+        for request in packets
+            .iter()
+            .filter_map(|packet| packet.as_any().downcast_ref())
+        {
+            self.repeat(request, now);
+        }
         let _ = self
             .interceptors
             .handle_read(tagged(Packet::Rtcp(packets), now));
         while self.interceptors.poll_read().is_some() {}
     }
 
+    /// Queues the requested packets, unless they are too many or beyond the client's budget.
+    fn repeat(&mut self, request: &TransportLayerNack, now: Instant) {
+        if !self.repairable.contains(&request.media_ssrc) {
+            return;
+        }
+        let counts = request
+            .nacks
+            .iter()
+            .map(|pair| 1 + pair.lost_packets.count_ones() as usize);
+        let requested: usize = counts.sum();
+        if requested > MAX_REQUESTED || !self.retransmissions.try_spend(requested.max(1), now) {
+            return webrtc_limited(WebrtcLimit::Retransmissions);
+        }
+        self.repeats
+            .extend(self.history.requested(request).cloned());
+    }
+
     /// Queues a packet for [`Self::transmit`].
     pub(crate) fn send(&mut self, packet: Packet, now: Instant) {
+        if let Packet::Rtp(packet) = &packet
+            && self.repairable.contains(&packet.header.ssrc)
+        {
+            self.history.add(packet.clone(), now);
+        }
         let _ = self.interceptors.handle_write(tagged(packet, now));
     }
 
     /// Sends all packets that are due.
     pub(crate) fn transmit(&mut self, transport: &mut Transport) {
+        for packet in self.repeats.drain(..) {
+            send_rtp(&packet, transport);
+        }
         while let Some(written) = self.interceptors.poll_write() {
             if let Packet::Rtp(packet) = &written.message.packet {
-                transport.send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok());
+                send_rtp(packet, transport);
             } else if let Packet::Rtcp(packets) = &written.message.packet
                 && let Ok(octets) = rtc::rtcp::packet::marshal(packets)
             {
@@ -224,6 +276,7 @@ impl RtpSession {
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
+        self.history.forget_old(now);
         let _ = self.interceptors.handle_timeout(now);
     }
 }
@@ -243,6 +296,10 @@ impl Source {
         let layer = self.media.largest_layer().filter(|_| has_layers);
         has(SDES_MID_URI, &self.mid) && layer.is_none_or(|layer| has(SDES_RTP_STREAM_ID_URI, layer))
     }
+}
+
+fn send_rtp(packet: &rtc::rtp::Packet, transport: &mut Transport) {
+    transport.send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok());
 }
 
 fn tagged(packet: Packet, now: Instant) -> TaggedPacket {

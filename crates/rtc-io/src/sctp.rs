@@ -11,9 +11,14 @@ use rtc::sctp::{
 };
 use rtc::shared::TransportProtocol;
 use tandem_rtp_proto::sdp::DtlsRole;
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
+
+use crate::chunk_limits::{ChunkLimits, RECEIVE_WINDOW};
 
 /// The longest message in octets. LiveKit's clients send 64,000 at most.
 pub(crate) const LONGEST_MESSAGE: u32 = 64 << 10;
+/// The memory of a waiting message beside its payload, in octets.
+pub(crate) const MESSAGE_OVERHEAD: usize = 256;
 /// The most streams in each direction, as in browsers.
 const MAX_STREAMS: u16 = 1024;
 /// The most INITs that are answered. The library takes each retransmission for a new association.
@@ -28,8 +33,35 @@ pub(crate) struct Sctp {
     associations: Vec<(AssociationHandle, Association)>,
     /// Streams that may have a message. They take turns.
     readable: VecDeque<StreamId>,
-    /// Octets that the client has not acknowledged. A stream's own count is lost when the client resets it.
-    buffered: usize,
+    unacknowledged: Unacknowledged,
+    limits: ChunkLimits,
+}
+
+/// The messages that wait for the client. A stream's own count is lost when the client resets it.
+#[derive(Default)]
+struct Unacknowledged {
+    octets: usize,
+    /// The oldest first. The library reports only octets, so messages are taken to leave in this order.
+    lengths: VecDeque<usize>,
+}
+
+impl Unacknowledged {
+    fn add(&mut self, length: usize) {
+        self.octets += length;
+        self.lengths.push_back(length);
+    }
+
+    fn release(&mut self, mut octets: usize) {
+        self.octets = self.octets.saturating_sub(octets);
+        while let Some(oldest) = self.lengths.front_mut() {
+            if *oldest > octets {
+                *oldest -= octets;
+                return;
+            }
+            octets -= *oldest;
+            self.lengths.pop_front();
+        }
+    }
 }
 
 /// A message of the client.
@@ -43,6 +75,7 @@ impl Sctp {
     /// The DTLS client begins the handshake. Some peers never would, and all others accept it.
     pub(crate) fn new(role: DtlsRole, now: Instant) -> Self {
         let config = TransportConfig::default()
+            .with_max_receive_buffer_size(RECEIVE_WINDOW)
             .with_max_message_size(LONGEST_MESSAGE)
             .with_max_num_inbound_streams(MAX_STREAMS)
             .with_max_num_outbound_streams(MAX_STREAMS);
@@ -65,11 +98,15 @@ impl Sctp {
             endpoint,
             associations,
             readable: VecDeque::new(),
-            buffered: 0,
+            unacknowledged: Unacknowledged::default(),
+            limits: ChunkLimits::new(now),
         }
     }
 
     pub(crate) fn receive(&mut self, packet: Bytes, now: Instant) {
+        if !self.limits.admits(&packet, now) {
+            return webrtc_limited(WebrtcLimit::DataRate);
+        }
         match self.endpoint.handle(now, NOWHERE, None, packet) {
             Some((handle, DatagramEvent::NewAssociation(association))) => {
                 self.associations.push((handle, association));
@@ -116,7 +153,7 @@ impl Sctp {
             .stream(id)
             .map(|mut stream| stream.write_sctp(now, octets, protocol))
         {
-            Some(Ok(length)) => self.buffered += length,
+            Some(Ok(length)) => self.unacknowledged.add(length),
             Some(Err(error)) => {
                 tracing::debug!(%error, "a message for a WebRTC client was dropped")
             }
@@ -124,8 +161,9 @@ impl Sctp {
         }
     }
 
+    /// The memory of the messages that the client has not acknowledged, in octets.
     pub(crate) fn buffered(&self) -> usize {
-        self.buffered
+        self.unacknowledged.octets + self.unacknowledged.lengths.len() * MESSAGE_OVERHEAD
     }
 
     /// The next message. Unread ones close the receive window, which slows the client down.
@@ -140,6 +178,7 @@ impl Sctp {
             };
             self.readable.push_back(id);
             if let Ok(octets) = chunks.to_payload(LONGEST_MESSAGE as usize) {
+                self.limits.note_read(&octets);
                 return Some(SctpMessage {
                     stream: id,
                     protocol: chunks.ppi,
@@ -155,7 +194,10 @@ impl Sctp {
         for (_, association) in &mut self.associations {
             while let Some(transmit) = association.poll_transmit(now) {
                 if let Payload::RawEncode(packets) = transmit.message {
-                    packets.iter().for_each(|packet| send(packet));
+                    for packet in packets {
+                        self.limits.note_sent(&packet);
+                        send(&packet);
+                    }
                 }
             }
         }
@@ -174,7 +216,7 @@ impl Sctp {
                     n_bytes, ..
                 }) = event
                 {
-                    self.buffered = self.buffered.saturating_sub(n_bytes);
+                    self.unacknowledged.release(n_bytes);
                 }
             }
         }

@@ -10,6 +10,11 @@ pub(crate) fn is_stun(datagram: &[u8]) -> bool {
     datagram.len() >= HEADER && datagram[0] <= 3
 }
 
+/// Whether a STUN message is a response: its class has the upper bit (RFC 8489 §5).
+pub(crate) fn is_response(message: &[u8]) -> bool {
+    message.first().is_some_and(|first| first & 1 == 1)
+}
+
 /// Whether a datagram is RTP or RTCP (RFC 7983 §7).
 pub(crate) fn is_media(datagram: &[u8]) -> bool {
     matches!(datagram.first(), Some(128..=191))

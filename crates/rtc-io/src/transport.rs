@@ -3,7 +3,7 @@ use std::num::NonZero;
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use tandem_rtp_io::{Dtls, IceCheck};
+use tandem_rtp_io::{Dtls, IceCheck, MediaRoute};
 use tandem_rtp_proto::sdp::{DtlsRole, IceCredentials, WebRtcPeer};
 use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector, SrtpKeys, Unprotector};
 
@@ -26,8 +26,7 @@ pub(crate) struct Transport {
     pub(crate) local: IceCredentials,
     /// `None` before the client's first description.
     remote: Option<WebRtcPeer>,
-    /// The route of datagrams for the client; `None` before its first valid check.
-    selected: Option<Route>,
+    route: MediaRoute<Route>,
     state: State,
     /// `None` before the client's first description, and after a failure.
     fails_at: Option<Instant>,
@@ -53,7 +52,7 @@ impl Transport {
         Self {
             local: IceCredentials::from_random(rand::random()),
             remote: None,
-            selected: None,
+            route: MediaRoute::default(),
             state: State::New,
             fails_at: None,
             event: None,
@@ -96,8 +95,11 @@ impl Transport {
             Some(&remote.ice.ufrag),
         )?;
         self.outgoing.push_back((check.response, route));
-        if check.is_nominated || self.selected.is_none() {
-            self.selected = Some(route);
+        if matches!(route, Route::Tcp(_)) {
+            self.route.confirm(route);
+        }
+        if check.is_nominated || self.route.chosen().is_none() {
+            self.route.choose(route);
         }
         // Some clients drop our first message unless they have chosen a pair, which would cost a second.
         if matches!(self.state, State::New)
@@ -110,12 +112,31 @@ impl Transport {
             self.transmit_dtls(now);
         }
         self.renew_consent(now);
+        self.check_route(now);
         Some(())
     }
 
+    /// Takes a STUN response, which may answer our check of a new route.
+    pub(crate) fn receive_answer(&mut self, datagram: &[u8]) {
+        if let Some(remote) = &self.remote {
+            self.route.receive_answer(datagram, &remote.ice);
+        }
+    }
+
     /// Some clients nominate every pair. The one that they send on is their choice.
-    pub(crate) fn select(&mut self, route: Route) {
-        self.selected = Some(route);
+    pub(crate) fn select(&mut self, route: Route, now: Instant) {
+        self.route.choose(route);
+        self.check_route(now);
+    }
+
+    pub(crate) fn has_output(&self) -> bool {
+        !self.outgoing.is_empty()
+    }
+
+    fn check_route(&mut self, now: Instant) {
+        let remote = self.remote.as_ref();
+        let check = remote.and_then(|remote| self.route.poll_check(&self.local, &remote.ice, now));
+        self.outgoing.extend(check);
     }
 
     /// Handles a datagram of DTLS, and returns the SCTP packets in it.
@@ -125,6 +146,7 @@ impl Transport {
             State::Handshaking(mut dtls) => match dtls.receive(datagram, now) {
                 Some(keys) => {
                     self.state = State::Connected(dtls, Srtp::new(&keys));
+                    self.route.finish_handshake();
                     self.event = Some(PeerEvent::Connected);
                 }
                 None if dtls.has_wrong_certificate() => self.fail(),
@@ -170,19 +192,21 @@ impl Transport {
         let length = write(&mut datagram)?;
         let length = self.protector()?.protect(&mut datagram, length)?;
         datagram.truncate(length);
-        self.outgoing.push_back((datagram, self.selected?));
+        self.outgoing.push_back((datagram, self.route.current()?));
         Some(())
     }
 
     /// `None` if the packet is dropped.
     pub(crate) fn send_rtcp(&mut self, packet: &[u8]) -> Option<()> {
         let datagram = self.protector()?.protect_rtcp(packet)?;
-        self.outgoing.push_back((datagram, self.selected?));
+        self.outgoing.push_back((datagram, self.route.current()?));
         Some(())
     }
 
     pub(crate) fn send_sctp(&mut self, packet: &[u8], now: Instant) {
-        if let State::Connected(dtls, _) = &mut self.state {
+        if let State::Connected(dtls, _) = &mut self.state
+            && self.route.current().is_some()
+        {
             dtls.write(packet, now);
             self.transmit_dtls(now);
         }
@@ -226,13 +250,17 @@ impl Transport {
     }
 
     fn transmit_dtls(&mut self, now: Instant) {
-        if let (State::Handshaking(dtls) | State::Connected(dtls, _), Some(route)) =
-            (&mut self.state, self.selected)
-        {
-            dtls.transmit(now, |datagram| {
-                self.outgoing.push_back((datagram.to_vec(), route))
-            });
-        }
+        let (dtls, route) = match &mut self.state {
+            State::Handshaking(dtls) => (dtls, self.route.chosen()),
+            // Without an answering route, there is only the last flight of the handshake to send.
+            State::Connected(dtls, _) => (dtls, self.route.current().or(self.route.chosen())),
+            State::New | State::Failed => return,
+        };
+        let Some(route) = route else { return };
+        dtls.transmit(now, |datagram| {
+            self.route.note_flight(route);
+            self.outgoing.push_back((datagram.to_vec(), route));
+        });
     }
 
     fn srtp(&mut self) -> Option<&mut Srtp> {

@@ -52,4 +52,4 @@ pub use relay::{
 };
 pub use track::{MAX_PLAYOUT_DELAY, TrackInput, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
-pub use webrtc::{Dtls, IceCheck, dtls_fingerprint};
+pub use webrtc::{Dtls, IceCheck, MediaRoute, dtls_fingerprint};

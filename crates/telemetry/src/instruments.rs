@@ -443,6 +443,8 @@ pub enum WebrtcLimit {
     Token,
     /// Its request to join is malformed, or the room is full.
     Join,
+    /// Its identity joins too often, or has used up its budget for signalling.
+    JoinRate,
     /// ICE or DTLS did not finish in time.
     ConnectTimeout,
     /// The node has its maximum of connections or TCP streams.
@@ -461,6 +463,12 @@ pub enum WebrtcLimit {
     DataBuffer,
     /// One of its datagrams was dropped.
     DatagramRate,
+    /// A packet beyond the bitrate or packet rate of its track was dropped.
+    TrackRate,
+    /// One of its packets was dropped, because the node cannot make all copies for its subscribers.
+    Copies,
+    /// A request for lost packets was ignored.
+    Retransmissions,
     /// Its node and the node of its room receive no datagrams from each other.
     RelayTimeout,
     /// Its connection has panicked.
@@ -472,6 +480,7 @@ pub fn webrtc_limited(limit: WebrtcLimit) {
     let label = match limit {
         WebrtcLimit::Token => "token",
         WebrtcLimit::Join => "join",
+        WebrtcLimit::JoinRate => "join-rate",
         WebrtcLimit::ConnectTimeout => "connect-timeout",
         WebrtcLimit::Connections => "connections",
         WebrtcLimit::Description => "description",
@@ -481,6 +490,9 @@ pub fn webrtc_limited(limit: WebrtcLimit) {
         WebrtcLimit::DataRate => "data-rate",
         WebrtcLimit::DataBuffer => "data-buffer",
         WebrtcLimit::DatagramRate => "datagram-rate",
+        WebrtcLimit::TrackRate => "track-rate",
+        WebrtcLimit::Copies => "copies",
+        WebrtcLimit::Retransmissions => "retransmissions",
         WebrtcLimit::RelayTimeout => "relay-timeout",
         WebrtcLimit::Panic => "panic",
     };

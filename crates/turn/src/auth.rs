@@ -21,7 +21,7 @@ const SIGNATURE_OCTETS: usize = 16;
 /// The credentials of one participant, for `RTCIceServer`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credentials {
-    /// The time of expiry and the participant's SID.
+    /// The time of expiry and the name of the participant's lease.
     pub username: String,
     /// Omitted by `Debug`.
     pub password: String,

@@ -58,18 +58,24 @@ impl Client {
         None
     }
 
-    /// Waits for a datagram of the WebRTC port, and returns it as a message for the client. Cancel safe.
-    pub(crate) async fn next_relayed(&self) -> Vec<u8> {
+    /// Waits for a datagram of the WebRTC port, and returns it as a message for the client. `None` once the allocation is
+    /// revoked. Cancel safe.
+    pub(crate) async fn next_relayed(&self) -> Option<Vec<u8>> {
         let Some(relay) = self.session.relay() else {
             return pending().await;
         };
         let mut buffer = [0; LONGEST_MESSAGE];
         loop {
+            let received = tokio::select! {
+                biased;
+                () = relay.permit.revoked() => return None,
+                received = relay.socket.recv(&mut buffer) => received,
+            };
             // An error only reports that an earlier datagram was not delivered.
-            if let Ok(length) = relay.socket.recv(&mut buffer).await
+            if let Ok(length) = received
                 && let Some(message) = self.session.wrap(&buffer[..length], TransactionId::new)
             {
-                return message;
+                return Some(message);
             }
         }
     }

@@ -8,6 +8,7 @@
 mod auth;
 mod client;
 mod frame;
+mod lease;
 mod limits;
 mod quota;
 mod refusal;
@@ -19,6 +20,7 @@ mod tls;
 mod udp;
 
 pub use auth::Credentials;
+pub use lease::Lease;
 pub use refusal::Refusal;
 pub use server::{Turn, TurnConfig, TurnOwner, start};
 

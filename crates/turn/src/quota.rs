@@ -19,11 +19,6 @@ pub(crate) struct Permit<K: Ord> {
     key: K,
 }
 
-pub(crate) enum Exceeded {
-    Total,
-    PerKey,
-}
-
 impl<K> Quota<K> {
     pub(crate) fn new(max_total: usize, max_per_key: usize) -> Arc<Self> {
         Arc::new(Self {
@@ -36,28 +31,22 @@ impl<K> Quota<K> {
         })
     }
 
-    pub(crate) fn acquire(self: &Arc<Self>, key: K) -> Result<Permit<K>, Exceeded>
+    /// `None` if the key or all keys together have their maximum.
+    pub(crate) fn acquire(self: &Arc<Self>, key: K) -> Option<Permit<K>>
     where
         K: Ord + Clone,
     {
         let mut usage = self.usage();
         let used = usage.by_key.get(&key).copied().unwrap_or(0);
-        if used >= self.max_per_key {
-            return Err(Exceeded::PerKey);
-        }
-        if usage.total >= self.max_total {
-            return Err(Exceeded::Total);
+        if used >= self.max_per_key || usage.total >= self.max_total {
+            return None;
         }
         usage.total += 1;
         usage.by_key.insert(key.clone(), used + 1);
-        Ok(Permit {
+        Some(Permit {
             quota: Arc::clone(self),
             key,
         })
-    }
-
-    pub(crate) fn used(&self) -> usize {
-        self.usage().total
     }
 
     fn usage(&self) -> MutexGuard<'_, Usage<K>> {

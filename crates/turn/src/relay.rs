@@ -6,21 +6,20 @@ use std::sync::Arc;
 
 use tokio::net::UdpSocket;
 
-use crate::quota::{Exceeded, Permit, Quota};
+use crate::lease::{Leases, Permit};
 use crate::session::MediaPort;
 use crate::stun::Failure;
 
 pub(crate) struct Relays {
     pub(crate) media: SocketAddr,
     pub(crate) advertised_ip: Option<IpAddr>,
-    /// Allocations by participant.
-    pub(crate) quota: Arc<Quota<String>>,
+    pub(crate) leases: Arc<Leases>,
 }
 
 pub(crate) struct Relay {
     /// Connected to the WebRTC port, so the kernel drops datagrams from all other sources.
     pub(crate) socket: UdpSocket,
-    _permit: Permit<String>,
+    pub(crate) permit: Permit,
 }
 
 impl MediaPort for Relays {
@@ -43,20 +42,13 @@ impl MediaPort for Relays {
         client: IpAddr,
         participant: &str,
     ) -> Result<(Relay, SocketAddr), Failure> {
-        let permit = match self.quota.acquire(participant.to_owned()) {
-            Ok(permit) => permit,
-            Err(Exceeded::PerKey) => return Err(Failure::QuotaReached),
-            Err(Exceeded::Total) => return Err(Failure::InsufficientCapacity),
-        };
+        let permit = self.leases.acquire(participant)?;
         let (socket, local) = self.connect(client).map_err(|error| {
             tracing::debug!(%error, "cannot open a socket for a TURN allocation");
             Failure::InsufficientCapacity
         })?;
         let ip = self.advertised_ip.unwrap_or(local.ip());
-        let relay = Relay {
-            socket,
-            _permit: permit,
-        };
+        let relay = Relay { socket, permit };
         Ok((relay, SocketAddr::new(ip, local.port())))
     }
 }

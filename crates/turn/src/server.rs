@@ -10,8 +10,8 @@ use tokio::time::Instant;
 use tokio_rustls::TlsAcceptor;
 
 use crate::auth::Authenticator;
+use crate::lease::{Lease, Leases};
 use crate::limits::Limits;
-use crate::quota::Quota;
 use crate::refusal::RefusalCounters;
 use crate::relay::Relays;
 use crate::{Credentials, Refusal, tls, udp};
@@ -102,7 +102,7 @@ impl Shared {
             relays: Relays {
                 media: config.media,
                 advertised_ip: config.advertised_ip,
-                quota: Quota::new(limits.allocations, limits.allocations_per_participant),
+                leases: Leases::new(limits.allocations, limits.allocations_per_participant),
             },
             refusals: RefusalCounters::default(),
         })
@@ -122,18 +122,30 @@ impl Turn {
         self.tls_address
     }
 
-    /// Issues credentials that only this server accepts. They create allocations for 24 hours, and refresh those
-    /// without a time limit.
+    /// Admits a participant, for as long as the lease is kept.
     #[must_use]
-    pub fn credentials(&self, participant_sid: &str) -> Credentials {
+    pub fn lease(&self) -> Lease {
+        self.shared.relays.leases.grant()
+    }
+
+    /// Another handle to a lease; `None` if it has ended.
+    #[must_use]
+    pub fn find_lease(&self, name: &str) -> Option<Lease> {
+        self.shared.relays.leases.find(name)
+    }
+
+    /// Issues credentials that only this server accepts. They create allocations for 24 hours, and refresh those until
+    /// the lease ends.
+    #[must_use]
+    pub fn credentials(&self, lease: &Lease) -> Credentials {
         let now = self.shared.started_at.elapsed();
-        self.shared.auth.credentials(participant_sid, now)
+        self.shared.auth.credentials(lease.name(), now)
     }
 
     /// The number of current allocations, over both transports.
     #[must_use]
     pub fn allocations(&self) -> usize {
-        self.shared.relays.quota.used()
+        self.shared.relays.leases.allocations()
     }
 
     /// The number of refusals for one reason since the start.

@@ -41,7 +41,7 @@ pub(crate) async fn listen(
             accepted = listener.accept() => accepted,
         };
         let address = stream.connection().peer();
-        let Ok(permit) = quota.acquire(stream.connection().source()) else {
+        let Some(permit) = quota.acquire(stream.connection().source()) else {
             shared.refusals.add(Refusal::ConnectionLimit);
             continue;
         };
@@ -94,7 +94,10 @@ pub(crate) async fn serve(
                 Some(message) => client.receive(&message).await,
                 None => return Ok(()),
             },
-            message = client.next_relayed() => Some(message),
+            message = client.next_relayed() => match message {
+                Some(message) => Some(message),
+                None => return Ok(()),
+            },
         };
         let Some(message) = message else { continue };
         let write = async {

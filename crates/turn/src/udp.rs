@@ -90,7 +90,7 @@ impl Listener {
     }
 }
 
-/// Serves a client until its allocation is deleted or expires.
+/// Serves a client until its allocation is deleted, expires or is revoked.
 async fn serve(
     mut client: Client,
     mut inbox: mpsc::Receiver<Vec<u8>>,
@@ -101,7 +101,10 @@ async fn serve(
         let message = tokio::select! {
             () = sleep_until(expires_at) => break,
             Some(datagram) = inbox.recv() => client.receive(&datagram).await,
-            message = client.next_relayed() => Some(message),
+            message = client.next_relayed() => match message {
+                Some(message) => Some(message),
+                None => break,
+            },
         };
         if client.expires_at().is_none() {
             // The client may allocate again as soon as it has the response. The listener must handle that request.

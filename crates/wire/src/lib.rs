@@ -4,12 +4,14 @@
 //! Only the modules `from_wire.rs` and `to_wire.rs` of other crates use these types. The code for the events of the log
 //! is in `tandem-consensus`.
 
+mod bounded;
 mod canonical;
 pub mod document;
 mod dtmf;
 mod json;
 pub mod well_known;
 
+pub use bounded::{Bounded, Undecoded};
 pub use canonical::canonical_json;
 
 #[rustfmt::skip]

@@ -63,6 +63,7 @@ fn generated_code_is_current() {
         "tandem.admin.v1.serde.rs",
         "tandem.internal.v1.rs",
         "descriptors.bin",
+        "signalling.bin",
     ];
     let mut stale = Vec::new();
     for name in names {
@@ -100,6 +101,11 @@ fn generate_signalling(proto: &Path, dir: &Path) {
         [proto],
     )
     .expect("valid");
+    let mut without_comments = descriptors.clone();
+    for file in &mut without_comments.file {
+        file.source_code_info = None;
+    }
+    fs::write(dir.join("signalling.bin"), without_comments.encode_to_vec()).expect("written");
     // The imported package is generated, too, but into a folder that is not used.
     let all = dir.join("signalling");
     fs::create_dir(&all).expect("created");

@@ -54,7 +54,7 @@ pub struct KeyLimits {
     pub usage: UsageLimits,
     /// The ids of the trunks that its calls may use; empty for all, and for trunks inside requests.
     pub trunks: Vec<String>,
-    /// Refuses its changes of the catalog, by which calls could escape `usage`.
+    /// Refuses its changes of the catalog, by which calls could escape `usage`, its changes of the cluster, and backups.
     pub denies_changes: bool,
     /// Requests to this node; 0 for no limit.
     pub requests_per_second: u32,

@@ -146,7 +146,7 @@ impl Api {
     }
 
     fn check_may_change(&self, context: &Context) -> Result<(), ApiError> {
-        context.caller.check(Grant::SipAdmin)?;
+        self.check_operator(&context.caller)?;
         if self.plane.cluster().is_some() {
             return Ok(());
         }

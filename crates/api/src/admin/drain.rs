@@ -6,7 +6,6 @@ use tandem_wire::admin as wire;
 
 use super::calls::SERVICE;
 use super::cluster::Outcome;
-use crate::auth::Grant;
 use crate::call::Call;
 use crate::context::Context;
 use crate::{Api, ApiError, Code};
@@ -21,7 +20,7 @@ impl Api {
     }
 
     async fn set_drained(&self, context: &Context, node: u64, is_drained: bool) -> Outcome {
-        context.caller.check(Grant::SipAdmin)?;
+        self.check_operator(&context.caller)?;
         if node != 0 && node != self.plane.node_id() {
             let method = if is_drained { "Drain" } else { "Undrain" };
             self.forward_drain(context, node, method).await?;

@@ -73,6 +73,8 @@ pub(crate) struct Watch {
     watchers: Watchers,
     changes: Changes,
     slot: Arc<Slot>,
+    /// When the reader's token ends.
+    expires_at: Option<Instant>,
 }
 
 impl Watchers {
@@ -97,6 +99,10 @@ impl Watchers {
             watchers: self.clone(),
             changes: self.plane.changes(Revision(from)),
             slot,
+            expires_at: context
+                .caller
+                .time_left()
+                .and_then(|left| Instant::now().checked_add(left)),
         })
     }
 
@@ -147,6 +153,7 @@ impl Watch {
             _ = stopped.wait_for(|stopped| *stopped) => {
                 Step::End(self.resumable(Code::Unavailable, "this node is shutting down"))
             }
+            () = reached(self.expires_at) => Step::End(self.resumable(Code::Unauthenticated, "the token has expired, so send a new one")),
             next = self.changes.next() => match next {
                 Some(Ok((revision, envelope))) => {
                     Step::Change(Box::new(change(self.watchers.plane.vault(), revision, &envelope)))
@@ -213,6 +220,16 @@ impl<T, F: Fn(Step) -> T + Unpin> Stream for Steps<F> {
             Step::Change(_) | Step::Heartbeat => Some(Box::pin(next_of(watch))),
         };
         Poll::Ready(Some((self.write)(step)))
+    }
+}
+
+/// Returns at a time, and never without one.
+async fn reached(time: Option<Instant>) {
+    match time {
+        // A timer that has passed is not always ready at its first poll, and waiting changes would come first.
+        Some(time) if time <= Instant::now() => {}
+        Some(time) => tokio::time::sleep_until(time.into()).await,
+        None => std::future::pending().await,
     }
 }
 

@@ -12,6 +12,7 @@ use http::{HeaderMap, StatusCode};
 use prost::Message as _;
 use serde_json::Value;
 use tandem_model::WorkerId;
+use tandem_wire::Bounded as _;
 use tandem_wire::internal::forward_client::ForwardClient;
 use tandem_wire::internal::signal_frame::Frame as NodeFrame;
 use tandem_wire::internal::{SignalFrame, WorkerJoin};
@@ -266,5 +267,5 @@ pub(crate) async fn serve_for_node(
 
 /// `None` for messages that only later versions know.
 fn decoded(octets: &[u8]) -> Option<WorkerMessage> {
-    wire::WorkerMessage::decode(octets).ok()?.message
+    wire::WorkerMessage::decode_bounded(octets).ok()?.message
 }

@@ -135,7 +135,7 @@ fn cached_token_expires() {
     assert_eq!(keys.caller(&valid, ""), Ok(first));
     assert_eq!(keys.lock().len(), 1);
     for verified in keys.lock().values_mut() {
-        verified.expires = now - 2 * LEEWAY_S;
+        verified.expires = Some(now - 2 * LEEWAY_S);
     }
     let token = valid.trim_start_matches("Bearer ");
     assert_eq!(keys.cached(token), None);

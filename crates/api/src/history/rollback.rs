@@ -22,6 +22,9 @@ impl Api {
         request: wire::RollbackRequest,
     ) -> Result<Answer<wire::RollbackResponse>, ApiError> {
         context.caller.check(Grant::SipAdmin)?;
+        if !request.dry_run {
+            self.check_key_may_change(&context.caller)?;
+        }
         let mut context = context.with_comment(&request.comment)?;
         let (is_dry_run, expected) = (request.dry_run, context.expected_revision);
         let resolved = self

@@ -17,7 +17,6 @@ use tokio_stream::Stream;
 
 use super::state::Http;
 use crate::ApiError;
-use crate::auth::Grant;
 use crate::request::{access_token, header};
 
 const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
@@ -34,7 +33,7 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
         Ok(caller) => caller,
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
-    if let Err(error) = caller.check(Grant::SipAdmin) {
+    if let Err(error) = http.api.check_operator(&caller) {
         return error.into_response();
     }
     match http.api.plane.backup() {

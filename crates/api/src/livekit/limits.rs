@@ -1,8 +1,9 @@
-//! The sizes of names, metadata and attributes that LiveKit's server allows.
+//! The sizes of names, metadata and attributes that LiveKit's server allows, and the attributes that belong to the server.
 
 use std::collections::BTreeMap;
 
-use tandem_model::Attributes;
+use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, REFERRER_ATTRIBUTE};
+use tandem_rooms::ParticipantKind;
 
 use crate::ApiError;
 
@@ -12,6 +13,49 @@ pub(crate) const LONGEST_NAME: usize = 256;
 const LONGEST_METADATA: usize = 512 << 10;
 /// The most octets of all attributes of a participant.
 const MOST_ATTRIBUTES: usize = 64 << 10;
+/// Applications believe these attributes, because only the gateway sets them.
+const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
+/// These attributes tie a participant to a call.
+const CALL_ATTRIBUTES: [&str; 3] = ["sip.callID", BRIDGE_ATTRIBUTE, REFERRER_ATTRIBUTE];
+
+/// Checks the attributes that a client of this kind sets on itself. The error is a text for the client.
+pub(crate) fn check_own_attributes(
+    kind: ParticipantKind,
+    changes: &BTreeMap<String, String>,
+    current: &Attributes,
+) -> Result<(), String> {
+    let is_of_phone = |name: &&str| PHONE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+    match changed(changes, current).find(is_of_phone) {
+        Some(name) if kind != ParticipantKind::Sip => Err(format!(
+            "permissions denied: the attribute {name:.64?} needs a token of the kind \"sip\": choose a name without \"sip.\""
+        )),
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// Checks the attributes that an API client sets in its field `field`.
+pub(crate) fn check_call_attributes(
+    field: &'static str,
+    changes: &BTreeMap<String, String>,
+    current: &Attributes,
+) -> Result<(), ApiError> {
+    let Some(name) = changed(changes, current).find(|name| CALL_ATTRIBUTES.contains(name)) else {
+        return Ok(());
+    };
+    let text = format!("{field} changes {name:?}, which only the server sets: leave it out");
+    Err(ApiError::invalid(text).with("field", field))
+}
+
+/// The names whose values differ. Clients may send all their attributes back, and an empty value removes one.
+fn changed<'a>(
+    changes: &'a BTreeMap<String, String>,
+    current: &'a Attributes,
+) -> impl Iterator<Item = &'a str> {
+    let differing = changes
+        .iter()
+        .filter(|(name, value)| current.get(name.as_str()).map_or("", |old| old) != value.as_str());
+    differing.map(|(name, _)| name.as_str())
+}
 
 pub(crate) fn check_metadata(metadata: &str) -> Result<(), ApiError> {
     check("metadata", metadata.len(), LONGEST_METADATA)

@@ -47,7 +47,7 @@ impl Api {
             return Ok(Response {}.into());
         }
         let moved = self.plane.move_call(MoveRequest {
-            call: call_of(&participant)?,
+            call: call_of(&participant, &room, &self.plane)?,
             room: destination,
             identity: participant.identity,
             name: participant.name,

@@ -7,10 +7,11 @@ use rand::seq::IndexedRandom as _;
 use tandem_control_plane::outbound::{
     Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _,
 };
+use tandem_dispatch::placement::Unplaced;
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, CallId, CountryCode, DispatchRuleId, IncludeHeaders, MediaConfig,
-    MediaEncryption, OutboundTrunkSpec, PhoneNumber, Region, Revision, TrunkId, WaitPolicy,
-    international_prefix,
+    ACCOUNTS_TRUNK, Account, Attributes, CallId, CountryCode, DispatchRuleId, IncludeHeaders,
+    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode, Region, Revision,
+    TrunkId, WaitPolicy, international_prefix,
 };
 use tandem_provisioning::{check_call, check_inline_trunk, texts};
 use tandem_wire::livekit as wire;
@@ -19,6 +20,8 @@ use super::addresses::{check_display_name, check_to_user, own_addresses};
 use super::dialtone::WantedDialtone;
 use super::duration::duration;
 use super::from_wire::{encryption, include, map, media, room_name};
+use super::limits::check_call_attributes;
+use super::sip_failure::not_placed;
 use crate::auth::Grant;
 use crate::context::Context;
 use crate::{Answer, Api, ApiError, Code};
@@ -58,6 +61,7 @@ impl Api {
         let (trunk_id, trunk) = self.trunk_of(&request)?;
         let placed = outbound_request(self, context, request, (trunk_id, trunk), revision)?;
         let placed = OutboundRequest { rule, ..placed };
+        self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
             participant_identity: placed.participant.identity.to_string(),
             room_name: placed.participant.room.to_string(),
@@ -67,6 +71,26 @@ impl Api {
         let call = self.plane.place_call(placed).await?;
         message.participant_id = call.participant.to_string();
         Ok(Answer::at(revision, message))
+    }
+
+    /// Own rooms refuse a call that would replace somebody when it enters. An external server would replace that participant.
+    async fn check_identity_at_backend(&self, placed: &OutboundRequest) -> Result<(), Fault> {
+        let wanted = &placed.participant;
+        let Some(backend) = self.rooms.backend().filter(|_| !wanted.may_replace) else {
+            return Ok(());
+        };
+        // If the server does not answer, the call fails when it enters, with the usual error and a record.
+        let other = backend
+            .participant(&wanted.room, &wanted.identity)
+            .await
+            .ok()
+            .flatten();
+        if other.is_some_and(|other| other.is_replaced_by(placed.call.as_str())) {
+            let reason = ReasonCode::IdentityTaken;
+            let text = reason.cause().to_owned();
+            return Err(not_placed(&Unplaced { reason, text }));
+        }
+        Ok(())
     }
 
     /// The account that a request calls: by its id in place of a trunk's, or by its user or number without a trunk.
@@ -110,6 +134,7 @@ impl Api {
         );
         let placed = outbound_request(self, context, request, (None, trunk), revision)?;
         let placed = placed.to_account(account, has_identity);
+        self.check_identity_at_backend(&placed).await?;
         let participant = placed.participant.clone();
         let branch = self.plane.call_phones(placed).await?;
         let message = wire::SipParticipantInfo {
@@ -197,6 +222,11 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), Fault> {
     }
     WaitPolicy::of(&map(request.participant_attributes.clone()))
         .map_err(|error| ApiError::invalid(format!("participant_attributes: {error}")))?;
+    check_call_attributes(
+        "participant_attributes",
+        &request.participant_attributes,
+        &Attributes::new(),
+    )?;
     let called = &request.sip_call_to;
     if called.is_empty() {
         return Err(ApiError::invalid("missing sip callee number"));
@@ -332,6 +362,10 @@ fn outbound_request(
             hide_phone_number: request.hide_phone_number,
             dialtone,
             krisp_enabled: request.krisp_enabled,
+            may_replace: context
+                .caller
+                .check(Grant::RoomAdmin(&request.room_name))
+                .is_ok(),
         },
         wait_until_answered: request.wait_until_answered,
         ends_with_asker: !context.has_idempotency_key,

@@ -12,7 +12,7 @@ use tandem_wire::livekit as wire;
 use tandem_wire::livekit_rtc as rtc_wire;
 
 use super::from_wire::room_name;
-use super::limits::{check_metadata, check_participant};
+use super::limits::{check_call_attributes, check_metadata, check_participant};
 use super::to_wire::{participant, room, track};
 use crate::auth::Grant;
 use crate::call::Call;
@@ -79,6 +79,9 @@ impl Api {
             &request.attributes,
             &old.attributes,
         )?;
+        if old.kind == ParticipantKind::Sip {
+            check_call_attributes("attributes", &request.attributes, &old.attributes)?;
+        }
         let rooms = self.rooms.here();
         rooms.set_description(&handle, &request.name, &request.metadata);
         let attributes = request.attributes.iter();

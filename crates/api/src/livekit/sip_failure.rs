@@ -70,6 +70,8 @@ pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::CallsPerSecond,
     ]) {
         Code::ResourceExhausted
+    } else if is(&[ReasonCode::IdentityTaken]) {
+        Code::AlreadyExists
     } else if is(&[ReasonCode::Internal]) {
         Code::Internal
     } else {

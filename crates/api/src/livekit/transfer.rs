@@ -62,12 +62,11 @@ impl Api {
             play_dialtone: request.play_dialtone,
         };
         let dialtone = wanted.choose(&number_of(&to), None);
+        let participant = self
+            .participant_of(&room, &request.participant_identity)
+            .await?;
         let transfer = TransferRequest {
-            call: call_of(
-                &self
-                    .participant_of(&room, &request.participant_identity)
-                    .await?,
-            )?,
+            call: call_of(&participant, &room, &self.plane)?,
             to: to.into(),
             headers: headers.into_iter().collect(),
             timeout: transfer_timeout(

@@ -4,9 +4,8 @@ use std::time::{Duration, Instant};
 use axum::extract::ws::{Message as Frame, WebSocket};
 use bytes::Bytes;
 use futures::SinkExt as _;
-use prost::Message as _;
-use tandem_rooms::Budget;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
+use tandem_wire::Bounded as _;
 use tandem_wire::internal::SignalFrame;
 use tandem_wire::internal::signal_frame::Frame as NodeFrame;
 use tandem_wire::livekit_rtc as wire;
@@ -14,13 +13,11 @@ use tokio::sync::mpsc;
 use tokio::time::{timeout, timeout_at};
 use tonic::{Status, Streaming};
 
+use super::budgets::{Allowance, Resource};
 use super::to_wire;
 
 /// How long a client may take to accept a message before its connection counts as interrupted.
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
-/// The octets of requests that are read in a second, and the time for which a client may send them at once.
-const OCTETS_PER_SECOND: u32 = 512 << 10;
-const BURST: Duration = Duration::from_secs(4);
 /// A shorter frame counts as this many octets.
 const LEAST_COST: usize = 256;
 /// The octets of requests that may wait while a client at another node is beyond its budget.
@@ -43,9 +40,9 @@ impl Transport {
             match self {
                 Self::WebSocket(socket) => match socket.recv().await? {
                     Ok(Frame::Binary(octets)) => return Some(octets),
-                    // No current client sends JSON, so text counts as a request of an unknown kind.
-                    Ok(Frame::Text(_)) => return Some(Bytes::new()),
-                    Ok(Frame::Ping(_) | Frame::Pong(_)) => {}
+                    // No current client sends JSON. These frames count against the budget, and mean nothing.
+                    Ok(Frame::Text(text)) => return Some(filler(text.len())),
+                    Ok(Frame::Ping(_) | Frame::Pong(_)) => return Some(Bytes::new()),
                     Ok(Frame::Close(_)) => return None,
                     Err(error) => {
                         if let Some(tungstenite::Error::Capacity(_)) =
@@ -113,6 +110,11 @@ impl Transport {
     }
 }
 
+/// A malformed request of this length: no field has the number 0.
+fn filler(length: usize) -> Bytes {
+    vec![0; length].into()
+}
+
 /// The octets that a request counts as.
 fn cost(octets: &[u8]) -> usize {
     octets.len().max(LEAST_COST)
@@ -153,17 +155,17 @@ pub(super) async fn copy(
 /// The signalling of a client, which may be interrupted.
 pub(super) struct Connection {
     transport: Option<Transport>,
-    budget: Budget,
+    allowance: Allowance,
     /// Requests from another node that wait for the budget, and the sum of their costs.
     backlog: VecDeque<Bytes>,
     backlog_octets: usize,
 }
 
 impl Connection {
-    pub(super) fn new(transport: Transport) -> Self {
+    pub(super) fn new(transport: Transport, allowance: Allowance) -> Self {
         Self {
             transport: Some(transport),
-            budget: Budget::new(OCTETS_PER_SECOND, BURST, Instant::now()),
+            allowance,
             backlog: VecDeque::new(),
             backlog_octets: 0,
         }
@@ -177,8 +179,12 @@ impl Connection {
     /// Counts work that the client has caused as octets. Beyond its budget, its next requests wait.
     pub(super) fn charge(&mut self, octets: usize) {
         let now = Instant::now();
-        self.budget.spend(octets, now);
-        if self.budget.overdrawn_until(now).is_some() {
+        self.allowance.spend(Resource::Signalling, octets, now);
+        if self
+            .allowance
+            .overdrawn_until(Resource::Signalling, now)
+            .is_some()
+        {
             webrtc_limited(WebrtcLimit::RequestRate);
         }
     }
@@ -190,7 +196,10 @@ impl Connection {
     /// The next request; `None` once when the connection ends.
     pub(super) async fn receive(&mut self) -> Option<wire::signal_request::Message> {
         loop {
-            if let Some(until) = self.budget.overdrawn_until(Instant::now()) {
+            if let Some(until) = self
+                .allowance
+                .overdrawn_until(Resource::Signalling, Instant::now())
+            {
                 // The wait ends early only with the transport.
                 if timeout_at(until.into(), self.fill_backlog()).await.is_ok() {
                     return None;
@@ -198,8 +207,11 @@ impl Connection {
             }
             let octets = self.next_frame().await?;
             self.charge(cost(&octets));
+            if octets.is_empty() {
+                continue;
+            }
             // Requests that are not known belong to features that are not offered.
-            let request = wire::SignalRequest::decode(octets);
+            let request = wire::SignalRequest::decode_bounded(&octets);
             if let Ok(Some(request)) = request.map(|request| request.message) {
                 return Some(request);
             }

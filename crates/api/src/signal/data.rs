@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_rooms::{Data, Sender};
+use tandem_wire::Bounded as _;
 use tandem_wire::livekit_rtc as wire;
 use wire::data_packet::Value;
 
@@ -15,7 +16,7 @@ pub(super) fn from_client(
     is_agent: bool,
     last_sequence: &mut u32,
 ) -> Option<Data> {
-    let mut packet = wire::DataPacket::decode(octets).ok()?;
+    let mut packet = wire::DataPacket::decode_bounded(octets).ok()?;
     if is_reliable && packet.sequence > 0 {
         if packet.sequence <= *last_sequence {
             return None;

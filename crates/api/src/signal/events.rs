@@ -5,7 +5,7 @@ use tandem_rooms::{
     Channel, Checkpoint, ParticipantSink, PeerCommand, PeerEvent, PeerEvents, PeerId,
     RemovalReason, RoomEvent, RoomUpdate, Rtc,
 };
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 
 use super::connection::Transport;
 use super::data;
@@ -31,6 +31,7 @@ pub(super) struct EventSink {
     pub(super) receiving: OnceLock<(Rtc, PeerId)>,
     /// An event was lost, so that the client no longer knows the state of the room.
     has_lost_event: AtomicBool,
+    removal: Notify,
 }
 
 impl EventSink {
@@ -39,11 +40,17 @@ impl EventSink {
             events,
             receiving: OnceLock::new(),
             has_lost_event: AtomicBool::new(false),
+            removal: Notify::new(),
         }
     }
 
     pub(super) fn has_lost_event(&self) -> bool {
         self.has_lost_event.load(Ordering::Relaxed)
+    }
+
+    /// Returns once the participant has been removed, even if the session does not get to that event.
+    pub(super) async fn removed(&self) {
+        self.removal.notified().await;
     }
 
     fn post(&self, event: Event) {
@@ -64,6 +71,7 @@ impl ParticipantSink for EventSink {
     fn room_event(&self, event: RoomEvent) {
         if let RoomEvent::Removed(reason) = event {
             self.post(Event::Removed(reason));
+            self.removal.notify_one();
         }
     }
 

@@ -1,6 +1,6 @@
 use std::net::IpAddr;
 
-use tandem_turn::Turn;
+use tandem_turn::{Lease, Turn};
 use tandem_wire::livekit_rtc as wire;
 
 /// The TURN server that clients learn when they join.
@@ -13,28 +13,50 @@ pub struct IceServers {
 
 /// The TURN server of one client: that of the node with its connection.
 pub(super) enum TurnAccess {
-    /// With the address at which the client reaches this node.
-    Here(IceServers, IpAddr),
+    Here(TurnUser),
     /// Only that node can renew the credentials. A client that needs new ones after a day joins again.
     Elsewhere(wire::IceServer),
 }
 
 impl TurnAccess {
-    pub(super) fn ice_server(&self, sid: &str) -> wire::IceServer {
+    pub(super) fn ice_server(&self) -> wire::IceServer {
         match self {
-            Self::Here(servers, ip) => servers.for_participant(sid, *ip),
+            Self::Here(user) => user.ice_server(),
             Self::Elsewhere(server) => server.clone(),
         }
     }
 }
 
+/// A client of this node's TURN server. Dropping it ends its credentials and allocations.
+pub(super) struct TurnUser {
+    turn: Turn,
+    host: String,
+    lease: Lease,
+}
+
 impl IceServers {
-    /// The URLs (RFC 7065) and new credentials for a participant that reaches this node at `ip`.
-    pub(super) fn for_participant(&self, sid: &str, ip: IpAddr) -> wire::IceServer {
+    /// Admits a client that reaches this node at `ip`.
+    pub(super) fn admit(&self, ip: IpAddr) -> TurnUser {
         let host = self.host.clone().unwrap_or_else(|| match ip {
             IpAddr::V4(ip) => ip.to_string(),
             IpAddr::V6(ip) => format!("[{ip}]"),
         });
+        TurnUser {
+            turn: self.turn.clone(),
+            host,
+            lease: self.turn.lease(),
+        }
+    }
+}
+
+impl TurnUser {
+    pub(super) fn lease_name(&self) -> &str {
+        self.lease.name()
+    }
+
+    /// The URLs (RFC 7065), and new credentials.
+    pub(super) fn ice_server(&self) -> wire::IceServer {
+        let host = &self.host;
         let udp = self
             .turn
             .udp_address()
@@ -43,7 +65,7 @@ impl IceServers {
             .turn
             .tls_address()
             .map(|tls| format!("turns:{host}:{}?transport=tcp", tls.port()));
-        let credentials = self.turn.credentials(sid);
+        let credentials = self.turn.credentials(&self.lease);
         wire::IceServer {
             urls: udp.into_iter().chain(tls).collect(),
             username: credentials.username,

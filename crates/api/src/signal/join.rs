@@ -13,11 +13,12 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use tandem_model::{Attributes, RoomConfig, RoomName};
 use tandem_rooms::{ParticipantKind, Permissions, Publishing, TrackSource};
+use tandem_wire::Bounded as _;
 use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::livekit_rtc as wire;
 
 use crate::Api;
-use crate::livekit::limits::check_participant;
+use crate::livekit::limits::{check_own_attributes, check_participant};
 
 /// The longest decoded request, in octets.
 const LONGEST_REQUEST: u64 = 1 << 20;
@@ -162,6 +163,8 @@ impl Joiner {
                 "permissions denied: metadata and attributes need the grant canUpdateOwnMetadata";
             return Err((StatusCode::UNAUTHORIZED, text.to_owned()));
         }
+        check_own_attributes(self.kind, attributes, &self.attributes)
+            .map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
         check_participant(&self.name, metadata, attributes, &self.attributes)
             .map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
     }
@@ -216,7 +219,7 @@ pub(crate) fn join_request(parameter: &str) -> Result<wire::JoinRequest, Refusal
     if request.len() as u64 > LONGEST_REQUEST {
         return Err(wrong("is longer than 1 MiB"));
     }
-    wire::JoinRequest::decode(&*request).map_err(|_| wrong("has no JoinRequest"))
+    wire::JoinRequest::decode_bounded(&request).map_err(|error| wrong(&error.to_string()))
 }
 
 #[cfg(test)]
@@ -271,6 +274,32 @@ mod tests {
             permissions.publishing,
             Publishing::Only(vec![TrackSource::Microphone])
         );
+    }
+
+    #[test]
+    fn only_phones_bring_sip_attributes() {
+        let grant = json!({"roomJoin": true, "room": "r", "canUpdateOwnMetadata": true});
+        for (kind, name, is_allowed) in [
+            ("standard", "sip.callID", false),
+            ("agent", "lk.sip.inviteTime", false),
+            ("agent", "sipper", true),
+            ("sip", "sip.callID", true),
+        ] {
+            let claims = JoinClaims {
+                kind: kind.to_owned(),
+                ..claims(&grant)
+            };
+            let request = wire::JoinRequest {
+                participant_attributes: [(name.to_owned(), "x".to_owned())].into(),
+                ..wire::JoinRequest::default()
+            };
+            let joiner = claims.joiner(Map::new()).expect("granted");
+            assert_eq!(
+                joiner.check(&request).is_ok(),
+                is_allowed,
+                "{name} for {kind}"
+            );
+        }
     }
 
     #[test]

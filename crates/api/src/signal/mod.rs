@@ -2,10 +2,11 @@
 //!
 //! A client sends a session description with its request. Tandem answers it, and never offers: for more tracks than the
 //! client has sections for, it asks for another offer. Older clients have a second connection for receiving, on
-//! which Tandem offers. `request.rs` and `join.rs` read and check the request, `session.rs` is one
+//! which Tandem offers. `request.rs` and `join.rs` read and check the request, `budgets.rs` limits its sender, `session.rs` is one
 //! participant's connection, and `owner.rs` has the tasks of all. If the room is on another node, `other_node.rs` relays the
 //! signalling there, and `remote_peer` lets that node use a connection on this one.
 
+mod budgets;
 mod connection;
 mod data;
 mod events;

@@ -17,6 +17,7 @@ use super::Signal;
 use super::connection::{Transport, copy};
 use super::join::{Joiner, Refusal};
 use super::owner::Origin;
+use super::remote_peer::MediaOffer;
 use super::request::ClientRequest;
 
 /// Messages that may wait for the other node.
@@ -26,6 +27,7 @@ const MESSAGE_BOUND: usize = 64;
 pub(super) struct OtherNode {
     to: mpsc::Sender<SignalFrame>,
     from: Streaming<SignalFrame>,
+    offer: Option<MediaOffer>,
 }
 
 impl OtherNode {
@@ -43,13 +45,14 @@ impl OtherNode {
         let channel = plane
             .channel(&address)
             .map_err(|error| unreachable(&error))?;
+        let offer = signal.offer_media(client, joiner.kind);
         let join = SignalJoin {
             claims: Value::Object(joiner.claims.clone()).to_string(),
             request: request.message.encode_to_vec().into(),
             has_two_connections: request.has_two_connections,
             client: client.to_string(),
             cluster: signal.cluster_name().to_owned(),
-            media_node: signal.offer_media(client, joiner.kind),
+            media_node: offer.as_ref().map(|offer| offer.node.clone()),
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));
@@ -59,12 +62,13 @@ impl OtherNode {
         let frames = ReceiverStream::new(frames);
         let joined = ForwardClient::new(channel).signal(frames).await;
         let from = joined.map_err(|status| refusal(&status))?.into_inner();
-        Ok(Some(Self { to, from }))
+        Ok(Some(Self { to, from, offer }))
     }
 
     /// Relays messages until one side ends the connection.
     pub(super) async fn relay(self, client: Transport) {
         copy(client, self.to, self.from).await;
+        drop(self.offer);
     }
 }
 
@@ -80,6 +84,8 @@ fn refusal(status: &Status) -> Refusal {
         StatusCode::UNAUTHORIZED
     } else if code == Code::InvalidArgument {
         StatusCode::BAD_REQUEST
+    } else if code == Code::ResourceExhausted {
+        StatusCode::TOO_MANY_REQUESTS
     } else {
         StatusCode::SERVICE_UNAVAILABLE
     };
@@ -107,10 +113,11 @@ impl Signal {
             has_two_connections: join.has_two_connections,
         };
         let origin = Origin::Node(join.media_node.and_then(|offer| self.accept_media(offer)));
-        let accepted = self.accept(claims, Ok(request), client, origin).await;
+        let accepted = self.accept(claims, || Ok(request), client, origin).await;
         let accepted = accepted.map_err(|(status, text)| match status {
             StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
             StatusCode::BAD_REQUEST => Status::invalid_argument(text),
+            StatusCode::TOO_MANY_REQUESTS => Status::resource_exhausted(text),
             _ => Status::unavailable(text),
         })?;
         self.serve(accepted, node).await;

@@ -1,14 +1,14 @@
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 
 use futures::future::BoxFuture;
 use http::StatusCode;
+use prost::Message as _;
 use serde_json::{Map, Value};
-use tandem_model::{RoomConfig, RoomName};
-use tandem_rooms::{
-    Client, ClientFeatures, Join, JoinError, ParticipantInfo, ParticipantSink, PeerId, Rtc,
-};
+use tandem_model::RoomName;
+use tandem_rooms::{Client, ClientFeatures, Join, ParticipantInfo, ParticipantSink, PeerId, Rtc};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::mpsc::error::SendError;
@@ -16,6 +16,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
+use super::budgets::{Allowance, Budgets, Resource};
 use super::connection::Transport;
 use super::events::{EVENT_BOUND, Event, EventSink};
 use super::ice_servers::TurnAccess;
@@ -47,6 +48,15 @@ pub(crate) struct Signal {
     started: mpsc::Sender<BoxFuture<'static, ()>>,
     stopped: watch::Receiver<bool>,
     sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
+    budgets: Arc<Budgets>,
+}
+
+/// A valid request of a client that is within its budgets.
+pub(super) struct Admitted {
+    claims: JoinClaims,
+    joiner: Joiner,
+    request: ClientRequest,
+    allowance: Allowance,
 }
 
 /// A session that its client may resume.
@@ -92,26 +102,55 @@ impl Signal {
             started,
             stopped: stopped.clone(),
             sessions: Arc::default(),
+            budgets: Arc::new(Budgets::new()),
         };
         (signal, SignalOwner(inbox))
     }
 
-    /// Checks a request, whose `claims` have been verified, and joins the client to its room.
+    /// Checks a request, whose `claims` have been verified. It is decoded by `request` only if its identity may join now.
+    ///
+    /// # Errors
+    /// [`Refusal`].
+    pub(super) fn admit(
+        &self,
+        claims: Map<String, Value>,
+        request: impl FnOnce() -> Result<ClientRequest, Refusal>,
+    ) -> Result<Admitted, Refusal> {
+        let parsed = JoinClaims::parse(claims.clone())?;
+        let joiner = parsed.joiner(claims)?;
+        let now = Instant::now();
+        let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
+            let seconds = wait.as_secs() + 1;
+            let text = format!("this identity has joined too often, or has sent too much: try again in {seconds} s");
+            (StatusCode::TOO_MANY_REQUESTS, text)
+        })?;
+        let request = request()?;
+        allowance.spend(Resource::Signalling, request.message.encoded_len(), now);
+        joiner.check(&request.message)?;
+        Ok(Admitted {
+            claims: parsed,
+            joiner,
+            request,
+            allowance,
+        })
+    }
+
+    /// Admits a request, and joins the client to its room.
     ///
     /// # Errors
     /// [`Refusal`].
     pub(super) async fn accept(
         &self,
         claims: Map<String, Value>,
-        request: Result<ClientRequest, Refusal>,
+        request: impl FnOnce() -> Result<ClientRequest, Refusal>,
         client: IpAddr,
         origin: Origin,
     ) -> Result<Accepted, Refusal> {
-        let parsed = JoinClaims::parse(claims.clone())?;
-        let joiner = parsed.joiner(claims)?;
-        let request = request?;
+        let admitted = self.admit(claims, request)?;
+        let Admitted {
+            joiner, request, ..
+        } = &admitted;
         let message = &request.message;
-        joiner.check(message)?;
         let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
         let (is_forwarded, media_node) = match origin {
             Origin::Client => (false, None),
@@ -119,20 +158,19 @@ impl Signal {
         };
         let is_elsewhere = !is_known && !is_forwarded && !self.api.rooms.hosts(&joiner.room);
         if is_elsewhere
-            && let Some(node) = OtherNode::connect(self, &joiner, &request, client).await?
+            && let Some(node) = OtherNode::connect(self, joiner, request, client).await?
         {
             return Ok(Accepted::Elsewhere(Box::new(node)));
         }
-        self.check_room_instance(&joiner)?;
-        self.check_assignment(&joiner)?;
+        self.check_room_instance(joiner)?;
+        self.check_assignment(joiner)?;
         if message.reconnect {
             return Ok(Accepted::Returns {
                 sid: message.participant_sid.as_str().into(),
-                joiner: Box::new(joiner),
+                joiner: Box::new(admitted.joiner),
             });
         }
-        let config = parsed.room_config(&self.api)?;
-        let session = self.join(joiner, request, config, client, media_node)?;
+        let session = self.join(admitted, client, media_node)?;
         Ok(Accepted::Joined(Box::new(session)))
     }
 
@@ -168,12 +206,17 @@ impl Signal {
     /// Joins a client to a room of this node.
     fn join(
         &self,
-        joiner: Joiner,
-        request: ClientRequest,
-        room_config: Option<Box<RoomConfig>>,
+        admitted: Admitted,
         client: IpAddr,
         media_node: Option<MediaNode>,
     ) -> Result<Session, Refusal> {
+        let Admitted {
+            claims,
+            joiner,
+            request,
+            allowance,
+        } = admitted;
+        let room_config = claims.room_config(&self.api)?;
         let Some(rtc) = self.rtc.clone() else {
             let text = "this node has no rooms, and no other node answers";
             return Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()));
@@ -189,17 +232,14 @@ impl Signal {
         let request = request.message;
         sink.receiving
             .get_or_init(|| (rtc.clone(), peers.receiving()));
-        let tokens = TokenRenewal {
-            keys: self.keys.clone(),
-            claims: joiner.claims.clone(),
-        };
+        let tokens = TokenRenewal::new(self.keys.clone(), &joiner.claims);
         let rooms = self.api.rooms.here();
         let joined = rooms.join(Join {
             room_config,
             ..join(joiner, &request, peers.receiving(), sink.clone())
         });
         let joined = joined
-            .map_err(|error @ JoinError::Full { .. }| error.to_string())
+            .map_err(|error| error.to_string())
             .and_then(|joined| {
                 let own = rooms
                     .participant_of(&joined.handle)
@@ -228,6 +268,7 @@ impl Signal {
             last_sequence: 0,
             candidates: 0,
             watchdog: Watchdog::new(),
+            allowance,
         })
     }
 
@@ -238,7 +279,7 @@ impl Signal {
     ) -> Option<TurnAccess> {
         match media_node {
             Some(node) => node.ice_server.map(TurnAccess::Elsewhere),
-            None => Some(TurnAccess::Here(self.ice_servers.clone()?, own_ip())),
+            None => Some(TurnAccess::Here(self.ice_servers.as_ref()?.admit(own_ip()))),
         }
     }
 
@@ -359,6 +400,7 @@ fn join(
             }),
         })),
         room_config: None,
+        may_replace: true,
         sink,
         at: tandem_control_plane::now(),
     }

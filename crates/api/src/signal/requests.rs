@@ -14,19 +14,19 @@ use wire::signal_response::Message;
 
 use super::connection::Connection;
 use super::session::{End, Session};
-use crate::livekit::limits::{LONGEST_NAME, check_participant};
+use crate::livekit::limits::{LONGEST_NAME, check_own_attributes, check_participant};
 use crate::livekit::participant_service::track_source;
 
 /// More candidates than this between two descriptions count as an attack. A host has a few for each interface.
 const MAX_CANDIDATES: usize = 256;
-/// The most participants of an audience, and the most tracks of one request. Further ones are ignored.
-const MAX_LISTED: usize = 1_024;
 /// The most audio features of a track; LiveKit defines seven.
 const MAX_FEATURES: usize = 16;
 /// A request that other participants notice counts as this many octets, which allows 64 in a second.
 const VISIBLE_COST: usize = 8 << 10;
 /// A media section of a description counts as this many octets, because the thread of all media answers it.
 const SECTION_COST: usize = 4 << 10;
+/// A track in a request about subscriptions counts as this many octets, because a change reaches the media threads.
+const TRACK_COST: usize = 2 << 10;
 
 impl Session {
     pub(super) async fn handle_request(
@@ -35,15 +35,15 @@ impl Session {
         connection: &mut Connection,
     ) -> Result<(), End> {
         self.watchdog.heard();
-        if matches!(
+        let is_visible = matches!(
             request,
             Request::AddTrack(_)
                 | Request::Mute(_)
                 | Request::UpdateMetadata(_)
                 | Request::SubscriptionPermission(_)
-        ) {
-            // Each update repeats the metadata.
-            connection.charge(VISIBLE_COST + self.own.metadata.len());
+        );
+        if is_visible {
+            connection.charge(VISIBLE_COST + self.cost_of_update());
         }
         match request {
             Request::Offer(offer) => {
@@ -78,6 +78,7 @@ impl Session {
             Request::Subscription(request) => self.set_subscriptions(&request, connection).await,
             Request::SubscriptionPermission(request) => self.set_audience(&request),
             Request::TrackSetting(request) => {
+                connection.charge(request.track_sids.len() * TRACK_COST);
                 for track in track_ids(&request.track_sids) {
                     self.rtc.command(
                         self.peers.receiving(),
@@ -220,6 +221,7 @@ impl Session {
             .iter()
             .flat_map(|one| &one.track_sids);
         for track in track_ids(request.track_sids.iter().chain(others)) {
+            connection.charge(TRACK_COST);
             let changed = self
                 .rooms
                 .set_subscribed(&self.handle, &track, request.subscribe);
@@ -240,24 +242,20 @@ impl Session {
             return self.rooms.set_audience(&self.handle, Audience::All);
         }
         let all = self.rooms.list_participants(&self.handle.room);
-        let permissions = request
-            .track_permissions
-            .iter()
-            .take(MAX_LISTED)
-            .filter_map(|one| {
-                let identity = match one.participant_identity.as_str() {
-                    "" => {
-                        &all.iter()
-                            .find(|other| other.sid.as_str() == one.participant_sid)?
-                            .identity
-                    }
-                    identity => identity,
-                };
-                Some(TrackPermission {
-                    identity: identity.into(),
-                    tracks: (!one.all_tracks).then(|| track_ids(&one.track_sids)),
-                })
-            });
+        let permissions = request.track_permissions.iter().filter_map(|one| {
+            let identity = match one.participant_identity.as_str() {
+                "" => {
+                    &all.iter()
+                        .find(|other| other.sid.as_str() == one.participant_sid)?
+                        .identity
+                }
+                identity => identity,
+            };
+            Some(TrackPermission {
+                identity: identity.into(),
+                tracks: (!one.all_tracks).then(|| track_ids(&one.track_sids)),
+            })
+        });
         self.rooms
             .set_audience(&self.handle, Audience::Only(permissions.collect()));
     }
@@ -270,7 +268,9 @@ impl Session {
             ..
         } = &request;
         let current = self.rooms.attributes(&self.handle).unwrap_or_default();
-        let reason = if !self.own.permissions.can_update_metadata {
+        let is_allowed = self.own.permissions.can_update_metadata
+            && check_own_attributes(self.own.kind, attributes, &current).is_ok();
+        let reason = if !is_allowed {
             Reason::NotAllowed
         } else if check_participant(name, metadata, attributes, &current).is_err() {
             Reason::LimitExceeded
@@ -310,7 +310,6 @@ fn departure(reason: DisconnectReason) -> Departure {
 
 fn track_ids<'a>(sids: impl IntoIterator<Item = &'a String>) -> Vec<TrackId> {
     sids.into_iter()
-        .take(MAX_LISTED)
         .filter_map(|sid| TrackId::try_new(sid).ok())
         .collect()
 }

@@ -11,7 +11,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use super::LONGEST_MESSAGE;
 use super::connection::Transport;
-use super::join::{JoinClaims, Refusal};
+use super::join::Refusal;
 use super::owner::Origin;
 use super::request::{ClientRequest, Parameters};
 use crate::http::state::Http;
@@ -42,8 +42,8 @@ async fn validate(
     headers: HeaderMap,
 ) -> Response {
     let checked = http.claims(&headers, &parameters).and_then(|claims| {
-        let joiner = JoinClaims::parse(claims.clone())?.joiner(claims)?;
-        joiner.check(&request(&path, &parameters)?.message)
+        let request = || request(&path, &parameters);
+        http.signal.admit(claims, request).map(drop)
     });
     match checked {
         Ok(()) => "success".into_response(),
@@ -66,7 +66,7 @@ async fn connect(
     let signal = http.signal.clone();
     let accepted = async {
         let claims = http.claims(&headers, &parameters)?;
-        let request = request(&path, &parameters);
+        let request = || request(&path, &parameters);
         signal
             .accept(claims, request, client.0, Origin::Client)
             .await
@@ -80,6 +80,7 @@ async fn connect(
         Err(refusal) => {
             webrtc_limited(match refusal.0 {
                 StatusCode::UNAUTHORIZED => WebrtcLimit::Token,
+                StatusCode::TOO_MANY_REQUESTS => WebrtcLimit::JoinRate,
                 _ => WebrtcLimit::Join,
             });
             refusal.into_response()

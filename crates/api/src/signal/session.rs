@@ -3,6 +3,7 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
+use prost::Message as _;
 use tandem_model::TrackId;
 use tandem_rooms::{
     Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
@@ -12,11 +13,12 @@ use tandem_telemetry::instruments::{self, WebrtcLimit};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, interval_at, sleep_until};
+use tokio::time::{Instant, interval_at, sleep, sleep_until, timeout};
 use wire::leave_request::Action;
 use wire::signal_request::Message as Request;
 use wire::signal_response::Message;
 
+use super::budgets::{Allowance, Resource};
 use super::connection::{Connection, Transport};
 use super::events::{Event, EventSink};
 use super::ice_servers::TurnAccess;
@@ -31,12 +33,18 @@ use crate::serve::until;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a client may be without signalling. Its media continues meanwhile.
 const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a client may take to read its last messages. Until then it keeps its connections and TURN allocations.
+const FAREWELL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The interval of the WebSocket's own pings, which keep proxies from closing it, and of the room's counts.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// How often a client gets a new token.
 const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// Departures that are repeated to a client that resumes.
 const MAX_DEPARTURES: usize = 128;
+/// This many copies of an update cost as much as reading it once.
+const COPIES_PER_READ: usize = 8;
+/// A shorter copy of a data packet counts as this many octets, which allows 8,000 copies a second.
+const LEAST_COPY_COST: usize = 512;
 
 /// One client in a room. Dropping it leaves the room, also if the WebSocket never opens.
 pub(crate) struct Session {
@@ -61,6 +69,7 @@ pub(crate) struct Session {
     /// Candidates since the last description.
     pub(super) candidates: usize,
     pub(super) watchdog: Watchdog,
+    pub(super) allowance: Allowance,
 }
 
 /// The connections of a client.
@@ -109,6 +118,16 @@ pub(super) struct Shown {
     departures: VecDeque<(Arc<ParticipantInfo>, Departure)>,
 }
 
+impl Shown {
+    /// Keeps one departure of each identity, so that a client which joins in a loop takes one place.
+    fn note_departure(&mut self, info: &Arc<ParticipantInfo>, reason: Departure) {
+        self.departures
+            .retain(|(other, _)| other.identity != info.identity);
+        self.departures.truncate(MAX_DEPARTURES - 1);
+        self.departures.push_front((Arc::clone(info), reason));
+    }
+}
+
 /// Why a session ends.
 pub(super) enum End {
     /// The client receives the reason.
@@ -145,10 +164,18 @@ impl Session {
     /// Serves the client until it leaves, is removed or is lost.
     pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
         instruments::webrtc_began();
-        let mut connection = Connection::new(transport);
+        let mut connection = Connection::new(transport, self.allowance.clone());
+        let sink = Arc::clone(&self.sink);
+        let removed_long_ago = async {
+            sink.removed().await;
+            sleep(FAREWELL_TIMEOUT).await;
+        };
         let end = tokio::select! {
+            // After a stall of this node, the client should still learn its reason.
+            biased;
             Err(end) = self.serve(&mut connection) => end,
             () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
+            () = removed_long_ago => End::Gone,
         };
         instruments::webrtc_ended(end.label());
         let departure = match end {
@@ -159,10 +186,14 @@ impl Session {
             End::Gone | End::Leave(..) => Departure::Lost,
         };
         self.rooms.depart(&self.handle, departure);
-        if let End::Leave(reason, action) = end {
-            connection.send(to_wire::leave(reason, action)).await;
-        }
-        connection.close().await;
+        let farewell = async {
+            if let End::Leave(reason, action) = end {
+                connection.send(to_wire::leave(reason, action)).await;
+            }
+            connection.close().await;
+        };
+        // A client that does not read loses the message.
+        let _ = timeout(FAREWELL_TIMEOUT, farewell).await;
     }
 
     async fn serve(&mut self, connection: &mut Connection) -> Result<Infallible, End> {
@@ -232,6 +263,8 @@ impl Session {
             ..to_wire::join(&info, &self.own, &self.others())
         };
         self.shown.room = Some(info);
+        // Its arrival and its departure are both shown to the others.
+        connection.charge(2 * self.cost_of_update() + response.encoded_len() / COPIES_PER_READ);
         connection.send(Message::Join(response)).await;
         let request = std::mem::take(&mut self.request);
         let tracks = request
@@ -256,6 +289,7 @@ impl Session {
             departures.filter(|(left, _)| all.iter().all(|one| one.identity != left.identity));
         let gone = gone.map(|(left, reason)| to_wire::left(left, *reason));
         let update = to_wire::update(all.iter().map(participant).chain(gone).collect());
+        connection.charge(update.encoded_len() / COPIES_PER_READ);
         connection.send(update).await;
         // An agent that has missed this message would never speak.
         for track in &self.shown.subscribed {
@@ -268,6 +302,22 @@ impl Session {
         }
     }
 
+    /// The octets that a change of this participant counts as. Each update repeats its metadata and attributes.
+    pub(super) fn cost_of_update(&self) -> usize {
+        let attributes = self
+            .own
+            .attributes
+            .iter()
+            .map(|(name, value)| name.len() + value.len());
+        let octets = self.own.metadata.len() + attributes.sum::<usize>();
+        let copies = self
+            .shown
+            .room
+            .as_ref()
+            .map_or(0, |room| room.participants as usize);
+        octets + octets * copies / COPIES_PER_READ
+    }
+
     /// The participants that the client sees.
     fn others(&self) -> Vec<ParticipantInfo> {
         let mut all = self.rooms.list_participants(&self.handle.room);
@@ -277,8 +327,7 @@ impl Session {
 
     fn ice_servers(&self) -> Vec<wire::IceServer> {
         let turn = self.turn.iter();
-        turn.map(|turn| turn.ice_server(self.own.sid.as_str()))
-            .collect()
+        turn.map(TurnAccess::ice_server).collect()
     }
 
     async fn handle_event(&mut self, event: Event, connection: &mut Connection) -> Result<(), End> {
@@ -362,7 +411,19 @@ impl Session {
                 &mut self.last_sequence,
             )
         {
-            self.rooms.send(&self.handle, data);
+            let copies = self.rooms.send(&self.handle, data);
+            self.charge_copies(copies * octets.len().max(LEAST_COPY_COST));
+        }
+    }
+
+    /// Beyond its budget, the client's further data packets wait in SCTP, whose flow control slows it down.
+    fn charge_copies(&self, octets: usize) {
+        let now = Instant::now().into_std();
+        self.allowance.spend(Resource::Data, octets, now);
+        if let Some(until) = self.allowance.overdrawn_until(Resource::Data, now) {
+            instruments::webrtc_limited(WebrtcLimit::DataRate);
+            self.rtc
+                .command(self.peers.publishing, PeerCommand::PauseData(until - now));
         }
     }
 
@@ -399,10 +460,7 @@ impl Session {
             // The client has become hidden.
             RoomUpdate::Left(info, _) if info.sid == self.own.sid => return Ok(()),
             RoomUpdate::Left(info, reason) => {
-                self.shown.departures.truncate(MAX_DEPARTURES - 1);
-                self.shown
-                    .departures
-                    .push_front((Arc::clone(&info), reason));
+                self.shown.note_departure(&info, reason);
                 to_wire::update(vec![to_wire::left(&info, reason)])
             }
             RoomUpdate::Subscribed(track) => {

@@ -1,10 +1,7 @@
 use std::collections::HashMap;
 
 use tandem_model::TrackId;
-use tandem_rooms::{OfferedTrack, TrackInfo, TrackKind};
-
-/// The most tracks that a client has announced and not yet offered.
-const MAX_PENDING: usize = 20;
+use tandem_rooms::{MAX_TRACKS, OfferedTrack, TrackInfo, TrackKind};
 
 /// The tracks of a client, by the ids that the client gives them.
 ///
@@ -21,7 +18,7 @@ pub(super) struct Tracks {
 
 impl Tracks {
     pub(super) fn is_full(&self) -> bool {
-        self.pending.len() >= MAX_PENDING
+        self.pending.len() + self.published.len() >= MAX_TRACKS
     }
 
     /// Notes a track that must be sent without pauses, such as music. All audio of a connection has the same setting.

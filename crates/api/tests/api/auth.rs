@@ -117,16 +117,6 @@ async fn read_grant_allows_no_writes_and_no_secrets() {
     servers.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn internal_method_has_no_route() {
-    let servers = Servers::start().await;
-    let bearer = format!("Bearer {}", token(&json!({"sip": {"call": true}})));
-    let method = "tandem.admin.v1.Admin/GetCallerNumber";
-    let reply = ask(&servers, method, Some(&bearer), &json!({})).await;
-    assert!(reply.text().contains("bad_route"), "{}", reply.text());
-    servers.stop().await;
-}
-
 /// Whether the claims contain all needed ones.
 fn has(claims: &Value, needed: &Value) -> bool {
     match needed.as_object() {

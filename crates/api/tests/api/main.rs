@@ -6,6 +6,7 @@ mod calls;
 mod cluster;
 mod conditions;
 mod examples;
+mod grants;
 mod grpc;
 mod outbound;
 mod refusals;

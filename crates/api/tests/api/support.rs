@@ -111,8 +111,20 @@ impl Servers {
         let config = ApiConfig {
             http: any,
             grpc: any,
-            access: tandem_api::AccessConfig::default(),
-            keys: Keys::new([("devkey".to_owned(), "secret".to_owned())]),
+            access: tandem_api::AccessConfig {
+                keys: [(
+                    LIMITED_KEY.to_owned(),
+                    tandem_api::KeyLimits {
+                        denies_changes: true,
+                        ..Default::default()
+                    },
+                )]
+                .into(),
+                ..Default::default()
+            },
+            keys: Keys::new(
+                ["devkey", LIMITED_KEY].map(|key| (key.to_owned(), "secret".to_owned())),
+            ),
             videosdk_keys: VideoSdkKeys::new([("vskey".to_owned(), "vssecret".to_owned())]),
             max_body: MAX_BODY,
             timeout: TIMEOUT,
@@ -290,6 +302,7 @@ impl Servers {
             leg: None,
             client: None,
             room_config: None,
+            may_replace: true,
             sink: Arc::new(Silent),
             at: tandem_control_plane::now(),
         };
@@ -344,6 +357,9 @@ pub(crate) fn token(claims: &Value) -> String {
     let key = EncodingKey::from_secret(b"secret");
     encode(&Header::default(), &all, &key).expect("a token")
 }
+
+/// A second API key, with `deny_changes`.
+pub(crate) const LIMITED_KEY: &str = "limited";
 
 pub(crate) fn all_grants() -> String {
     token(&json!({

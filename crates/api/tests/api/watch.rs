@@ -369,6 +369,21 @@ async fn watch_requires_admin_grant() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn watch_ends_with_its_token() {
+    let servers = Servers::start().await;
+    let expires = jsonwebtoken::get_current_timestamp() + 3;
+    let short = token(&json!({"exp": expires, "sip": {"read": true}}));
+    let path = format!("/v1/watch?access_token={short}");
+    let reply = servers.send(http::Method::GET, &path, &[], "").await;
+    assert!(jsonwebtoken::get_current_timestamp() >= expires);
+    assert_eq!(reply.status, StatusCode::OK);
+    let last = Event::parse(reply.text());
+    assert_eq!(last.name, "resume");
+    assert_eq!(last.json()["code"], "unauthenticated");
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stopping_node_sends_resume_point() {
     let servers = Servers::start().await;
     add(&servers, 1).await;

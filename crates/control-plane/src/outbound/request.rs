@@ -115,6 +115,8 @@ pub struct OutboundParticipant {
     pub dialtone: Option<Dialtone>,
     /// Requests noise suppression.
     pub krisp_enabled: bool,
+    /// Whether a participant that has the identity is removed. Otherwise the call fails.
+    pub may_replace: bool,
 }
 
 /// Limits of a call; `None` stands for the gateway's default.

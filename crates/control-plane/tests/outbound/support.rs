@@ -350,6 +350,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             hide_phone_number: true,
             dialtone: Some(tandem_model::Dialtone::Uk),
             krisp_enabled: true,
+            may_replace: false,
         },
         region: None,
         limits: OutboundLimits {

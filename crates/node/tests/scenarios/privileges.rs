@@ -4,6 +4,7 @@ use jsonwebtoken::{Algorithm, EncodingKey, Header, encode};
 use prost_reflect::DescriptorPool;
 use serde_json::{Value, json};
 
+use crate::outbound::Testbed;
 use crate::support::Node;
 use crate::toll_fraud::bearer;
 
@@ -89,4 +90,60 @@ fn tokens_fit_only_their_api() {
         statuses(videosdk, Algorithm::HS256, ("roomId", json!("r"))),
         [401, 403]
     );
+}
+
+#[test]
+fn call_grant_replaces_nobody() {
+    let Some(testbed) = Testbed::new("29320-29339") else {
+        return;
+    };
+    let first = testbed.provider("answer", &[]);
+    assert_eq!(testbed.create(&first, &json!({})).0, 200);
+
+    let second = testbed.provider("answer", &[]);
+    let dialler = bearer("secret", &json!({"call": true}));
+    let request = Testbed::request(second.address, &json!({}));
+    let (status, error) = testbed.node.post_as(
+        &dialler,
+        "/twirp/livekit.SIP/CreateSIPParticipant",
+        &request,
+    );
+    assert_eq!(status, 409, "{error}");
+    assert_eq!(error["meta"]["reason"], "identity-taken");
+    testbed.await_status("active");
+
+    // The default token has `roomAdmin`.
+    assert_eq!(testbed.create(&second, &json!({})).0, 200);
+    first.assert_success();
+    testbed.remove_callee();
+    second.assert_success();
+}
+
+#[test]
+fn no_attribute_ties_a_participant_to_another_call() {
+    let Some(testbed) = Testbed::new("29340-29359") else {
+        return;
+    };
+    let provider = testbed.provider("answer", &[]);
+    for name in ["sip.callID", "sip.bridgeID", "sip.referrerCallID"] {
+        let (status, error) = testbed.create(
+            &provider,
+            &json!({"participant_attributes": {name: "SCL_other"}}),
+        );
+        assert_eq!(status, 400, "{name}: {error}");
+    }
+    let (_, placed) = testbed.create(&provider, &json!({}));
+    let update = |value: &Value| {
+        let request =
+            json!({"room": "meeting", "identity": "callee", "attributes": {"sip.callID": value}});
+        testbed
+            .node
+            .post("/twirp/livekit.RoomService/UpdateParticipant", &request)
+            .0
+    };
+    assert_eq!(update(&json!("SCL_other")), 400);
+    assert_eq!(update(&json!("")), 400);
+    assert_eq!(update(&placed["sip_call_id"]), 200, "unchanged");
+    testbed.remove_callee();
+    provider.assert_success();
 }

@@ -89,6 +89,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Entered(_)
         | Notice::Elsewhere(_)
         | Notice::Full(_)
+        | Notice::IdentityTaken(_)
         | Notice::Key(_)
         | Notice::Packet(_)
         | Notice::Checkpoint(_) => None,

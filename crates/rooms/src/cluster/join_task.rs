@@ -89,7 +89,9 @@ impl LocalParticipant {
     fn apply(&self, change: Change) {
         match change {
             Change::Depart(reason) => self.rooms.depart(&self.handle, reason),
-            Change::Packet(data) => self.rooms.send(&self.handle, data),
+            Change::Packet(data) => {
+                self.rooms.send(&self.handle, data);
+            }
             Change::Attributes(pairs) => {
                 let pairs: Vec<_> = pairs
                     .iter()
@@ -97,7 +99,9 @@ impl LocalParticipant {
                     .collect();
                 self.rooms.set_attributes(&self.handle, &pairs);
             }
-            Change::Key(key) => self.rooms.send(&self.handle, Data::key(key)),
+            Change::Key(key) => {
+                self.rooms.send(&self.handle, Data::key(key));
+            }
             Change::Agents(name, at) => {
                 self.rooms
                     .replace_agents(&self.handle.room, name.as_deref(), at)
@@ -476,7 +480,7 @@ impl JoinTask {
 
     fn enter_here(&self) -> Result<JoinedRoom, RoomEvent> {
         let joined = self.rooms.join(self.join.clone());
-        let joined = joined.map_err(|_| RoomEvent::NotEntered(NotEntered::Full))?;
+        let joined = joined.map_err(|error| RoomEvent::NotEntered(error.into()))?;
         Ok(JoinedRoom::Here(joined.handle, joined.heard))
     }
 
@@ -519,6 +523,9 @@ impl JoinTask {
             Some(Notice::Full(_)) => {
                 Ok(JoinReply::Refused(RoomEvent::NotEntered(NotEntered::Full)))
             }
+            Some(Notice::IdentityTaken(_)) => Ok(JoinReply::Refused(RoomEvent::NotEntered(
+                NotEntered::IdentityTaken,
+            ))),
             Some(Notice::Removed(removed)) => Ok(JoinReply::Refused(RoomEvent::Removed(
                 from_wire::removal_reason(removed),
             ))),

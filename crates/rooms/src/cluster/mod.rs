@@ -290,6 +290,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
+            may_replace: true,
             sink,
             at,
         };

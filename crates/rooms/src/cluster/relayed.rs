@@ -69,11 +69,19 @@ impl Entry {
             room_config: request
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
+            may_replace: !request.replaces_nobody,
             sink,
             at: Timestamp {
                 unix_nanos: request.at_unix_nanos,
             },
         })
+    }
+}
+
+fn refusal(error: &JoinError) -> Notice {
+    match *error {
+        JoinError::Full { most } => Notice::Full(wire::Full { most }),
+        JoinError::IdentityTaken => Notice::IdentityTaken(wire::Done {}),
     }
 }
 
@@ -174,9 +182,9 @@ impl RelayedParticipant {
             ..join
         }) {
             Ok(joined) => joined,
-            Err(JoinError::Full { most }) => {
+            Err(error) => {
                 local.media.close(leg);
-                entry.answer(Notice::Full(wire::Full { most }));
+                entry.answer(refusal(&error));
                 return Ok(());
             }
         };

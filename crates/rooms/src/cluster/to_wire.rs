@@ -62,6 +62,7 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
         sends_leave: true,
+        replaces_nobody: !join.may_replace,
         former: None,
     }
 }

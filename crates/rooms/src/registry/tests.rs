@@ -57,6 +57,7 @@ fn caller(room: &str, identity: &str, leg: u64, sink: &Arc<Recorder>) -> Join {
         leg: Some(LegId(leg)),
         client: None,
         room_config: None,
+        may_replace: true,
         sink: sink.clone(),
         at: Timestamp::default(),
     }

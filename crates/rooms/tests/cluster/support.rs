@@ -334,6 +334,7 @@ pub(crate) fn join(room: &RoomName, identity: &str, leg: Option<LegId>, sink: &A
         leg,
         client: None,
         room_config: None,
+        may_replace: true,
         sink: sink.clone(),
         at: Timestamp { unix_nanos: 7 },
     }

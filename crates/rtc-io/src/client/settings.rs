@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use std::time::Instant;
 
 use rtc::crypto::{SignatureScheme, default_provider};
+use rtc::interceptor::{NackResponderBuilder, Slot};
 use rtc::media_stream::MediaStreamTrack;
 use rtc::peer_connection::certificate::{CertificateParams, RTCCertificate};
 use rtc::peer_connection::configuration::RTCConfigurationBuilder;
@@ -24,6 +25,9 @@ use rtc::shared::error::Error;
 use crate::media::MediaKind;
 use crate::rtp_session::interceptors;
 
+/// Sent packets that are kept for retransmission: 5 s of audio.
+const NACK_HISTORY: u16 = 256;
+
 /// The DTLS certificate of all connections. Servers trust its fingerprint in the description, so it never expires.
 static CERTIFICATE: LazyLock<RTCCertificate> = LazyLock::new(|| {
     let provider = default_provider().expect("the library is built with ring");
@@ -38,10 +42,11 @@ static CERTIFICATE: LazyLock<RTCCertificate> = LazyLock::new(|| {
 /// A connection for Opus, without candidates.
 pub(crate) fn build(settings: SettingEngine, now: Instant) -> Result<RTCPeerConnection, Error> {
     let configuration = RTCConfigurationBuilder::new().with_certificates(vec![CERTIFICATE.clone()]);
+    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
     RTCPeerConnectionBuilder::new()
         .with_configuration(configuration.build())
         .with_media_engine(media_engine()?)
-        .with_interceptor_registry(interceptors())
+        .with_interceptor_registry(interceptors().with(Slot::NackResponder, responder.build()))
         .with_setting_engine(settings)
         .build(now)
 }

@@ -19,7 +19,7 @@ use tandem_model::ParticipantSid;
 
 use super::*;
 use crate::client::settings::{audio_track, build, host_candidate};
-use crate::stun::is_stun;
+use crate::stun::is_response;
 use crate::{Answer, Channel, Description, Offer};
 
 pub(super) const IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
@@ -101,7 +101,9 @@ impl Pair {
     pub(super) fn negotiated() -> Self {
         let mut pair = Self::new();
         pair.negotiate();
-        pair.peer.publish(MICROPHONE.to_owned(), track());
+        let microphone = pair.header(track());
+        pair.peer
+            .publish(MICROPHONE.to_owned(), microphone, pair.now);
         pair
     }
 
@@ -161,13 +163,17 @@ impl Pair {
     /// Subscribes the client to a new audio track.
     pub(super) fn subscribe(&mut self) -> TrackId {
         let track = track();
-        self.peer.subscribe(TrackHeader {
-            id: track.clone(),
+        self.peer.subscribe(self.header(track.clone()));
+        track
+    }
+
+    fn header(&self, id: TrackId) -> TrackHeader {
+        TrackHeader {
+            id,
             publisher: ParticipantSid::from_random(rand::random()),
             kind: MediaKind::Audio,
             is_encrypted: self.has_encrypted_tracks,
-        });
-        track
+        }
     }
 
     /// Subscribes the client to new tracks, for which it offers sections.
@@ -236,7 +242,7 @@ impl Pair {
         self.received.drain(..).count()
     }
 
-    fn speak(&mut self) {
+    pub(super) fn speak(&mut self) {
         let Some((_, sender)) = self.own else { return };
         self.sequence += 1;
         let header = rtc::rtp::Header {
@@ -259,10 +265,8 @@ impl Pair {
         }
         let copy = self.damage.as_mut().map(|random| damaged(datagram, random));
         for datagram in copy.as_deref().into_iter().chain([datagram]) {
-            if is_stun(datagram) {
-                self.peer
-                    .transport
-                    .receive_check(datagram, self.route, self.now);
+            if is_stun(datagram) && !is_response(datagram) {
+                self.peer.receive_check(datagram, self.route, self.now);
             } else {
                 self.peer.receive(
                     datagram,

@@ -41,6 +41,78 @@ fn client_changes_its_route_without_a_restart() {
 }
 
 #[test]
+fn new_route_gets_media_only_after_it_has_answered() {
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    pair.route = Route::Udp(SocketAddr::new(IP, 50_000));
+    // A victim does not answer, although datagrams come from its address.
+    pair.loses = Box::new(|datagram| datagram.starts_with(&[1, 1]));
+    pair.run(1);
+    pair.heard();
+    pair.forward(&track, 1..=3);
+    assert_eq!(pair.heard(), [0; 0]);
+
+    pair.loses = Box::new(|_| false);
+    pair.run(1);
+    pair.forward(&track, 4..=6);
+    assert!(pair.heard().len() >= 3);
+}
+
+#[test]
+fn flood_of_audio_is_not_forwarded() {
+    let mut pair = Pair::connected();
+    for _ in 0..1_500 {
+        pair.speak();
+    }
+    let forwarded = pair.run(1);
+    assert!((400..=460).contains(&forwarded), "{forwarded}");
+}
+
+#[test]
+fn retransmissions_have_a_budget() {
+    use rtc::rtcp::transport_feedbacks::transport_layer_nack::{NackPair, TransportLayerNack};
+
+    let mut pair = Pair::connected();
+    let track = pair.receive_tracks(1).remove(0);
+    pair.forward(&track, 1..=100);
+    let packet_id = pair.heard()[50];
+    let sent = pair.peer.subscriptions[0].sent.as_ref().expect("a section");
+    let request = TransportLayerNack {
+        sender_ssrc: 1,
+        media_ssrc: sent.ssrc,
+        nacks: vec![NackPair {
+            packet_id,
+            lost_packets: u16::MAX,
+        }],
+    };
+    for _ in 0..1_000 {
+        pair.peer
+            .rtp
+            .receive_rtcp(vec![Box::new(request.clone())], pair.now);
+    }
+    pair.peer.transmit(pair.now);
+    let repeated = std::iter::from_fn(|| pair.peer.transport.poll_datagram()).count();
+    assert!((17..=520).contains(&repeated), "{repeated}");
+}
+
+#[test]
+fn paused_messages_wait_and_are_complete() {
+    let mut pair = Pair::connected();
+    pair.peer.handle(
+        PeerCommand::PauseData(Duration::from_millis(1_500)),
+        pair.now,
+    );
+    pair.send(b"hello");
+    pair.run(1);
+    assert_eq!(pair.events, []);
+    pair.run(1);
+    assert_eq!(
+        pair.events,
+        [PeerEvent::Data(Channel::Reliable, "hello".into())]
+    );
+}
+
+#[test]
 fn vanished_client_fails() {
     let mut pair = Pair::connected();
     for _ in 0..21 {
@@ -55,7 +127,7 @@ fn probed_client_fails_only_if_it_is_silent() {
     let mut pair = Pair::connected();
     pair.peer.handle(PeerCommand::ExpectTraffic, pair.now);
     // Only the acknowledgement of the message arrives: neither media nor a connectivity check.
-    pair.loses = Box::new(|datagram| is_media(datagram) || crate::stun::is_stun(datagram));
+    pair.loses = Box::new(|datagram| is_media(datagram) || is_stun(datagram));
     pair.send_data(Channel::Reliable, "probe".into());
     pair.run(3);
     assert_eq!(pair.events, []);
@@ -449,7 +521,8 @@ fn slow_receiver_slows_its_sender() {
     let (mut sender, mut receiver) = (Pair::connected(), Pair::connected());
     let message = Bytes::from(vec![0; 16 << 10]);
     let sent = (0..100).position(|_| receiver.send_data(Channel::Reliable, message.clone()));
-    assert_eq!(sent, Some(32));
+    // Each message also counts with its overhead.
+    assert_eq!(sent, Some(31));
     for _ in 0..20 {
         sender.send(&message);
     }

@@ -8,11 +8,11 @@ use super::IceCheck;
 /// The most checked addresses. Beyond that, the one with the oldest check is forgotten.
 const MAX_PAIRS: usize = 16;
 
-/// An ICE-lite agent with one candidate (RFC 8445 §2.5): answers checks, and sends none.
+/// An ICE-lite agent with one candidate (RFC 8445 §2.5): answers checks, and learns the peer's choice from them.
 pub(super) struct IceLite {
     local: IceCredentials,
     /// `None` while our offer has no answer. Checks are answered even then (RFC 8445 §7.3).
-    remote_ufrag: Option<String>,
+    remote: Option<IceCredentials>,
     pairs: VecDeque<Pair>,
     selected: Option<SocketAddr>,
 }
@@ -28,7 +28,7 @@ impl IceLite {
     pub(super) fn new(local: IceCredentials) -> Self {
         Self {
             local,
-            remote_ufrag: None,
+            remote: None,
             pairs: VecDeque::new(),
             selected: None,
         }
@@ -37,13 +37,21 @@ impl IceLite {
     /// Takes new credentials. Media keeps its path during a restart, until the peer nominates another (RFC 8445 §9).
     pub(super) fn update(&mut self, parameters: &WebRtcParameters) {
         self.local.clone_from(&parameters.ice);
-        self.remote_ufrag = parameters.peer.as_ref().map(|peer| peer.ice.ufrag.clone());
+        self.remote = parameters.peer.as_ref().map(|peer| peer.ice.clone());
+    }
+
+    pub(super) fn local(&self) -> &IceCredentials {
+        &self.local
+    }
+
+    pub(super) fn remote(&self) -> Option<&IceCredentials> {
+        self.remote.as_ref()
     }
 
     /// Forgets the addresses of a former peer, and of other forks that received our offer.
     pub(super) fn forget_other_peers(&mut self) {
-        self.pairs
-            .retain(|pair| Some(&pair.remote_ufrag) == self.remote_ufrag.as_ref());
+        let ufrag = self.remote.as_ref().map(|remote| &remote.ufrag);
+        self.pairs.retain(|pair| Some(&pair.remote_ufrag) == ufrag);
         self.selected = self
             .pairs
             .iter()
@@ -62,7 +70,8 @@ impl IceLite {
 
     /// The response to a connectivity check; `None` unless it is valid.
     pub(super) fn answer(&mut self, datagram: &[u8], source: SocketAddr) -> Option<Vec<u8>> {
-        let check = IceCheck::verify(datagram, source, &self.local, self.remote_ufrag.as_deref())?;
+        let remote_ufrag = self.remote.as_ref().map(|remote| &*remote.ufrag);
+        let check = IceCheck::verify(datagram, source, &self.local, remote_ufrag)?;
         if check.is_nominated || self.selected.is_none() {
             self.selected = Some(source);
         }

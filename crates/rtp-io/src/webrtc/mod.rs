@@ -1,10 +1,11 @@
 //! ICE and DTLS for the leg of a phone in a browser. They provide the address and the SRTP keys that other legs take from
-//! the session description. `tandem-rtc-io` uses the same [`IceCheck`] and [`Dtls`] for its clients.
+//! the session description. `tandem-rtc-io` uses the same [`IceCheck`], [`Dtls`] and [`MediaRoute`] for its clients.
 
 mod check;
 mod crypto;
 mod dtls;
 mod ice;
+mod route;
 #[cfg(test)]
 mod tests;
 
@@ -19,6 +20,7 @@ use tandem_rtp_proto::sdp::{DtlsParameters, WebRtcParameters};
 pub use self::check::IceCheck;
 pub use self::dtls::{Dtls, dtls_fingerprint};
 use self::ice::IceLite;
+pub use self::route::MediaRoute;
 use crate::DropReason;
 use crate::srtp_context::SrtpContext;
 
@@ -43,6 +45,7 @@ struct Association {
     /// `None` until ICE has found an address, and after a failure.
     dtls: Option<Dtls>,
     srtp: Option<SrtpContext>,
+    route: MediaRoute<SocketAddr>,
     deadline: Option<Instant>,
     has_failed: bool,
     has_reported_failure: bool,
@@ -87,13 +90,10 @@ impl WebRtcTransport {
         self.association.as_mut()?.srtp.as_mut()
     }
 
-    /// The address for media; `None` until there are keys.
+    /// The address for media; `None` until there are keys, and an address has answered.
     pub(crate) fn destination(&self) -> Option<SocketAddr> {
-        self.association
-            .as_ref()?
-            .srtp
-            .as_ref()
-            .and(self.ice.selected())
+        let association = self.association.as_ref()?;
+        association.srtp.as_ref().and(association.route.current())
     }
 
     /// Handles STUN and DTLS, and leaves RTP and RTCP to the caller. A source must pass an ICE check first.
@@ -104,7 +104,39 @@ impl WebRtcTransport {
         now: Instant,
         mut send: impl FnMut(&[u8], SocketAddr),
     ) -> Result<Protocol, DropReason> {
+        let protocol = self.demultiplex(datagram, source, now, &mut send)?;
+        self.follow_selection(now, send);
+        Ok(protocol)
+    }
+
+    fn follow_selection(
+        &mut self,
+        now: Instant,
+        mut send: impl FnMut(&[u8], SocketAddr),
+    ) -> Option<()> {
+        let route = &mut self.association.as_mut()?.route;
+        route.choose(self.ice.selected()?);
+        let (check, address) = route.poll_check(self.ice.local(), self.ice.remote()?, now)?;
+        send(&check, address);
+        Some(())
+    }
+
+    fn is_answer(&mut self, datagram: &[u8]) -> bool {
+        let (Some(association), Some(remote)) = (&mut self.association, self.ice.remote()) else {
+            return false;
+        };
+        contained(|| association.route.receive_answer(datagram, remote)).unwrap_or(false)
+    }
+
+    fn demultiplex(
+        &mut self,
+        datagram: &[u8],
+        source: SocketAddr,
+        now: Instant,
+        mut send: impl FnMut(&[u8], SocketAddr),
+    ) -> Result<Protocol, DropReason> {
         match datagram {
+            [0..=3, ..] if self.is_answer(datagram) => Ok(Protocol::Stun),
             [0..=3, ..] => {
                 let response = contained(|| self.ice.answer(datagram, source)).flatten();
                 send(&response.ok_or(DropReason::UnprovenSource)?, source);
@@ -113,9 +145,7 @@ impl WebRtcTransport {
             _ if !self.ice.has_checked(source) => Err(DropReason::ForeignSource),
             [20..=63, ..] => {
                 match &mut self.association {
-                    Some(association) => {
-                        association.advance(Some(datagram), now, |reply| send(reply, source))
-                    }
+                    Some(association) => association.advance(Some(datagram), source, now, send),
                     None if self.early.len() < MAX_EARLY => {
                         self.early.push((source, datagram.to_vec()))
                     }
@@ -136,11 +166,12 @@ impl WebRtcTransport {
         };
         for (source, datagram) in self.early.drain(..) {
             if self.ice.has_checked(source) {
-                association.advance(Some(&datagram), now, |reply| send(reply, source));
+                association.advance(Some(&datagram), source, now, &mut send);
             }
         }
         if let Some(peer) = self.ice.selected() {
-            association.advance(None, now, |datagram| send(datagram, peer));
+            association.route.choose(peer);
+            association.advance(None, peer, now, &mut send);
         }
         association.has_failed |= now >= *association.deadline.get_or_insert(now + CONNECT_TIMEOUT);
         association.has_failed && !std::mem::replace(&mut association.has_reported_failure, true)
@@ -153,14 +184,21 @@ impl Association {
             parameters,
             dtls: None,
             srtp: None,
+            route: MediaRoute::default(),
             deadline: None,
             has_failed: false,
             has_reported_failure: false,
         }
     }
 
-    /// Begins or continues the handshake.
-    fn advance(&mut self, datagram: Option<&[u8]>, now: Instant, send: impl FnMut(&[u8])) {
+    /// Begins or continues the handshake, and sends its datagrams to `peer`.
+    fn advance(
+        &mut self,
+        datagram: Option<&[u8]>,
+        peer: SocketAddr,
+        now: Instant,
+        mut send: impl FnMut(&[u8], SocketAddr),
+    ) {
         if self.has_failed {
             return;
         }
@@ -171,8 +209,12 @@ impl Association {
                 .or_else(|| Dtls::start(&self.parameters, now))?;
             if let Some(keys) = datagram.and_then(|datagram| dtls.receive(datagram, now)) {
                 self.srtp = Some(SrtpContext::new(keys));
+                self.route.finish_handshake();
             }
-            dtls.transmit(now, send);
+            dtls.transmit(now, |datagram| {
+                self.route.note_flight(peer);
+                send(datagram, peer);
+            });
             (!dtls.has_wrong_certificate()).then_some(dtls)
         });
         self.dtls = advanced.flatten();

@@ -199,10 +199,51 @@ fn restart_moves_media_and_keeps_keys() {
         OTHER
     ));
     assert_eq!(leg.destination(), Some(address(BROWSER)));
-    assert!(is_answered(
-        &mut leg,
-        &nomination("new:browser", PASSWORD),
-        OTHER
-    ));
+    let check = check_after(&mut leg, &nomination("new:browser", PASSWORD), OTHER);
+    is_answered(&mut leg, &answer(&check), OTHER);
     assert_eq!(leg.destination(), Some(address(OTHER)));
+}
+
+/// The leg's own check, which follows its response to the nomination of a new address.
+fn check_after(leg: &mut WebRtcTransport, nomination: &[u8], port: u16) -> Vec<u8> {
+    let mut sent = Vec::new();
+    let received = leg.receive(nomination, address(port), Instant::now(), |datagram, to| {
+        assert_eq!(to, address(port));
+        sent.push(datagram.to_vec());
+    });
+    assert_eq!((received, sent.len()), (Ok(Protocol::Stun), 2));
+    sent.remove(1)
+}
+
+fn answer(check: &[u8]) -> Vec<u8> {
+    let verified = IceCheck::verify(check, address(9), &credentials("browser"), None);
+    verified.expect("a valid check").response
+}
+
+#[test]
+fn nominated_address_gets_no_media_until_it_answers() {
+    let mut leg = checked(&server());
+    handshake(&mut leg, &mut browser(DtlsRole::Client), BROWSER);
+    let check = check_after(&mut leg, &nomination("leg:browser", PASSWORD), OTHER);
+    let guessed = answer(&nomination("browser:leg", PASSWORD));
+    let mut unsigned = answer(&check);
+    // The header alone, as a public STUN server would answer.
+    unsigned.truncate(20);
+    unsigned[2..4].fill(0);
+    for wrong in [guessed, unsigned] {
+        is_answered(&mut leg, &wrong, OTHER);
+        assert_eq!(leg.destination(), Some(address(BROWSER)));
+    }
+    is_answered(&mut leg, &answer(&check), OTHER);
+    assert_eq!(leg.destination(), Some(address(OTHER)));
+}
+
+#[test]
+fn handshake_on_two_routes_proves_neither() {
+    let mut route = MediaRoute::default();
+    route.note_flight(BROWSER);
+    route.choose(OTHER);
+    route.note_flight(OTHER);
+    route.finish_handshake();
+    assert_eq!(route.current(), None);
 }

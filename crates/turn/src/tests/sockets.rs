@@ -1,5 +1,7 @@
 //! Each test shares one thread with its server, so a task has counted a refusal before the test sees its effect.
 
+use std::cell::RefCell;
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,7 +19,7 @@ use super::*;
 use crate::limits::Limits;
 use crate::server::{Shared, start_with_limits};
 use crate::session::ALLOCATION_LIFETIME;
-use crate::{Turn, TurnConfig, TurnOwner, tls};
+use crate::{Lease, Turn, TurnConfig, TurnOwner, tls};
 
 /// Timeouts that no slow machine reaches. Tests of timeouts pause the clock.
 const LIMITS: Limits = Limits {
@@ -40,6 +42,7 @@ struct Server {
     owner: TurnOwner,
     media: UdpSocket,
     connector: TlsConnector,
+    lease_by_participant: RefCell<HashMap<String, Lease>>,
 }
 
 enum Transport {
@@ -95,7 +98,16 @@ impl Server {
             owner,
             media,
             connector: Arc::new(client).into(),
+            lease_by_participant: RefCell::default(),
         }
+    }
+
+    fn credentials(&self, participant: &str) -> Credentials {
+        let mut leases = self.lease_by_participant.borrow_mut();
+        let lease = leases
+            .entry(participant.to_owned())
+            .or_insert_with(|| self.turn.lease());
+        self.turn.credentials(lease)
     }
 
     async fn udp(&self, participant: &str) -> Client {
@@ -104,7 +116,7 @@ impl Server {
         socket.connect(server).await.expect("a route");
         Client {
             transport: Transport::Udp(socket),
-            credentials: self.turn.credentials(participant),
+            credentials: self.credentials(participant),
         }
     }
 
@@ -118,7 +130,7 @@ impl Server {
         let stream = in_time(self.connector.connect(name, self.tcp().await)).await;
         Client {
             transport: Transport::Tls(Box::new(stream.expect("a handshake")), BytesMut::new()),
-            credentials: self.turn.credentials(participant),
+            credentials: self.credentials(participant),
         }
     }
 
@@ -237,11 +249,36 @@ async fn allocation_limits() {
     assert_eq!(server.udp("PA_1").await.ask(allocate()).await, Err(486));
     let mut third = server.udp("PA_2").await;
     assert_eq!(third.ask(allocate()).await, Ok(()));
-    assert_eq!(server.udp("PA_3").await.ask(allocate()).await, Err(508));
+    assert_eq!(server.udp("PA_2").await.ask(allocate()).await, Err(508));
     assert_eq!(server.turn.refusals(Refusal::ParticipantLimit), 1);
     assert_eq!(server.turn.refusals(Refusal::AllocationLimit), 1);
     assert_eq!(first.ask(delete()).await, Ok(()));
     assert_eq!(first.ask(allocate()).await, Ok(()));
+}
+
+#[tokio::test]
+async fn largest_user_gives_way() {
+    let server = Server::start(Limits {
+        allocations: 2,
+        ..LIMITS
+    })
+    .await;
+    let mut oldest = server.tls("PA_1").await;
+    assert_eq!(oldest.ask(allocate()).await, Ok(()));
+    assert_eq!(server.udp("PA_1").await.ask(allocate()).await, Ok(()));
+    assert_eq!(server.udp("PA_2").await.ask(allocate()).await, Ok(()));
+    assert_eq!(oldest.receive().await, None);
+    assert_eq!(server.udp("PA_3").await.ask(allocate()).await, Err(508));
+}
+
+#[tokio::test]
+async fn credentials_and_allocations_end_with_their_participant() {
+    let server = Server::start(LIMITS).await;
+    let [mut over_udp, mut over_tls] = server.allocated_clients().await;
+    server.lease_by_participant.borrow_mut().clear();
+    assert_eq!(over_tls.receive().await, None);
+    assert_eq!(server.turn.allocations(), 0);
+    assert_eq!(over_udp.ask(allocate()).await, Err(401));
 }
 
 #[tokio::test]

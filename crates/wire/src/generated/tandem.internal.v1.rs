@@ -65,6 +65,9 @@ pub struct PlaceRequest {
     pub dialtone: i32,
     #[prost(bool, tag = "16")]
     pub krisp_enabled: bool,
+    /// Whether the call fails if another participant has its identity.
+    #[prost(bool, tag = "51")]
+    pub replaces_nobody: bool,
     #[prost(uint64, optional, tag = "17")]
     pub ringing_timeout_ms: ::core::option::Option<u64>,
     #[prost(uint64, optional, tag = "18")]
@@ -731,7 +734,7 @@ pub mod calls_server {
 pub struct PeerCommand {
     #[prost(
         oneof = "peer_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub command: ::core::option::Option<peer_command::Command>,
 }
@@ -757,6 +760,9 @@ pub mod peer_command {
         pub key_up: ::prost::bytes::Bytes,
         #[prost(bytes = "bytes", tag = "7")]
         pub key_down: ::prost::bytes::Bytes,
+        /// `MediaNode.turn_lease`, which the client's node keeps while it has this connection.
+        #[prost(string, tag = "8")]
+        pub turn_lease: ::prost::alloc::string::String,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Track {
@@ -823,6 +829,8 @@ pub mod peer_command {
         SlowDown(bool),
         #[prost(bool, tag = "15")]
         ExpectTraffic(bool),
+        #[prost(uint32, tag = "16")]
+        PauseDataMs(u32),
     }
 }
 /// From the client's node to the room's node.
@@ -1045,6 +1053,9 @@ pub struct MediaNode {
     /// A livekit.ICEServer for the client; empty without a TURN server.
     #[prost(bytes = "bytes", tag = "3")]
     pub ice_server: ::prost::bytes::Bytes,
+    /// The name of the client's lease at that TURN server.
+    #[prost(string, tag = "4")]
+    pub turn_lease: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallBatch {
@@ -1739,6 +1750,9 @@ pub struct EnterRequest {
     /// The participant that the caller was before it lost its room.
     #[prost(message, optional, tag = "14")]
     pub former: ::core::option::Option<ParticipantFacts>,
+    /// Whether to answer `identity_taken` if another participant has the identity.
+    #[prost(bool, tag = "15")]
+    pub replaces_nobody: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaveRequest {
@@ -1791,7 +1805,10 @@ pub struct AgentSettings {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomNotice {
-    #[prost(oneof = "room_notice::Notice", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
+    #[prost(
+        oneof = "room_notice::Notice",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
+    )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
 /// Nested message and enum types in `RoomNotice`.
@@ -1828,6 +1845,8 @@ pub mod room_notice {
         /// An RPC that another participant has sent to the caller.
         #[prost(message, tag = "11")]
         Packet(super::Packet),
+        #[prost(message, tag = "12")]
+        IdentityTaken(super::Done),
     }
 }
 /// A message between a caller and one other participant.

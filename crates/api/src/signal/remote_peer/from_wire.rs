@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::time::Duration;
 
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rooms::{
@@ -18,6 +19,7 @@ pub(super) struct Open {
     pub(super) client: IpAddr,
     pub(super) offerer: Offerer,
     pub(super) session: RelaySession,
+    pub(super) turn_lease: String,
 }
 
 pub(super) fn open(first: wire::PeerCommand) -> Option<Open> {
@@ -30,6 +32,7 @@ pub(super) fn open(first: wire::PeerCommand) -> Option<Open> {
     };
     Some(Open {
         cluster: open.cluster,
+        turn_lease: open.turn_lease,
         client: open.client.parse().ok()?,
         offerer: if open.is_offering {
             Offerer::Server
@@ -76,6 +79,7 @@ pub(super) fn command(command: wire::PeerCommand) -> Option<PeerCommand> {
             octets: data.octets,
             from: data.from.map(PeerId),
         },
+        Command::PauseDataMs(ms) => PeerCommand::PauseData(Duration::from_millis(ms.into())),
         Command::SlowDown(_) => PeerCommand::SlowDown,
         Command::ExpectTraffic(_) => PeerCommand::ExpectTraffic,
     })

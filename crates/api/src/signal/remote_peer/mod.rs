@@ -23,6 +23,7 @@ use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
 use super::Signal;
+use super::ice_servers::TurnUser;
 use outbox::outbox;
 
 /// The events of a connection, on their way to the room's node.
@@ -53,6 +54,14 @@ pub(super) struct MediaNode {
     /// The relay port of the client's node.
     relay_address: SocketAddr,
     pub(super) ice_server: Option<IceServer>,
+    turn_lease: String,
+}
+
+/// This node's offer to carry the media of a client. Its TURN credentials are valid while the offer is kept, and while a
+/// connection that follows from it is open.
+pub(super) struct MediaOffer {
+    pub(super) node: wire::MediaNode,
+    _turn: Option<TurnUser>,
 }
 
 /// Closes a connection when its task ends or is cancelled.
@@ -66,24 +75,22 @@ impl Drop for OpenPeer {
 
 impl Signal {
     /// Offers this node for the media of a client; `None` if it has no WebRTC port, or does not relay for its kind.
-    pub(super) fn offer_media(
-        &self,
-        client: IpAddr,
-        kind: ParticipantKind,
-    ) -> Option<wire::MediaNode> {
+    pub(super) fn offer_media(&self, client: IpAddr, kind: ParticipantKind) -> Option<MediaOffer> {
         let rtc = self.rtc.as_ref().filter(|_| self.relayed.includes(kind))?;
-        // The participant has no sid yet. The name only counts its allocations.
-        let name = format!("{:x}", rand::random::<u64>());
-        let servers = self.ice_servers.as_ref();
-        let server = servers.map(|servers| servers.for_participant(&name, rtc.ip_for(client)));
-        Some(wire::MediaNode {
+        let mut node = wire::MediaNode {
             id: self.api.plane.node_id(),
             relay_address: self.api.rooms.relay()?.address().to_string(),
-            ice_server: server
-                .map(|server| server.encode_to_vec())
-                .unwrap_or_default()
-                .into(),
-        })
+            ..wire::MediaNode::default()
+        };
+        let turn = self
+            .ice_servers
+            .as_ref()
+            .map(|servers| servers.admit(rtc.ip_for(client)));
+        if let Some(user) = &turn {
+            node.ice_server = user.ice_server().encode_to_vec().into();
+            user.lease_name().clone_into(&mut node.turn_lease);
+        }
+        Some(MediaOffer { node, _turn: turn })
     }
 
     /// Accepts the offer of a client's node; `None` if this node does not know it as a member yet.
@@ -94,6 +101,7 @@ impl Signal {
             relay: self.api.rooms.relay()?.clone(),
             relay_address: offer.relay_address.parse().ok()?,
             ice_server: ice_server.filter(|server| !server.urls.is_empty()),
+            turn_lease: offer.turn_lease,
         })
     }
 
@@ -120,13 +128,7 @@ impl Signal {
             Box::new(outbox),
             Arc::clone(&events),
         )?;
-        let open = to_wire::open(
-            self.cluster_name(),
-            client,
-            offerer,
-            &session,
-            node.relay.address(),
-        );
+        let open = to_wire::open(self.cluster_name(), client, offerer, &session, node);
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
         let (rtc, channel) = (rtc.clone(), node.channel.clone());
         // If the task cannot start, the link gets no keep-alives and times out.
@@ -169,7 +171,13 @@ impl Signal {
             rtc,
             peer.map_err(|error| Status::resource_exhausted(error.to_string()))?,
         );
+        let lease = self
+            .ice_servers
+            .as_ref()
+            .and_then(|servers| servers.turn.find_lease(&open.turn_lease));
         self.spawn(async move {
+            // The connection outlasts interruptions of the signalling, and so must its allocations.
+            let _lease = lease;
             let OpenPeer(rtc, id) = &peer;
             loop {
                 if let Some(command) = from_wire::command(commands.message().await.ok()??) {

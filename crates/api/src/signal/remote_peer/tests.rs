@@ -54,6 +54,7 @@ fn commands_round_trip() {
             from: Some(PeerId(7)),
         },
         PeerCommand::SlowDown,
+        PeerCommand::PauseData(std::time::Duration::from_millis(250)),
         PeerCommand::ExpectTraffic,
     ];
     for command in commands {

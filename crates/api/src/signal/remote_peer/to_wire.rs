@@ -1,5 +1,5 @@
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 
 use bytes::Bytes;
 use tandem_model::{ParticipantSid, TrackId};
@@ -11,20 +11,23 @@ use tandem_wire::internal::peer_command::{self, Command};
 use tandem_wire::internal::peer_event::{self, Event};
 use tandem_wire::internal::{self as wire, peer_description};
 
-/// The first command of a stream. `relay` is the address of this node's relay port.
+use super::MediaNode;
+
+/// The first command of a stream.
 pub(super) fn open(
     cluster: &str,
     client: IpAddr,
     offerer: Offerer,
     session: &RelaySession,
-    relay: SocketAddr,
+    node: &MediaNode,
 ) -> wire::PeerCommand {
     let open = peer_command::Open {
         cluster: cluster.to_owned(),
         client: client.to_string(),
         is_offering: offerer == Offerer::Server,
         session: session.id,
-        relay_address: relay.to_string(),
+        relay_address: node.relay.address().to_string(),
+        turn_lease: node.turn_lease.clone(),
         key_up: session.keys.up.to_vec().into(),
         key_down: session.keys.down.to_vec().into(),
     };
@@ -66,6 +69,9 @@ pub(super) fn command(command: PeerCommand) -> wire::PeerCommand {
             octets,
             from,
         } => Command::Send(data(channel, octets, from)),
+        PeerCommand::PauseData(time) => {
+            Command::PauseDataMs(u32::try_from(time.as_millis()).unwrap_or(u32::MAX))
+        }
         PeerCommand::SlowDown => Command::SlowDown(true),
         PeerCommand::ExpectTraffic => Command::ExpectTraffic(true),
     };

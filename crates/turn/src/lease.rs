@@ -1,0 +1,166 @@
+//! The participants that may use the server, and their allocations.
+
+use std::collections::{HashMap, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+
+use tokio::sync::Notify;
+
+use crate::stun::Failure;
+
+/// One participant's right to allocations. Its credentials and allocations end when the last clone is dropped.
+#[derive(Clone)]
+pub struct Lease(Arc<Holder>);
+
+struct Holder {
+    name: String,
+    leases: Arc<Leases>,
+}
+
+/// All leases of a server.
+pub(crate) struct Leases {
+    max_total: usize,
+    max_each: usize,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    by_name: HashMap<String, Entry>,
+    allocations: usize,
+}
+
+struct Entry {
+    holder: Weak<Holder>,
+    /// Each one ends an allocation. The oldest is first.
+    allocations: VecDeque<Arc<Notify>>,
+}
+
+/// The place of one allocation, which is returned on drop.
+pub(crate) struct Permit {
+    leases: Arc<Leases>,
+    name: String,
+    revoked: Arc<Notify>,
+}
+
+impl Lease {
+    /// The random name in the credentials, by which [`Turn::find_lease`](crate::Turn::find_lease) finds the lease.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.0.name
+    }
+}
+
+impl Leases {
+    pub(crate) fn new(max_total: usize, max_each: usize) -> Arc<Self> {
+        Arc::new(Self {
+            max_total,
+            max_each,
+            state: Mutex::default(),
+        })
+    }
+
+    pub(crate) fn grant(self: &Arc<Self>) -> Lease {
+        let name = format!("{:016x}", rand::random::<u64>());
+        let holder = Arc::new(Holder {
+            name: name.clone(),
+            leases: Arc::clone(self),
+        });
+        let entry = Entry {
+            holder: Arc::downgrade(&holder),
+            allocations: VecDeque::new(),
+        };
+        self.state().by_name.insert(name, entry);
+        Lease(holder)
+    }
+
+    pub(crate) fn find(&self, name: &str) -> Option<Lease> {
+        self.state().by_name.get(name)?.holder.upgrade().map(Lease)
+    }
+
+    /// Takes a place for an allocation. If the server is full, the lease with the most allocations loses its oldest.
+    pub(crate) fn acquire(self: &Arc<Self>, name: &str) -> Result<Permit, Failure> {
+        let mut state = self.state();
+        let entry = state.by_name.get(name).ok_or(Failure::BadCredentials)?;
+        let held = entry.allocations.len();
+        if held >= self.max_each {
+            return Err(Failure::QuotaReached);
+        }
+        if state.allocations >= self.max_total {
+            // With less of a lead, the two would take the place from each other in turn.
+            state
+                .revoke_from_largest(held + 2)
+                .ok_or(Failure::InsufficientCapacity)?;
+        }
+        let revoked = Arc::new(Notify::new());
+        let entry = state.by_name.get_mut(name).ok_or(Failure::BadCredentials)?;
+        entry.allocations.push_back(Arc::clone(&revoked));
+        state.allocations += 1;
+        Ok(Permit {
+            leases: Arc::clone(self),
+            name: name.to_owned(),
+            revoked,
+        })
+    }
+
+    pub(crate) fn allocations(&self) -> usize {
+        self.state().allocations
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl State {
+    /// `None` unless a lease has at least `least` allocations.
+    fn revoke_from_largest(&mut self, least: usize) -> Option<()> {
+        let entries = self.by_name.iter_mut();
+        let (name, largest) = entries.max_by_key(|(_, entry)| entry.allocations.len())?;
+        if largest.allocations.len() < least {
+            return None;
+        }
+        tracing::debug!(
+            lease = name,
+            "a TURN allocation gives way to a smaller user"
+        );
+        largest.allocations.pop_front()?.notify_one();
+        self.allocations -= 1;
+        Some(())
+    }
+}
+
+impl Permit {
+    /// Returns when the allocation must end. Cancel safe.
+    pub(crate) async fn revoked(&self) {
+        self.revoked.notified().await;
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        let state = &mut *self.leases.state();
+        // A revoked permit has returned its place already.
+        if let Some(entry) = state.by_name.get_mut(&self.name)
+            && let Some(index) = entry
+                .allocations
+                .iter()
+                .position(|one| Arc::ptr_eq(one, &self.revoked))
+        {
+            entry.allocations.remove(index);
+            state.allocations -= 1;
+        }
+    }
+}
+
+impl Drop for Holder {
+    fn drop(&mut self) {
+        let mut state = self.leases.state();
+        let Some(entry) = state.by_name.remove(&self.name) else {
+            return;
+        };
+        state.allocations -= entry.allocations.len();
+        for allocation in entry.allocations {
+            allocation.notify_one();
+        }
+    }
+}
