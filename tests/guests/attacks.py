@@ -243,7 +243,6 @@ async def joins(guest):
             await twin.try_join(parameter)
 
 
-# A guest with debts cannot join. So the two attacks that begin with a join come before those that leave debts, and far apart.
 ATTACKS = [
     Attack(turn_allocations, ("participant_limit",), needs_connection=False),
     Attack(loud_tracks, ("track-rate",), ("audio", "video")),

@@ -56,7 +56,7 @@ class Delays:
 def run_attack(attack, ports, seconds):
     """Runs in the process of the guests."""
     async def run():
-        async with attack.running(ports, "lobby", GUEST_COUNT):
+        async with attack.running(ports, attack.name, GUEST_COUNT):
             await asyncio.sleep(seconds)
 
     asyncio.run(run())
@@ -72,7 +72,7 @@ async def observe(node, name, work, expected_limits=()):
 
 
 async def run_attacks(node, attacks, seconds):
-    """Runs the attacks one after the other, and returns their phases."""
+    """Runs the attacks one after the other, and returns their phases. Each has a room of its own, and so fresh budgets."""
     loop = asyncio.get_running_loop()
     phases = []
     # The guests share a core with the ordinary clients, and must never keep those from sending on time.
@@ -82,6 +82,8 @@ async def run_attacks(node, attacks, seconds):
                 return loop.run_in_executor(guests, run_attack, attack, node.ports, seconds / len(attacks))
 
             phases.append(await observe(node, attack.name, work, attack.limits))
+            # The node would go on reading the requests that wait in the sockets of these guests.
+            await node.room_service("DeleteRoom", attack.name)
     return phases
 
 

@@ -12,7 +12,7 @@ use rtc::shared::marshal::{Marshal as _, Unmarshal as _};
 use tandem_rtp_proto::sdp::DtlsRole;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
-use crate::sctp::{MESSAGE_OVERHEAD, Sctp, SctpMessage};
+use crate::sctp::{Sctp, SctpMessage};
 use crate::{Budget, Channel};
 
 /// The labels of LiveKit's data channels.
@@ -125,7 +125,7 @@ impl Channels {
             }
             None if channel == Channel::Lossy => {}
             None if self.early_octets + octets.len() <= MAX_EARLY => {
-                self.early_octets += octets.len().max(MESSAGE_OVERHEAD);
+                self.early_octets += octets.len().max(size_of::<Bytes>());
                 self.early.push(octets);
             }
             Some(_) | None => webrtc_limited(WebrtcLimit::DataBuffer),

@@ -18,7 +18,7 @@ use crate::chunk_limits::{ChunkLimits, RECEIVE_WINDOW};
 /// The longest message in octets. LiveKit's clients send 64,000 at most.
 pub(crate) const LONGEST_MESSAGE: u32 = 64 << 10;
 /// The memory of a waiting message beside its payload, in octets.
-pub(crate) const MESSAGE_OVERHEAD: usize = 256;
+const MESSAGE_OVERHEAD: usize = 512;
 /// The most streams in each direction, as in browsers.
 const MAX_STREAMS: u16 = 1024;
 /// The most INITs that are answered. The library takes each retransmission for a new association.

@@ -135,8 +135,14 @@ impl Allowance {
     /// Counts work that has been done.
     pub(super) fn spend(&self, resource: Resource, amount: usize, now: Instant) {
         let room_has_it = locked(&self.room.0)[resource as usize].try_spend(amount, now);
-        let factor = if room_has_it { 1 } else { CROWDED_FACTOR };
-        locked(&self.own.0)[resource as usize].spend(amount * factor, now);
+        // One large request of an ordinary client must not stop its pings for long, only because others crowd its room.
+        let max_surcharge = resource.limit().of_identity as usize;
+        let surcharge = if room_has_it {
+            0
+        } else {
+            max_surcharge.min(amount * (CROWDED_FACTOR - 1))
+        };
+        locked(&self.own.0)[resource as usize].spend(amount + surcharge, now);
     }
 
     /// The time until which the identity must cause no more of this work; `None` while it is within its budget.
