@@ -1,6 +1,8 @@
 use std::borrow::Cow;
 
-use tandem_model::{Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders};
+use tandem_model::{
+    Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders, RESERVED_ATTRIBUTES,
+};
 
 /// Headers of providers that always become attributes. All begin with `X-`.
 const WELL_KNOWN: [(&str, &str); 10] = [
@@ -51,6 +53,7 @@ where
     }
     let custom = rules.iter().flat_map(|rules| &rules.to_attributes);
     let custom = custom.map(|(header, name)| (&**header, &**name));
+    let custom = custom.filter(|(_, name)| !RESERVED_ATTRIBUTES.contains(name));
     let well_known = if fields().any(|(name, _)| is_extension(name)) {
         &WELL_KNOWN[..]
     } else {
@@ -131,6 +134,18 @@ mod tests {
         pairs
             .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
             .collect()
+    }
+
+    #[test]
+    fn no_field_becomes_a_reserved_attribute() {
+        for name in RESERVED_ATTRIBUTES {
+            let rules = HeaderRules {
+                to_attributes: [("X-Id".into(), name.into())].into(),
+                ..HeaderRules::default()
+            };
+            let fields = || [(&b"X-Id"[..], &b"other"[..])].into_iter();
+            assert_eq!(header_attributes(fields, Some(&rules)), Attributes::new());
+        }
     }
 
     #[test]

@@ -10,13 +10,12 @@ use tandem_sip_trace::MediaFact;
 use tandem_control_plane::calls::{CallEvent, CallState};
 use tandem_control_plane::phones::DialogState;
 use tandem_model::ReasonCode;
-use tandem_rooms::{Entering, Join, ParticipantKind};
+use tandem_rooms::{Join, ParticipantKind, Replaces};
 use tandem_rtp_io::{LegConfig, LegId, LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reliable};
-use tandem_telemetry::{instruments, spans};
+use tandem_telemetry::instruments;
 
-use crate::entering::refusal_reason;
 use crate::forwarders::{media_cookie, sink};
 use crate::gateway::Gateway;
 use crate::live::{LiveCall, RoomParticipant, Side, Slot};
@@ -161,29 +160,15 @@ impl Gateway {
             leg: call.media.leg,
             client: None,
             room_config,
-            may_replace: call.may_replace(),
+            replaces: call.replaces(),
             sink,
             at: tandem_control_plane::now(),
         };
-        let joining = spans::room_join(call.spans.call());
-        let entering = joining.in_scope(|| self.cluster.enter(join, call.relayed_audio()));
-        let (participant, entered) = match entering {
-            Entering::Now(Ok(joined)) => {
-                let heard = joined.heard;
-                (
-                    RoomParticipant::Local(joined.handle),
-                    Some(Input::Entered { heard }),
-                )
-            }
-            Entering::Now(Err(error)) => {
-                return Some(Input::NotEntered(refusal_reason(error.into())));
-            }
-            Entering::Later(handle) => (RoomParticipant::Remote(handle), None),
-        };
-        if let Some(call) = self.calls.get_mut(slot) {
-            call.participant = Some(participant);
+        if let (Side::Inbound(inbound), Replaces::SameOrigin(_)) = (&mut call.side, &join.replaces)
+        {
+            inbound.pending_join = Some(Box::new(join.clone()));
         }
-        entered
+        call.join_room(join, &self.cluster, &self.services)
     }
 
     /// Opens the media leg, once.

@@ -1,13 +1,16 @@
 //! The participant with which a call enters its room.
 
-use tandem_dispatch::{Entry, PseudonymKey};
+use tandem_call::Input;
+use tandem_dispatch::{Entry, PseudonymKey, has_unique_room};
 use tandem_model::{AGENT_DIALLED_ATTRIBUTE, Attributes, CallStatus, ReasonCode, RoomConfig};
-use tandem_rooms::{Cluster, NotEntered};
+use tandem_rooms::{Cluster, Entering, Join, NotEntered, Replaces};
+use tandem_telemetry::spans;
 
-use crate::GatewayConfig;
 use crate::announcement::Announcement;
 use crate::incoming::inbound_entry;
-use crate::live::{LiveCall, Side};
+use crate::live::{Inbound, LiveCall, RoomParticipant, Side};
+use crate::media_peer::is_admitted;
+use crate::{GatewayConfig, Services};
 
 impl LiveCall {
     /// The room and the participant: those that a resumed call has had, or new ones. `None` if the rule gives the room no
@@ -47,12 +50,81 @@ impl LiveCall {
         Some(config)
     }
 
-    /// Whether the call removes a participant that has its identity. An API client needs a grant for that.
-    pub(crate) fn may_replace(&self) -> bool {
-        match &self.side {
-            Side::Inbound(_) => true,
-            Side::Outbound(outbound) => outbound.request.participant.may_replace,
+    /// Asks the room to admit the call. `None` if the answer comes later, as a [`RoomEvent`](tandem_rooms::RoomEvent).
+    pub(crate) fn join_room(
+        &mut self,
+        join: Join,
+        cluster: &Cluster,
+        services: &Services,
+    ) -> Option<Input> {
+        let joining = spans::room_join(self.spans.call());
+        match joining.in_scope(|| cluster.enter(join, self.relayed_audio())) {
+            Entering::Now(Ok(joined)) => {
+                self.participant = Some(RoomParticipant::Local(joined.handle));
+                self.take_pending_join();
+                Some(Input::Entered {
+                    heard: joined.heard,
+                })
+            }
+            Entering::Now(Err(error)) => self.handle_refusal(error.into(), cluster, services),
+            Entering::Later(handle) => {
+                self.participant = Some(RoomParticipant::Remote(handle));
+                None
+            }
         }
+    }
+
+    /// A caller whose identity is taken enters beside that participant, under the id of its call. A refusal would let a
+    /// stranger keep the owner of a number out.
+    pub(crate) fn handle_refusal(
+        &mut self,
+        refusal: NotEntered,
+        cluster: &Cluster,
+        services: &Services,
+    ) -> Option<Input> {
+        let pending = self.take_pending_join();
+        let Some(mut join) = pending.filter(|_| refusal == NotEntered::IdentityTaken) else {
+            return Some(Input::NotEntered(refusal_reason(refusal)));
+        };
+        tracing::debug!(call = %self.id, "the identity of a caller is taken, so it gets its own");
+        if let Some(RoomParticipant::Remote(refused)) = self.participant.take() {
+            refused.leave_with_leg();
+        }
+        join.identity = format!("sip_{}", self.id).into();
+        services.plane.calls().update(&self.id, |record| {
+            record.identity = Some(join.identity.clone())
+        });
+        self.join_room(*join, cluster, services)
+    }
+
+    pub(crate) fn take_pending_join(&mut self) -> Option<Box<Join>> {
+        match &mut self.side {
+            Side::Inbound(inbound) => inbound.pending_join.take(),
+            Side::Outbound(_) => None,
+        }
+    }
+
+    /// The participant that the call removes if that has its identity.
+    pub(crate) fn replaces(&self) -> Replaces {
+        match &self.side {
+            Side::Outbound(outbound) if outbound.request.participant.may_replace => {
+                Replaces::Anybody
+            }
+            Side::Outbound(_) => Replaces::Nobody,
+            Side::Inbound(_) if self.facts.account.is_some() => Replaces::Anybody,
+            Side::Inbound(inbound) if has_unique_room(&inbound.rule) => Replaces::Nobody,
+            Side::Inbound(inbound) => Replaces::SameOrigin(self.way_in(inbound).into()),
+        }
+    }
+
+    /// A room shows the number of a caller, and anybody can write it in From. So a call replaces only one that has come the
+    /// same way, as when a caller dials again after losing its network.
+    fn way_in(&self, inbound: &Inbound) -> String {
+        let trunk = inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str());
+        let is_hidden = self.facts.is_private || inbound.rule.spec.hide_phone_number;
+        // A carrier has many addresses. At an open trunk, the address is all that tells callers apart.
+        let source = (!is_admitted(self)).then(|| self.flow.peer.ip());
+        format!("{trunk} {is_hidden} {source:?}")
     }
 
     fn new_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
@@ -73,7 +145,7 @@ impl LiveCall {
     }
 }
 
-pub(crate) fn refusal_reason(refusal: NotEntered) -> ReasonCode {
+fn refusal_reason(refusal: NotEntered) -> ReasonCode {
     match refusal {
         NotEntered::Full => ReasonCode::RoomFull,
         NotEntered::IdentityTaken => ReasonCode::IdentityTaken,

@@ -387,6 +387,7 @@ impl Gateway {
                 reliable: Reliable::of(intake.invite, rand::random()),
                 trunk: decision.trunk.clone(),
                 rule: Arc::clone(rule),
+                pending_join: None,
             })),
             requests: DialogClient::new(owner(slot), None, 0),
             flow: intake.flow,

@@ -11,7 +11,7 @@ use tandem_model::{
     Account, AccountId, Attributes, BRIDGE_ATTRIBUTE, CallId, DispatchRule, HeaderRules,
     InboundTrunk, MediaConfig, OutboundTrunkSpec, ParticipantSid, ReasonCode, TrunkTerms,
 };
-use tandem_rooms::{ParticipantHandle, RelayedAudio, RemoteParticipant};
+use tandem_rooms::{Join, ParticipantHandle, RelayedAudio, RemoteParticipant};
 use tandem_rtp_io::{LegId, Reservation};
 use tandem_rtp_proto::sdp::{self, AudioStream};
 use tandem_rtp_proto::{Codec, Trust};
@@ -87,6 +87,8 @@ pub(crate) struct Inbound {
     pub(crate) reliable: Option<Reliable>,
     pub(crate) trunk: Option<Arc<InboundTrunk>>,
     pub(crate) rule: Arc<DispatchRule>,
+    /// The request to enter the room, until its answer has come. It is repeated if the identity is taken.
+    pub(crate) pending_join: Option<Box<Join>>,
 }
 
 /// The participant of a call.

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_control_plane::calls::{CallEvent, MoveStep};
 use tandem_control_plane::outbound::{MoveError, MoveRequest};
-use tandem_rooms::{Entering, Join, ParticipantKind, RoomEvent};
+use tandem_rooms::{Entering, Join, ParticipantKind, Replaces, RoomEvent};
 use tandem_sip_proto::Endpoint;
 use tokio::sync::oneshot;
 
@@ -86,7 +86,7 @@ impl Gateway {
             leg: call.media.leg,
             client: None,
             room_config: None,
-            may_replace: true,
+            replaces: Replaces::Anybody,
             sink: sink.clone(),
             at: tandem_control_plane::now(),
         };

@@ -7,7 +7,6 @@ use tandem_model::ReasonCode;
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 use tandem_sip_proto::Endpoint;
 
-use crate::entering::refusal_reason;
 use crate::forwarders::sink;
 use crate::gateway::Gateway;
 use crate::live::{RoomParticipant, Slot};
@@ -26,10 +25,21 @@ impl Gateway {
             RoomEvent::Recorded => return self.announce_recording(slot, endpoint, now),
             RoomEvent::Fault(reason) => return self.notice(slot, reason),
             RoomEvent::Entered { heard } => {
+                if let Some(call) = self.calls.get_mut(slot) {
+                    call.take_pending_join();
+                }
                 self.ringing.entered(slot);
                 Input::Entered { heard }
             }
-            RoomEvent::NotEntered(refusal) => Input::NotEntered(refusal_reason(refusal)),
+            RoomEvent::NotEntered(refusal) => {
+                let call = self.calls.get_mut(slot);
+                match call
+                    .and_then(|call| call.handle_refusal(refusal, &self.cluster, &self.services))
+                {
+                    Some(input) => input,
+                    None => return,
+                }
+            }
             RoomEvent::Lost => Input::NotEntered(ReasonCode::RoomLost),
             RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
         };

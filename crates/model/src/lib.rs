@@ -51,7 +51,7 @@ pub use ring::{
 };
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, InvalidRoomName,
-    RECORDING_ATTRIBUTE, RoomConfig, RoomName,
+    RECORDING_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};

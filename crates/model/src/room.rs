@@ -4,6 +4,14 @@ use crate::{Attributes, Sealed};
 
 /// The attribute of a caller that requests a recording of the call, with the value `true`.
 pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
+/// The attributes that tie a participant to a call or an account. No request and no header field sets them.
+pub const RESERVED_ATTRIBUTES: [&str; 5] = [
+    "sip.callID",
+    crate::BRIDGE_ATTRIBUTE,
+    crate::REFERRER_ATTRIBUTE,
+    "sip.accountID",
+    "sip.accountUser",
+];
 /// Set by the gateway while a caller may still hear the announcement of a recording. Greetings wait for its end.
 pub const ANNOUNCEMENT_ATTRIBUTE: &str = "sip.announcementPending";
 /// Set by the room on its phones once an agent has placed a call. It is saved with each call, so that a call which opens its

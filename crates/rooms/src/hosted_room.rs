@@ -13,8 +13,8 @@ use tokio::sync::watch;
 use crate::recorders::{RecorderSink, Recorders};
 use crate::router::{IdMap, MediaRouter};
 use crate::{
-    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, RoomEvent, RoomObserver,
-    RoomUpdate,
+    ChangedRooms, Data, Join, Joined, ParticipantHandle, ParticipantSink, Replaces, RoomEvent,
+    RoomObserver, RoomUpdate,
 };
 
 /// A room of this node. Carries out what its state machine decides.
@@ -22,6 +22,7 @@ pub(crate) struct HostedRoom {
     state: Room,
     router: MediaRouter,
     sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
+    origin_by_caller: IdMap<ParticipantSid, Box<str>>,
     /// Receivers of messages that are not participants, by the identity that they use.
     listeners: IdMap<Box<str>, Arc<dyn ParticipantSink>>,
     /// Recent messages of API clients, which may repeat a request.
@@ -52,6 +53,7 @@ impl HostedRoom {
             state,
             router,
             sink_by_participant: IdMap::default(),
+            origin_by_caller: IdMap::default(),
             listeners: IdMap::default(),
             nonces: VecDeque::new(),
             has_ended: false,
@@ -89,14 +91,20 @@ impl HostedRoom {
         self.has_ended
     }
 
-    fn would_replace(&self, join: &Join) -> bool {
+    fn is_identity_taken(&self, join: &Join) -> bool {
+        if join.replaces == Replaces::Anybody || self.state.is_echo() {
+            return false;
+        }
+        let Some(other) = self.state.participant(&join.identity) else {
+            return false;
+        };
         let call = join.attributes.get("sip.callID").map_or("", |id| id);
-        let other = self.state.participant(&join.identity);
-        !self.state.is_echo() && other.is_some_and(|other| other.is_replaced_by(call))
+        let has_same_origin = matches!(&join.replaces, Replaces::SameOrigin(origin) if self.origin_by_caller.get(&other.sid) == Some(origin));
+        other.is_replaced_by(call) && !has_same_origin
     }
 
     pub(crate) fn join(&mut self, join: Join) -> Result<Joined, JoinError> {
-        if !join.may_replace && self.would_replace(&join) {
+        if self.is_identity_taken(&join) {
             return Err(JoinError::IdentityTaken);
         }
         let sid = ParticipantSid::from_random(rand::random());
@@ -128,6 +136,9 @@ impl HostedRoom {
             }
         };
         self.sink_by_participant.insert(sid.clone(), join.sink);
+        if let Replaces::SameOrigin(origin) = join.replaces {
+            self.origin_by_caller.insert(sid.clone(), origin);
+        }
         if let Some((leg, track)) = &leg {
             self.router.add(sid.clone(), track.id.clone(), *leg);
         }
@@ -444,6 +455,7 @@ impl HostedRoom {
     fn forget(&mut self, participant: &ParticipantSid) {
         self.router.release(participant);
         self.router.remove(participant);
+        self.origin_by_caller.remove(participant);
         self.sink_by_participant.remove(participant);
     }
 }

@@ -24,8 +24,8 @@ pub use cluster::{
 pub use recorders::{RecorderSink, VoiceSource};
 pub use registry::recording::NewSubjects;
 pub use registry::{
-    Checkpoint, Client, Join, Joined, NoSuchRoom, ParticipantHandle, RoomDefaults, RoomObserver,
-    Rooms,
+    Checkpoint, Client, Join, Joined, NoSuchRoom, ParticipantHandle, Replaces, RoomDefaults,
+    RoomObserver, Rooms,
 };
 pub use router::{Bridge, Engines};
 pub use rpc::{RpcError, RpcRequest};

@@ -91,12 +91,20 @@ pub struct Join {
     pub client: Option<Box<Client>>,
     /// Settings of the room, if this request creates it.
     pub room_config: Option<Box<RoomConfig>>,
-    /// Whether to remove a participant that has the identity. Otherwise the request fails.
-    pub may_replace: bool,
+    pub replaces: Replaces,
     /// Receives the events of the participant.
     pub sink: Arc<dyn ParticipantSink>,
     /// The current wall-clock time.
     pub at: Timestamp,
+}
+
+/// The participants that a new one removes if they have its identity. For any other, its request fails.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Replaces {
+    Anybody,
+    Nobody,
+    /// A caller that has joined with the same value. Others may only be showing its number.
+    SameOrigin(Box<str>),
 }
 
 /// The connection and the rights of a WebRTC client.

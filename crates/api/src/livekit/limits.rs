@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, REFERRER_ATTRIBUTE};
+use tandem_model::{Attributes, RESERVED_ATTRIBUTES};
 use tandem_rooms::ParticipantKind;
 
 use crate::ApiError;
@@ -15,8 +15,6 @@ const LONGEST_METADATA: usize = 512 << 10;
 const MOST_ATTRIBUTES: usize = 64 << 10;
 /// Applications believe these attributes, because only the gateway sets them.
 const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
-/// These attributes tie a participant to a call.
-const CALL_ATTRIBUTES: [&str; 3] = ["sip.callID", BRIDGE_ATTRIBUTE, REFERRER_ATTRIBUTE];
 
 /// Checks the attributes that a client of this kind sets on itself. The error is a text for the client.
 pub(crate) fn check_own_attributes(
@@ -39,7 +37,8 @@ pub(crate) fn check_call_attributes(
     changes: &BTreeMap<String, String>,
     current: &Attributes,
 ) -> Result<(), ApiError> {
-    let Some(name) = changed(changes, current).find(|name| CALL_ATTRIBUTES.contains(name)) else {
+    let Some(name) = changed(changes, current).find(|name| RESERVED_ATTRIBUTES.contains(name))
+    else {
         return Ok(());
     };
     let text = format!("{field} changes {name:?}, which only the server sets: leave it out");

@@ -8,7 +8,9 @@ use http::StatusCode;
 use prost::Message as _;
 use serde_json::{Map, Value};
 use tandem_model::RoomName;
-use tandem_rooms::{Client, ClientFeatures, Join, ParticipantInfo, ParticipantSink, PeerId, Rtc};
+use tandem_rooms::{
+    Client, ClientFeatures, Join, ParticipantInfo, ParticipantSink, PeerId, Replaces, Rtc,
+};
 use tandem_wire::livekit::DisconnectReason;
 use tandem_wire::livekit_rtc as wire;
 use tokio::sync::mpsc::error::SendError;
@@ -400,7 +402,7 @@ fn join(
             }),
         })),
         room_config: None,
-        may_replace: true,
+        replaces: Replaces::Anybody,
         sink,
         at: tandem_control_plane::now(),
     }

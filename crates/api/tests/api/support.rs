@@ -22,7 +22,8 @@ use tandem_http_client::Networks;
 use tandem_model::{IdSuffix, RoomName};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
 use tandem_rooms::{
-    Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, RoomDefaults, RoomEvent, Rooms,
+    Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
+    RoomEvent, Rooms,
 };
 use tandem_rtp_io::{LegId, MixId};
 use tandem_sip_proto::RefusedNetworks;
@@ -302,7 +303,7 @@ impl Servers {
             leg: None,
             client: None,
             room_config: None,
-            may_replace: true,
+            replaces: Replaces::Anybody,
             sink: Arc::new(Silent),
             at: tandem_control_plane::now(),
         };

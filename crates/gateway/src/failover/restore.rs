@@ -119,6 +119,7 @@ impl Gateway {
             reliable: None,
             trunk: trunk.cloned(),
             rule: rule.cloned().unwrap_or_else(blank_rule),
+            pending_join: None,
         })))
     }
 

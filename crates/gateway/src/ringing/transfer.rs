@@ -272,7 +272,7 @@ impl Gateway {
         let request = MoveRequest {
             call: call.id.clone(),
             room,
-            identity: entry.identity,
+            identity: self.services.plane.calls().get(&call.id)?.identity?,
             name: entry.name,
             metadata: entry.metadata,
             attributes: None,

@@ -366,6 +366,36 @@ pub(crate) fn wait_until_rooms_close(cluster: &Cluster) {
     }
 }
 
+/// One of the strangers calls the room's node, and two call other gateways.
+#[test]
+fn shown_number_replaces_no_caller_of_another_trunk() {
+    let cluster = Cluster::start();
+    for number in ["100", "200", "201", "202"] {
+        let trunk = json!({"trunk": {"numbers": [number]}});
+        twirp_write(
+            cluster.http(0),
+            "/twirp/livekit.SIP/CreateSIPInboundTrunk",
+            &trunk,
+        );
+    }
+    create_rule_everywhere(&cluster, &crate::direct("meeting", ""));
+    let anna =
+        |node, number: &str, tone| Phone::new(cluster.sip(node), "anna", number, Codec::Pcmu, tone);
+    let tones = [700.0, 1000.0, 1700.0];
+    let mut phones = call_one_room(&cluster, || {
+        let strangers = (0..3).map(|node| anna(node, &format!("20{node}"), tones[node]));
+        std::iter::once(anna(0, "100", 440.0))
+            .chain(strangers)
+            .collect()
+    });
+    let mut phones: Vec<_> = phones.iter_mut().collect();
+    talk_until("the first caller hears the others", &mut phones, |phones| {
+        tones
+            .iter()
+            .all(|tone| phones[0].louder(*tone, 440.0) >= 20.0)
+    });
+}
+
 #[test]
 fn room_spans_gateways() {
     let mut cluster = Cluster::start();

@@ -32,7 +32,7 @@ use tokio::sync::watch;
 
 use crate::{
     Backend, Checkpoint, Join, JoinError, Joined, ParticipantHandle, ParticipantKind,
-    ParticipantSink, Rooms,
+    ParticipantSink, Replaces, Rooms,
 };
 pub use client::{Change, ParticipantLink, RemoteParticipant};
 use dial::Connections;
@@ -290,7 +290,7 @@ impl Cluster {
             leg: Some(leg),
             client: None,
             room_config: None,
-            may_replace: true,
+            replaces: Replaces::Anybody,
             sink,
             at,
         };

@@ -18,7 +18,7 @@ use tracing::{Instrument as _, Span};
 use super::{LocalNode, from_wire, to_wire};
 use crate::{
     Checkpoint, Data, Departure, Join, JoinError, ParticipantHandle, ParticipantKind,
-    ParticipantSink, RemovalReason, RoomEvent, RoomUpdate, Rooms, RpcRequest,
+    ParticipantSink, RemovalReason, Replaces, RoomEvent, RoomUpdate, Rooms, RpcRequest,
 };
 
 /// Messages that may wait to be sent to the caller's node.
@@ -69,7 +69,11 @@ impl Entry {
             room_config: request
                 .settings
                 .map(|settings| Box::new(from_wire::config(settings))),
-            may_replace: !request.replaces_nobody,
+            replaces: match request.origin.as_str() {
+                "" if request.replaces_nobody => Replaces::Nobody,
+                "" => Replaces::Anybody,
+                origin => Replaces::SameOrigin(origin.into()),
+            },
             sink,
             at: Timestamp {
                 unix_nanos: request.at_unix_nanos,

@@ -5,7 +5,8 @@ use tandem_room::{Permissions, Publishing, TrackInfo, TrackKind, TrackSource};
 use tandem_wire::internal as wire;
 
 use crate::{
-    Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, RoomInfo,
+    Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason, Replaces,
+    RoomInfo,
 };
 
 pub(crate) fn attributes<'a>(
@@ -62,7 +63,11 @@ pub(crate) fn enter(join: &Join, from: u64) -> wire::EnterRequest {
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
         sends_leave: true,
-        replaces_nobody: !join.may_replace,
+        replaces_nobody: join.replaces == Replaces::Nobody,
+        origin: match &join.replaces {
+            Replaces::SameOrigin(origin) => origin.to_string(),
+            Replaces::Anybody | Replaces::Nobody => String::new(),
+        },
         former: None,
     }
 }

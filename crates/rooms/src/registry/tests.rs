@@ -57,7 +57,7 @@ fn caller(room: &str, identity: &str, leg: u64, sink: &Arc<Recorder>) -> Join {
         leg: Some(LegId(leg)),
         client: None,
         room_config: None,
-        may_replace: true,
+        replaces: Replaces::Anybody,
         sink: sink.clone(),
         at: Timestamp::default(),
     }
@@ -229,4 +229,19 @@ fn held_caller_is_never_heard_during_a_move() {
         !commands.contains(&"mute 1 false".to_owned()),
         "{commands:?}"
     );
+}
+
+#[test]
+fn caller_replaces_only_one_of_the_same_origin() {
+    let (rooms, notes) = registry();
+    let join = |leg: u64, origin: &str| {
+        let mut join = caller("r", "a", leg, &notes);
+        join.attributes
+            .insert("sip.callID".into(), leg.to_string().into());
+        join.replaces = Replaces::SameOrigin(origin.into());
+        rooms.join(join).map(drop)
+    };
+    assert_eq!(join(1, "carrier"), Ok(()));
+    assert_eq!(join(2, "stranger"), Err(JoinError::IdentityTaken));
+    assert_eq!(join(3, "carrier"), Ok(()));
 }

@@ -10,8 +10,8 @@ use tandem_audio::{Decoder, EDGE_FRAME, Encoder};
 use tandem_model::{Attributes, RoomName, Timestamp};
 use tandem_rooms::{
     Cluster, Entering, Join, ParticipantHandle, ParticipantKind, ParticipantSink, PlainDial,
-    RelayedAudio, RemoteParticipant, RoomDefaults, RoomEvent, RoomNode, RoomUpdate, Rooms,
-    STREAM_BOUND,
+    RelayedAudio, RemoteParticipant, Replaces, RoomDefaults, RoomEvent, RoomNode, RoomUpdate,
+    Rooms, STREAM_BOUND,
 };
 use tandem_rtp_io::{
     LegConfig, LegId, Media, MediaConfig, MediaEvent, MediaEvents, PortRange, Relay, RelayConfig,
@@ -334,7 +334,7 @@ pub(crate) fn join(room: &RoomName, identity: &str, leg: Option<LegId>, sink: &A
         leg,
         client: None,
         room_config: None,
-        may_replace: true,
+        replaces: Replaces::Anybody,
         sink: sink.clone(),
         at: Timestamp { unix_nanos: 7 },
     }

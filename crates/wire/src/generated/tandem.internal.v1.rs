@@ -1753,6 +1753,9 @@ pub struct EnterRequest {
     /// Whether to answer `identity_taken` if another participant has the identity.
     #[prost(bool, tag = "15")]
     pub replaces_nobody: bool,
+    /// If set, the caller replaces only a caller that has entered with the same value.
+    #[prost(string, tag = "16")]
+    pub origin: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LeaveRequest {
