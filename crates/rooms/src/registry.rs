@@ -180,7 +180,7 @@ impl Rooms {
                     Some(_) => self.client_timeouts(),
                     None => self.call_timeouts(),
                 };
-                let room = self.new_room(&join.room, config, timeouts, join.at);
+                let room = self.new_room(&join.room, config, &join.attributes, timeouts, join.at);
                 shard.rooms_by_name.entry(join.room.clone()).or_insert(room)
             }
         };
@@ -397,7 +397,8 @@ impl Rooms {
         let timeouts = self.client_timeouts();
         let mut shard = self.shard(name);
         let room = shard.rooms_by_name.entry(name.clone());
-        let room = room.or_insert_with(|| self.new_room(name, config, timeouts, at));
+        let room =
+            room.or_insert_with(|| self.new_room(name, config, &Attributes::new(), timeouts, at));
         room.state().info()
     }
 
@@ -499,6 +500,7 @@ impl Rooms {
         &self,
         name: &RoomName,
         config: &RoomConfig,
+        first_participant: &Attributes,
         defaults: Timeouts,
         at: Timestamp,
     ) -> Box<HostedRoom> {
@@ -515,7 +517,7 @@ impl Rooms {
         if let Some(observer) = self.shared.observer.get() {
             room.observe(Arc::clone(observer));
         }
-        room.update(|room| dispatches::add_configured(room, config, at));
+        room.update(|room| dispatches::add_configured(room, config, first_participant, at));
         room
     }
 

@@ -1,6 +1,9 @@
 //! The requests of rooms for agents.
 
-use tandem_model::{AgentDispatch, DispatchId, ReasonCode, RoomConfig, RoomName, Timestamp};
+use tandem_model::{
+    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, Attributes, DispatchId, ReasonCode, RoomConfig,
+    RoomName, Timestamp,
+};
 use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
 
 use super::{Rooms, locked};
@@ -67,8 +70,16 @@ impl Rooms {
 }
 
 /// Adds the dispatches of a new room. One that names no agent is served by workers without a name, as in LiveKit.
-pub(super) fn add_configured(room: &mut Room, config: &RoomConfig, created_at: Timestamp) {
-    let is_automatic = config.agents.is_empty() && room.name().as_str() != Room::ECHO;
+pub(super) fn add_configured(
+    room: &mut Room,
+    config: &RoomConfig,
+    first_participant: &Attributes,
+    created_at: Timestamp,
+) {
+    // Such a call continues after a restart. The agent that has dialled may be one without a name, and would dial again.
+    let has_dialled = first_participant.contains_key(AGENT_DIALLED_ATTRIBUTE);
+    let is_automatic =
+        config.agents.is_empty() && !has_dialled && room.name().as_str() != Room::ECHO;
     let agents = config
         .agents
         .iter()

@@ -151,6 +151,21 @@ fn echo_room_returns_own_audio() {
 }
 
 #[test]
+fn continued_call_whose_agent_has_dialled_gets_no_automatic_agent() {
+    let (rooms, notes) = registry();
+    let mut continued = caller("continued", "a", 1, &notes);
+    continued
+        .attributes
+        .insert(tandem_model::AGENT_DIALLED_ATTRIBUTE.into(), "true".into());
+    rooms.join(continued).expect("joined");
+    rooms.join(caller("new", "b", 2, &notes)).expect("joined");
+
+    let dispatches = |room| rooms.snapshot(&name(room)).expect("a room").dispatches;
+    assert_eq!(dispatches("continued").len(), 0);
+    assert_eq!(dispatches("new").len(), 1);
+}
+
+#[test]
 fn created_room_enforces_limit_and_timeout() {
     let (rooms, notes) = registry();
     let config = RoomConfig {
