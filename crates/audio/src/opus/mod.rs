@@ -1,16 +1,10 @@
-#[cfg(not(feature = "libopus"))]
-mod builtin;
-#[cfg(feature = "libopus")]
-mod libopus;
+mod encoder;
 
 use opus_rs::OpusDecoder;
 use tandem_rtp_proto::sdp::OpusPreferences;
 use tandem_rtp_proto::{Codec, OpusFrames, Part, opus_ms};
 
-#[cfg(not(feature = "libopus"))]
-use self::builtin::FrameEncoder;
-#[cfg(feature = "libopus")]
-use self::libopus::FrameEncoder;
+use self::encoder::FrameEncoder;
 use crate::resample::rounded;
 use crate::{ROOM_FRAME, ROOM_RATE};
 

@@ -1,4 +1,4 @@
-//! The default encoder, from `ropus`.
+//! The encoder, from `ropus`.
 
 use ropus::{Application, Bitrate, Channels, Encoder, InbandFec};
 
