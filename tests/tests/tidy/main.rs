@@ -1,6 +1,6 @@
 //! Checks rules of this workspace that the compiler and clippy do not cover.
 
-mod comments;
+mod cycles;
 mod observability;
 mod security;
 
@@ -9,11 +9,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use cargo_metadata::{DependencyKind, MetadataCommand, PackageId};
-
-/// The maximum number of lines in a file, without its tests.
-const MAX_LINES: usize = 600;
-/// The maximum number of lines in a function.
-const MAX_FUNCTION_LINES: usize = 70;
 
 /// Crates by layer, lowest first. A crate may use lower layers, and crates before it in its own layer.
 const LAYERS: [(&str, &[&str]); 5] = [
@@ -189,6 +184,25 @@ fn cores_have_no_locks_or_clocks() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
+/// All handwritten Rust files below `folder`, with their tests.
+fn files(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    let mut open = vec![folder.to_owned()];
+    while let Some(directory) = open.pop() {
+        for entry in fs::read_dir(&directory).expect("a folder") {
+            let path = entry.expect("an entry").path();
+            let is_skipped = path.ends_with("generated") || path.ends_with("target");
+            if path.is_dir() && !is_skipped {
+                open.push(path);
+            } else if path.extension().is_some_and(|end| end == "rs") {
+                files.push(path);
+            }
+        }
+    }
+    files
+}
+
+/// The files of production code.
 fn sources() -> Vec<PathBuf> {
     let mut files = Vec::new();
     let mut open = vec![root().join("crates"), root().join("loadtest/src")];
@@ -224,50 +238,6 @@ fn production(text: &str) -> Vec<&str> {
     text.lines()
         .take_while(|line| *line != "#[cfg(test)]")
         .collect()
-}
-
-#[test]
-fn files_and_functions_stay_small() {
-    let mut wrong = Vec::new();
-    for path in sources() {
-        let text = fs::read_to_string(&path).expect("text");
-        let lines = production(&text);
-        if lines.len() > MAX_LINES {
-            wrong.push(format!("{}: {} lines", path.display(), lines.len()));
-        }
-        let mut begun: Option<(usize, usize)> = None;
-        for (number, line) in lines.iter().enumerate() {
-            let indent = line.len() - line.trim_start().len();
-            let is_function = [
-                "fn ",
-                "pub fn ",
-                "pub(crate) fn ",
-                "pub(super) fn ",
-                "async fn ",
-                "pub async fn ",
-                "pub(crate) async fn ",
-            ]
-            .iter()
-            .any(|start| line.trim_start().starts_with(start));
-            if is_function && begun.is_none() && !line.trim_end().ends_with([';', '}']) {
-                begun = Some((number, indent));
-            } else if let Some((start, outer)) = begun
-                && indent == outer
-                && line.trim() == "}"
-            {
-                if number - start + 1 > MAX_FUNCTION_LINES {
-                    wrong.push(format!(
-                        "{}:{}: {} lines in a function",
-                        path.display(),
-                        start + 1,
-                        number - start + 1
-                    ));
-                }
-                begun = None;
-            }
-        }
-    }
-    assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use super::comments::files;
+use super::files;
 use super::root;
 
 const CLASSES: usize = 34;
