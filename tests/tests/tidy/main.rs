@@ -44,7 +44,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "http-client",
             "recorder",
             "webhooks",
-            "livekit",
+            "livekit-client",
         ],
     ),
     ("application", &["control-plane", "api", "gateway"]),

@@ -2,7 +2,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use serde::Serialize;
-use tandem_livekit::ServerUrl;
+use tandem_livekit_client::ServerUrl;
 
 use super::mistakes::Mistakes;
 use super::reader::{Section, boolean, duration, non_empty_text, parse_text};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::ControlPlane;
-use tandem_livekit::{LiveKit, LiveKitConfig, RuleSettings};
+use tandem_livekit_client::{LiveKit, LiveKitConfig, RuleSettings};
 use tandem_model::DispatchRuleId;
 use tandem_node::config::sections::Config;
 use tandem_rooms::Backend;
