@@ -200,7 +200,7 @@ fn rule(number: u64) -> Event {
             krisp_enabled: false,
             media_encryption: MediaEncryption::Disable,
             media: None,
-            terms: None,
+            options: None,
         },
     }))
 }

@@ -13,8 +13,8 @@ use tandem_model::{
     CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
     HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
-    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleScope,
-    RuleTerms, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkTerms, Webhook,
+    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions,
+    RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook,
     WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
@@ -275,7 +275,7 @@ fn term_samples() -> Vec<Envelope> {
     whole.spec.kind = RuleKind::Random {
         room_prefix: "r".into(),
     };
-    whole.spec.terms = Some(Box::new(RuleTerms {
+    whole.spec.options = Some(Box::new(RuleOptions {
         direction: RuleDirection::Outbound,
         is_idle: true,
         allowed_callers: vec![pattern("+91*")],
@@ -288,8 +288,8 @@ fn term_samples() -> Vec<Envelope> {
         api_key: "key".into(),
     }));
     let mut small = small_rule();
-    small.spec.terms = Some(Box::default());
-    let terms = Some(Box::new(TrunkTerms {
+    small.spec.options = Some(Box::default());
+    let options = Some(Box::new(TrunkOptions {
         is_idle: true,
         allowed_callers: vec![pattern("*7"), pattern("+1")],
         geo_region: "us002".into(),
@@ -297,12 +297,12 @@ fn term_samples() -> Vec<Envelope> {
         recording: true,
         dtmf: true,
         noise_suppression: true,
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     }));
     let mut inbound = inbound_trunk();
-    inbound.spec.terms.clone_from(&terms);
+    inbound.spec.options.clone_from(&options);
     let mut outbound = outbound_trunk();
-    outbound.spec.terms = terms;
+    outbound.spec.options = options;
     vec![envelope(vec![
         Event::DispatchRuleCreated(Arc::new(whole)),
         Event::DispatchRuleUpdated(Arc::new(small)),
@@ -314,7 +314,7 @@ fn term_samples() -> Vec<Envelope> {
 /// Health checks, registration and REFER of an outbound trunk.
 fn upkeep_samples() -> Vec<Envelope> {
     let mut outbound = outbound_trunk();
-    outbound.spec.terms = Some(Box::new(TrunkTerms {
+    outbound.spec.options = Some(Box::new(TrunkOptions {
         health_interval: Some(Duration::from_millis(2500)),
         registration: Some(Registration {
             registrar: "registrar.example.test:5070".into(),
@@ -322,12 +322,12 @@ fn upkeep_samples() -> Vec<Envelope> {
             user: "ann".into(),
         }),
         refer_trunk: Some(TrunkId::try_new("ST_abcdef").expect("an id")),
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     }));
     let mut small = outbound_trunk();
-    small.spec.terms = Some(Box::new(TrunkTerms {
+    small.spec.options = Some(Box::new(TrunkOptions {
         registration: Some(Registration::default()),
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     }));
     vec![envelope(vec![
         Event::OutboundTrunkCreated(Arc::new(outbound)),
@@ -338,10 +338,10 @@ fn upkeep_samples() -> Vec<Envelope> {
 /// This node's host name and the number format on an outbound trunk.
 fn address_samples() -> Vec<Envelope> {
     let mut outbound = outbound_trunk();
-    outbound.spec.terms = Some(Box::new(TrunkTerms {
+    outbound.spec.options = Some(Box::new(TrunkOptions {
         advertised_host: "sbc.example.com".into(),
         international_prefix: "00".into(),
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     }));
     vec![envelope(vec![Event::OutboundTrunkCreated(Arc::new(
         outbound,
@@ -382,7 +382,7 @@ fn inbound_trunk() -> InboundTrunk {
             krisp_enabled: true,
             media_encryption: MediaEncryption::Require,
             media: Some(media()),
-            terms: None,
+            options: None,
         },
     }
 }
@@ -403,7 +403,7 @@ fn outbound_trunk() -> OutboundTrunk {
             destination_country: Some(CountryCode::try_new("DE").expect("a country")),
             from_host: "from.example.test".into(),
             media: Some(media()),
-            terms: None,
+            options: None,
         },
     }
 }
@@ -436,7 +436,7 @@ fn rule() -> DispatchRule {
             krisp_enabled: true,
             media_encryption: MediaEncryption::Allow,
             media: Some(media()),
-            terms: None,
+            options: None,
         },
     }
 }
@@ -456,7 +456,7 @@ fn small_rule() -> DispatchRule {
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,
         media: None,
-        terms: None,
+        options: None,
     };
     small
 }

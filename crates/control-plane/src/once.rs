@@ -41,27 +41,27 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         return true;
     };
     match command {
-        Command::SetCountryRoute(..) => is_equal(vault, command, Terms::Given, event),
+        Command::SetCountryRoute(..) => is_equal(vault, command, Options::Given, event),
         Command::DeleteCountryRoute(destination) => {
             matches!(event, Event::CountryRouteDeleted(gone) if gone == destination)
         }
         Command::CreateInboundTrunk(_)
         | Command::CreateOutboundTrunk(_)
-        | Command::CreateDispatchRule(_) => is_equal(vault, command, Terms::Given, event),
+        | Command::CreateDispatchRule(_) => is_equal(vault, command, Options::Given, event),
         Command::ReplaceInboundTrunk(id, spec) => {
             let create = Command::CreateInboundTrunk(spec.clone());
             event.inbound_trunk().is_some_and(|trunk| trunk.id == *id)
-                && is_equal(vault, &create, Terms::Kept, event)
+                && is_equal(vault, &create, Options::Kept, event)
         }
         Command::ReplaceOutboundTrunk(id, spec) => {
             let create = Command::CreateOutboundTrunk(spec.clone());
             event.outbound_trunk().is_some_and(|trunk| trunk.id == *id)
-                && is_equal(vault, &create, Terms::Kept, event)
+                && is_equal(vault, &create, Options::Kept, event)
         }
         Command::ReplaceDispatchRule(id, spec) => {
             let create = Command::CreateDispatchRule(spec.clone());
             event.dispatch_rule().is_some_and(|rule| rule.id == *id)
-                && is_equal(vault, &create, Terms::Kept, event)
+                && is_equal(vault, &create, Options::Kept, event)
         }
         Command::UpdateInboundTrunk(id, _) => {
             event.inbound_trunk().is_some_and(|trunk| trunk.id == *id)
@@ -169,17 +169,17 @@ fn is_webhook(recorded: &Envelope, id: Option<&WebhookId>, spec: &WebhookSpec) -
     })
 }
 
-/// The origin of an object's terms: its settings that LiveKit's API does not have.
+/// The origin of an object's options: its settings that LiveKit's API does not have.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Terms {
-    /// The command gives the terms.
+enum Options {
+    /// The command gives the options.
     Given,
-    /// The old object's terms stay, because commands that replace an object have none.
+    /// The old object's options stay, because commands that replace an object have none.
     Kept,
 }
 
 /// Whether a command makes the object of an event, apart from id and times.
-fn is_equal(vault: &Vault, create: &Command, terms: Terms, event: &Event) -> bool {
+fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) -> bool {
     let facts = Facts {
         event_id: EventId::from_random(0),
         random: 0,
@@ -198,24 +198,24 @@ fn is_equal(vault: &Vault, create: &Command, terms: Terms, event: &Event) -> boo
     };
     if let (Some(made), Some(recorded)) = (made.inbound_trunk(), event.inbound_trunk()) {
         let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
-        if terms == Terms::Kept {
-            made.terms.clone_from(&recorded.terms);
+        if options == Options::Kept {
+            made.options.clone_from(&recorded.options);
         }
         return take_and_compare_passwords(vault, &mut made.auth, &mut recorded.auth)
             && made == recorded;
     }
     if let (Some(made), Some(recorded)) = (made.outbound_trunk(), event.outbound_trunk()) {
         let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
-        if terms == Terms::Kept {
-            made.terms.clone_from(&recorded.terms);
+        if options == Options::Kept {
+            made.options.clone_from(&recorded.options);
         }
         return take_and_compare_passwords(vault, &mut made.auth, &mut recorded.auth)
             && made == recorded;
     }
     if let (Some(made), Some(recorded)) = (made.dispatch_rule(), event.dispatch_rule()) {
         let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
-        if terms == Terms::Kept {
-            made.terms.clone_from(&recorded.terms);
+        if options == Options::Kept {
+            made.options.clone_from(&recorded.options);
         }
         let tag = |pin: Option<SealedPin>| pin.map(|pin| pin.tag);
         return tag(made.pin.take()) == tag(recorded.pin.take()) && made == recorded;

@@ -9,7 +9,7 @@ use tandem_control_plane::{
     Behind, CallPlaced, Config, ControlPlane, ControlPlaneOwner, ExecuteError, Metrics, Request,
     Vault, once,
 };
-use tandem_model::{InboundTrunkSpec, PhoneNumber, Revision, TrunkTerms};
+use tandem_model::{InboundTrunkSpec, PhoneNumber, Revision, TrunkOptions};
 use tandem_provisioning::{Actor, Command, Event, Refusal};
 use tempfile::tempdir;
 
@@ -127,9 +127,9 @@ async fn repeated_replacement_is_idempotent() {
         ..InboundTrunkSpec::default()
     };
     let tagged = InboundTrunkSpec {
-        terms: Some(Box::new(TrunkTerms {
+        options: Some(Box::new(TrunkOptions {
             tags: vec!["a".into()],
-            ..TrunkTerms::default()
+            ..TrunkOptions::default()
         })),
         ..spec("first")
     };
@@ -150,7 +150,7 @@ async fn repeated_replacement_is_idempotent() {
     let other = plane.request(replaced("third")).await;
     assert_eq!(other, Err(ExecuteError::NameTaken(Revision(2))));
     let kept = plane.catalog().inbound_trunk(&trunk.id).cloned();
-    let kept = kept.and_then(|trunk| trunk.spec.terms.clone());
+    let kept = kept.and_then(|trunk| trunk.spec.options.clone());
     assert_eq!(kept.expect("terms").tags, ["a".into()]);
     drop(plane);
     owner.shutdown().await;

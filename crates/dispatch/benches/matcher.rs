@@ -113,7 +113,7 @@ fn rule(rules: Rules, trunk: usize, rule: usize) -> Event {
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,
         media: None,
-        terms: None,
+        options: None,
     };
     let id = DispatchRuleId::from_random((trunk * RULES + rule) as u128 + 1);
     Event::DispatchRuleCreated(Arc::new(DispatchRule {

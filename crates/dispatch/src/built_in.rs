@@ -53,7 +53,7 @@ fn rule(id: &str) -> Arc<DispatchRule> {
             krisp_enabled: false,
             media_encryption: MediaEncryption::Disable,
             media: None,
-            terms: None,
+            options: None,
         },
     })
 }

@@ -26,9 +26,9 @@ impl Candidate {
             pin: rule.spec.pin.as_ref().map(|pin| half(pin.tag)),
             is_restricted: rule
                 .spec
-                .terms
+                .options
                 .as_ref()
-                .is_some_and(|terms| terms.is_restricted()),
+                .is_some_and(|options| options.is_restricted()),
             rule: Arc::clone(rule),
         }
     }
@@ -144,7 +144,11 @@ fn rank(rule: &DispatchRule) -> (Reverse<u16>, u8, &str, &str) {
         RuleKind::Callee { room_prefix, .. } => (2, &**room_prefix),
         RuleKind::Random { room_prefix } => (3, &**room_prefix),
     };
-    let priority = rule.spec.terms.as_ref().map_or(0, |terms| terms.priority);
+    let priority = rule
+        .spec
+        .options
+        .as_ref()
+        .map_or(0, |options| options.priority);
     (Reverse(priority), kind, room, rule.id.as_str())
 }
 

@@ -92,9 +92,12 @@ pub fn entry(
     set("sip.callID", call_id.as_str());
     set("sip.trunkID", trunk.map_or("", |trunk| trunk.id.as_str()));
     set("sip.ruleID", rule.id.as_str());
-    let trunk_terms = trunk.and_then(|trunk| trunk.spec.terms.as_ref());
-    if spec.terms.as_ref().is_some_and(|terms| terms.recording)
-        || trunk_terms.is_some_and(|terms| terms.recording)
+    let trunk_options = trunk.and_then(|trunk| trunk.spec.options.as_ref());
+    if spec
+        .options
+        .as_ref()
+        .is_some_and(|options| options.recording)
+        || trunk_options.is_some_and(|options| options.recording)
     {
         set(RECORDING_ATTRIBUTE, "true");
     }

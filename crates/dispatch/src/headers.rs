@@ -76,12 +76,12 @@ pub fn header_rules<'a>(
     rule: &DispatchRule,
 ) -> Option<Cow<'a, HeaderRules>> {
     let of_trunk = trunk.map(|trunk| &trunk.spec.headers);
-    let Some(terms) = &rule.spec.terms else {
+    let Some(options) = &rule.spec.options else {
         return of_trunk.map(Cow::Borrowed);
     };
     let mut merged = of_trunk.cloned().unwrap_or_default();
-    merged.include = merged.include.max(terms.headers.include);
-    let own = terms.headers.to_attributes.iter();
+    merged.include = merged.include.max(options.headers.include);
+    let own = options.headers.to_attributes.iter();
     merged
         .to_attributes
         .extend(own.map(|(header, name)| (header.clone(), name.clone())));

@@ -16,10 +16,10 @@ use crate::considered::Recorder;
 use crate::key::{Hasher, Numbers, Shape, Shapes, distinct_or_wildcard};
 use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
+use crate::options::{Caller, takes_calls};
 use crate::prefixes::{NormalizedNumbers, Prefixes, prefix};
 use crate::rule_set::{RuleSet, best_admitting};
 use crate::rules::{RuleSets, Rules};
-use crate::terms::{Caller, takes_calls};
 use crate::trie::Trie;
 use crate::trunk_entry::{EntryBase, TrunkFilter, TrunkMatch};
 use crate::trunk_index::TrunkIndex;
@@ -479,7 +479,7 @@ impl Matcher {
 /// The pairs of numbers that a trunk serves; none for an idle trunk.
 fn served_numbers(hasher: &Hasher, trunk: &InboundTrunk) -> Vec<Numbers> {
     let spec = &trunk.spec;
-    if spec.terms.as_ref().is_some_and(|terms| terms.is_idle) {
+    if spec.options.as_ref().is_some_and(|options| options.is_idle) {
         return Vec::new();
     }
     hasher.pairs(&spec.allowed_numbers, &spec.numbers)

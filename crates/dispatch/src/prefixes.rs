@@ -29,7 +29,7 @@ impl Prefixes {
 
 /// The international prefix of a trunk; empty if it names none.
 pub(crate) fn prefix(trunk: &InboundTrunk) -> &str {
-    international_prefix(trunk.spec.terms.as_deref())
+    international_prefix(trunk.spec.options.as_deref())
 }
 
 /// The two numbers of a call, normalised.

@@ -7,8 +7,8 @@ use crate::candidate::{Candidate, Found};
 use crate::considered::Recorder;
 use crate::key::{Numbers, Shapes};
 use crate::map::Map;
+use crate::options::{Caller, rule_rejection};
 use crate::rules::RuleSets;
-use crate::terms::{Caller, rule_rejection};
 use crate::{MAX_CONSIDERED, Outcome, PinInput, Refusal};
 
 /// The maximum number of candidates for a linear search; larger sets are indexed.

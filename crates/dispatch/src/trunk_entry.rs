@@ -11,9 +11,9 @@ use crate::Outcome;
 use crate::PinInput;
 use crate::candidate::{Candidate, Digests, Found, Probe};
 use crate::key::{Key, Numbers};
+use crate::options::{Caller, rejection};
 use crate::rule_set::{FEW, Few, merged};
 use crate::sources::Sources;
-use crate::terms::{Caller, rejection};
 use crate::trie::Keyed;
 
 /// A trunk with more entries than this keeps its rules without called numbers in `Rules` only, not in each entry.
@@ -109,7 +109,7 @@ impl EntryBase {
         let rules = merged(of_number.unwrap_or_default(), of_trunk.unwrap_or_default());
         let bit = |(at, rule): (usize, &Candidate)| u16::from(rule.is_restricted) << at;
         let spec = &trunk_filter.trunk.spec;
-        let terms = spec.terms.as_ref();
+        let options = spec.options.as_ref();
         Self {
             key,
             trunk_filter: Arc::clone(trunk_filter),
@@ -118,7 +118,7 @@ impl EntryBase {
             has_number_rules,
             has_trunk_rules,
             restricts_sources: !spec.allowed_addresses.is_empty(),
-            restricts_callers: terms.is_some_and(|terms| !terms.allowed_callers.is_empty()),
+            restricts_callers: options.is_some_and(|options| !options.allowed_callers.is_empty()),
             requires_credentials: spec.auth.password.is_some(),
         }
     }
@@ -194,8 +194,8 @@ impl<'m> TrunkMatch<'m> {
             // Reading the trunk costs a cache miss.
             return None;
         }
-        let terms = self.trunk().spec.terms.as_ref()?;
-        rejection(caller, &[], &terms.allowed_callers)
+        let options = self.trunk().spec.options.as_ref()?;
+        rejection(caller, &[], &options.allowed_callers)
     }
 
     pub(crate) fn needs_credentials(self, authenticated: Option<&TrunkId>) -> bool {

@@ -7,7 +7,8 @@ use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Ro
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleSpec, EventId, InboundTrunk,
     InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, RoomName, RoomOptions, RuleDirection,
-    RuleKind, RuleScope, RuleTerms, Sealed, SealedPin, Timestamp, TrunkId, TrunkTerms, normalize,
+    RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Timestamp, TrunkId, TrunkOptions,
+    normalize,
 };
 use tandem_provisioning::{Actor, Catalog, Command, Facts, decide};
 
@@ -76,34 +77,34 @@ fn patterns(dice: &mut Dice) -> Vec<CallerPattern> {
         .collect()
 }
 
-fn trunk_terms(dice: &mut Dice) -> Option<Box<TrunkTerms>> {
-    let terms = TrunkTerms {
+fn trunk_options(dice: &mut Dice) -> Option<Box<TrunkOptions>> {
+    let options = TrunkOptions {
         is_idle: dice.roll(8) == 0,
         allowed_callers: patterns(dice),
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     };
     if dice.roll(3) == 0 {
-        terms.boxed()
+        options.boxed()
     } else {
         None
     }
 }
 
-fn rule_terms(dice: &mut Dice) -> Option<Box<RuleTerms>> {
+fn rule_options(dice: &mut Dice) -> Option<Box<RuleOptions>> {
     let direction = match dice.roll(8) {
         0 => RuleDirection::Outbound,
         _ => RuleDirection::Inbound,
     };
-    let terms = RuleTerms {
+    let options = RuleOptions {
         direction,
         is_idle: dice.roll(8) == 0,
         allowed_callers: patterns(dice),
         allowed_addresses: networks(dice),
         priority: u16::try_from(dice.roll(3)).expect("small"),
-        ..RuleTerms::default()
+        ..RuleOptions::default()
     };
     if dice.roll(3) == 0 {
-        terms.boxed()
+        options.boxed()
     } else {
         None
     }
@@ -114,7 +115,7 @@ fn trunk_spec(dice: &mut Dice) -> InboundTrunkSpec {
         numbers: dice.some(&CALLED),
         allowed_numbers: dice.some(&CALLERS[..4]),
         allowed_addresses: networks(dice),
-        terms: trunk_terms(dice),
+        options: trunk_options(dice),
         ..InboundTrunkSpec::default()
     };
     if dice.roll(5) == 0 {
@@ -164,7 +165,7 @@ fn rule_spec(dice: &mut Dice, trunks: &[TrunkId]) -> DispatchRuleSpec {
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,
         media: None,
-        terms: rule_terms(dice),
+        options: rule_options(dice),
     }
 }
 
@@ -209,11 +210,11 @@ fn has_caller(patterns: &[CallerPattern], attempt: &Attempt<'_>) -> bool {
 
 /// The refusal by a rule's allow-lists.
 fn rejection(rule: &DispatchRule, attempt: &Attempt<'_>) -> Option<Refusal> {
-    let terms = rule.spec.terms.as_ref()?;
-    if !has_source(&terms.allowed_addresses, attempt) {
+    let options = rule.spec.options.as_ref()?;
+    if !has_source(&options.allowed_addresses, attempt) {
         return Some(Refusal::SourceNotAllowed);
     }
-    (!has_caller(&terms.allowed_callers, attempt)).then_some(Refusal::CallerNotAllowed)
+    (!has_caller(&options.allowed_callers, attempt)).then_some(Refusal::CallerNotAllowed)
 }
 
 /// The trunk of a call, by a linear search.
@@ -228,12 +229,17 @@ fn naive_trunk<'a>(
         trunk.spec.allowed_numbers.is_empty() || has(&trunk.spec.allowed_numbers, attempt.caller)
     };
     let admits = |trunk: &&Arc<InboundTrunk>| {
-        let callers = trunk.spec.terms.as_ref();
+        let callers = trunk.spec.options.as_ref();
         has_source(&trunk.spec.allowed_addresses, attempt)
-            && callers.is_none_or(|terms| has_caller(&terms.allowed_callers, attempt))
+            && callers.is_none_or(|options| has_caller(&options.allowed_callers, attempt))
     };
-    let is_awake =
-        |trunk: &&Arc<InboundTrunk>| !trunk.spec.terms.as_ref().is_some_and(|terms| terms.is_idle);
+    let is_awake = |trunk: &&Arc<InboundTrunk>| {
+        !trunk
+            .spec
+            .options
+            .as_ref()
+            .is_some_and(|options| options.is_idle)
+    };
     let candidates: Vec<_> = catalog
         .inbound_trunks()
         .filter(is_awake)
@@ -274,8 +280,8 @@ fn naive_rule<'a>(
     attempt: &Attempt<'_>,
 ) -> Result<Option<&'a Arc<DispatchRule>>, Refusal> {
     let fits = |rule: &&Arc<DispatchRule>| {
-        let terms = rule.spec.terms.clone().unwrap_or_default();
-        if terms.direction == RuleDirection::Outbound || terms.is_idle {
+        let options = rule.spec.options.clone().unwrap_or_default();
+        if options.direction == RuleDirection::Outbound || options.is_idle {
             return false;
         }
         let scope = &rule.spec.scope;
@@ -299,7 +305,11 @@ fn naive_rule<'a>(
         let open = if rule.spec.pin.is_none() { 100 } else { 0 };
         let any = 1000
             * (u32::from(scope.inbound_numbers.is_empty()) + u32::from(scope.numbers.is_empty()));
-        let own = rule.spec.terms.as_ref().map_or(0, |terms| terms.priority);
+        let own = rule
+            .spec
+            .options
+            .as_ref()
+            .map_or(0, |options| options.priority);
         (
             open + any,
             std::cmp::Reverse(own),

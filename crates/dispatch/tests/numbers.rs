@@ -3,7 +3,7 @@
 use tandem_dispatch::{Attempt, Matcher, PinInput};
 use tandem_model::{
     DispatchRuleSpec, EventId, InboundTrunkSpec, MediaEncryption, PhoneNumber, RoomName,
-    RoomOptions, RuleKind, RuleScope, Timestamp, TrunkId, TrunkTerms,
+    RoomOptions, RuleKind, RuleScope, Timestamp, TrunkId, TrunkOptions,
 };
 use tandem_provisioning::{Actor, Catalog, Command, Facts, decide};
 
@@ -33,14 +33,14 @@ impl World {
 
     fn trunk(&mut self, called: &[&str], callers: &[&str], prefix: &str) -> TrunkId {
         let known: Vec<TrunkId> = self.0.inbound_trunks().map(|one| one.id.clone()).collect();
-        let terms = TrunkTerms {
+        let options = TrunkOptions {
             international_prefix: prefix.into(),
-            ..TrunkTerms::default()
+            ..TrunkOptions::default()
         };
         self.run(&Command::CreateInboundTrunk(Box::new(InboundTrunkSpec {
             numbers: numbers(called),
             allowed_numbers: numbers(callers),
-            terms: terms.boxed(),
+            options: options.boxed(),
             ..InboundTrunkSpec::default()
         })));
         let mut trunks = self.0.inbound_trunks();
@@ -66,7 +66,7 @@ impl World {
             krisp_enabled: false,
             media_encryption: MediaEncryption::Disable,
             media: None,
-            terms: None,
+            options: None,
         })));
     }
 

@@ -22,7 +22,7 @@ pub(crate) fn probe_uri(spec: &OutboundTrunkSpec) -> String {
 
 /// The registration settings of a trunk, if it has any.
 pub(crate) fn registration(spec: &OutboundTrunkSpec) -> Option<&Registration> {
-    spec.terms.as_ref()?.registration.as_ref()
+    spec.options.as_ref()?.registration.as_ref()
 }
 
 /// The destination of a trunk's registrar, by default the trunk's address.
@@ -86,7 +86,7 @@ fn bare(address: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::{Auth, TrunkTerms};
+    use tandem_model::{Auth, TrunkOptions};
 
     use super::*;
 
@@ -102,13 +102,13 @@ mod tests {
                     password: Some(vault.seal("secret")),
                     realm: "".into(),
                 },
-                terms: Some(Box::new(TrunkTerms {
+                options: Some(Box::new(TrunkOptions {
                     registration: Some(Registration {
                         registrar: registrar.into(),
                         expires: None,
                         user: user.into(),
                     }),
-                    ..TrunkTerms::default()
+                    ..TrunkOptions::default()
                 })),
                 ..OutboundTrunkSpec::default()
             };

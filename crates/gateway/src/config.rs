@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tandem_audio::Sound;
 use tandem_call::AnswerPolicy;
-use tandem_model::TrunkTerms;
+use tandem_model::TrunkOptions;
 use tandem_sip_io::Advertised;
 pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 use tandem_sip_proto::{Flow, HostName};
@@ -80,8 +80,8 @@ impl GatewayConfig {
     }
 
     /// The host name in Via and Contact of a call over this trunk.
-    pub(crate) fn host_name(&self, trunk: Option<&TrunkTerms>, flow: Flow) -> HostName {
-        match trunk.map_or("", |terms| &terms.advertised_host) {
+    pub(crate) fn host_name(&self, trunk: Option<&TrunkOptions>, flow: Flow) -> HostName {
+        match trunk.map_or("", |options| &options.advertised_host) {
             // Peers in internal networks reach this node at another address than that of the name.
             "" if self.advertised_media.has_network_of(flow.peer.ip()) => HostName::default(),
             "" => self.advertised_host.clone(),

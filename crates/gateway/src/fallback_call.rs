@@ -45,7 +45,7 @@ impl Gateway {
         let dial = Dial {
             trunk_id: Some(trunk.id.clone()),
             trunk: trunk.spec.clone(),
-            number: number.without_prefix(international_prefix(trunk.spec.terms.as_deref())),
+            number: number.without_prefix(international_prefix(trunk.spec.options.as_deref())),
             own: OwnAddresses::default(),
             from_number: trunk.spec.numbers.choose(&mut rand::rng())?.clone(),
             display_name: None,

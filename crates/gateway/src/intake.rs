@@ -341,8 +341,8 @@ impl Gateway {
     }
 
     fn host_name(&self, trunk: Option<&Arc<InboundTrunk>>, flow: Flow) -> HostName {
-        let terms = trunk.and_then(|trunk| trunk.spec.terms.as_deref());
-        self.config.host_name(terms, flow)
+        let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
+        self.config.host_name(options, flow)
     }
 
     #[expect(

@@ -107,9 +107,9 @@ pub(crate) fn entry(request: &OutboundRequest, call: &CallId) -> Entry {
     set("sip.callStatus", "dialing");
     if dial
         .trunk
-        .terms
+        .options
         .as_ref()
-        .is_some_and(|terms| terms.recording)
+        .is_some_and(|options| options.recording)
     {
         set(RECORDING_ATTRIBUTE, "true");
     }

@@ -9,7 +9,7 @@ use tandem_control_plane::outbound::OutboundRequest;
 use tandem_dispatch::{Attempt, PinInput, merged_media};
 use tandem_model::{
     Account, AccountId, Attributes, BRIDGE_ATTRIBUTE, CallId, DispatchRule, HeaderRules,
-    InboundTrunk, MediaConfig, OutboundTrunkSpec, ParticipantSid, ReasonCode, TrunkTerms,
+    InboundTrunk, MediaConfig, OutboundTrunkSpec, ParticipantSid, ReasonCode, TrunkOptions,
 };
 use tandem_rooms::{Join, ParticipantHandle, RelayedAudio, RemoteParticipant};
 use tandem_rtp_io::{LegId, Reservation};
@@ -280,10 +280,10 @@ impl LiveCall {
     }
 
     /// The trunk settings that only Tandem has.
-    pub(crate) fn terms(&self) -> Option<&TrunkTerms> {
+    pub(crate) fn options(&self) -> Option<&TrunkOptions> {
         match &self.side {
-            Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.terms.as_deref(),
-            Side::Outbound(outbound) => outbound.request.dial.trunk.terms.as_deref(),
+            Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.options.as_deref(),
+            Side::Outbound(outbound) => outbound.request.dial.trunk.options.as_deref(),
         }
     }
 

@@ -241,7 +241,7 @@ impl Gateway {
         let offer = media.offer(local);
         let offer = offer.map_err(|error| (ReasonCode::Internal, error.to_string()))?;
         let session = self.config.session_interval;
-        let host = self.config.host_name(trunk.terms.as_deref(), flow);
+        let host = self.config.host_name(trunk.options.as_deref(), flow);
         let own = (host, flow.advertised.ip());
         let tag = self.services.tags().of(request.call.as_str());
         let mut invitation = invitation::invitation(request, own, call_id, tag, (offer, session));

@@ -116,11 +116,11 @@ impl LiveCall {
 
     /// The outbound trunk for calls that the peer requests by REFER.
     fn refer_trunk(&self) -> Option<&TrunkId> {
-        let terms = match &self.side {
-            Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.terms.as_deref(),
-            Side::Outbound(outbound) => outbound.request.dial.trunk.terms.as_deref(),
+        let options = match &self.side {
+            Side::Inbound(inbound) => inbound.trunk.as_ref()?.spec.options.as_deref(),
+            Side::Outbound(outbound) => outbound.request.dial.trunk.options.as_deref(),
         };
-        terms?.refer_trunk.as_ref()
+        options?.refer_trunk.as_ref()
     }
 
     /// Whether the room does not see the phone number of the peer. This also applies to calls that the peer requests.
@@ -482,7 +482,7 @@ fn dial(
     }
     // The Contact of a call to be replaced often has no user.
     let number = PhoneNumber::new(if user.is_empty() { &host } else { &user });
-    let number = number.without_prefix(international_prefix(trunk.spec.terms.as_deref()));
+    let number = number.without_prefix(international_prefix(trunk.spec.options.as_deref()));
     let from_number = trunk.spec.numbers.choose(&mut rand::rng()).cloned()?;
     Some(Dial {
         trunk_id: Some(trunk.id.clone()),

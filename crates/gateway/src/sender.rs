@@ -174,9 +174,9 @@ impl crate::Services {
         match &call.side {
             Side::Inbound(inbound) => {
                 let trunk = self.current_trunk(inbound);
-                let terms = inbound.rule.spec.terms.as_ref();
+                let options = inbound.rule.spec.options.as_ref();
                 trunk.is_some_and(|trunk| lists(&trunk.spec.allowed_addresses))
-                    || terms.is_some_and(|terms| lists(&terms.allowed_addresses))
+                    || options.is_some_and(|options| lists(&options.allowed_addresses))
             }
             Side::Outbound(_) => {
                 let matcher = self.plane.matcher();

@@ -175,7 +175,7 @@ impl Gateway {
         Ok(Replacement {
             dialog: dialog
                 .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
-                .with_host_name(self.config.host_name(call.terms(), intake.flow)),
+                .with_host_name(self.config.host_name(call.options(), intake.flow)),
             session: timer,
             description,
             stream,

@@ -234,7 +234,10 @@ impl TrunkMonitor {
         now: Instant,
     ) {
         let spec = &plan.trunk.spec;
-        let interval = spec.terms.as_ref().and_then(|terms| terms.health_interval);
+        let interval = spec
+            .options
+            .as_ref()
+            .and_then(|options| options.health_interval);
         let targets = plan.targets.iter().flatten().flatten();
         let targets = targets.take(MAX_TARGETS).zip(interval.into_iter().cycle());
         let old = self.trunks.get_mut(&plan.trunk.id);
@@ -253,7 +256,7 @@ impl TrunkMonitor {
             }
             let owner = self.next_owner();
             let names = (owner, call_id(), rand::random());
-            let host = config.host_name(spec.terms.as_deref(), *target);
+            let host = config.host_name(spec.options.as_deref(), *target);
             let probe =
                 Probe::new(*target, probe_uri(spec), interval, names, now).with_host_name(host);
             self.insert(owner, &plan.trunk.id, Work::Probe(Box::new(probe)));
@@ -280,7 +283,7 @@ impl TrunkMonitor {
             .get(id)
             .and_then(|monitored| monitored.registrant);
         let first = plan.registrars.iter().flatten().flatten().next();
-        let host = first.map(|flow| config.host_name(spec.terms.as_deref(), *flow));
+        let host = first.map(|flow| config.host_name(spec.options.as_deref(), *flow));
         // Without a DNS response the registration stays as it is.
         let before = || Some(self.registrant(current?)?.binding().host.clone());
         let host = host.or_else(before).unwrap_or_default();

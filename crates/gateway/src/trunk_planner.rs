@@ -132,9 +132,9 @@ impl PlannerTask {
             return;
         }
         let needs_tasks = |trunk: &&Arc<OutboundTrunk>| {
-            let terms = trunk.spec.terms.as_ref();
-            terms.is_some_and(|terms| {
-                terms.health_interval.is_some() || terms.registration.is_some()
+            let options = trunk.spec.options.as_ref();
+            options.is_some_and(|options| {
+                options.health_interval.is_some() || options.registration.is_some()
             })
         };
         let monitored = catalog.outbound_trunks().filter(needs_tasks);
@@ -258,9 +258,9 @@ fn tasks(
     let spec = &trunk.spec;
     let country = spec.destination_country;
     let has_interval = spec
-        .terms
+        .options
         .as_ref()
-        .is_some_and(|terms| terms.health_interval.is_some());
+        .is_some_and(|options| options.health_interval.is_some());
     let here = gateways.iter().find(|gateway| gateway.node == own);
     let probes = has_interval && here.is_some_and(|here| may_serve(catalog, country, here));
     let registers = registration(spec).is_some()

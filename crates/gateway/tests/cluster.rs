@@ -215,7 +215,7 @@ fn rule(number: &str, kind: RuleKind) -> DispatchRuleSpec {
         krisp_enabled: false,
         media_encryption: MediaEncryption::default(),
         media: None,
-        terms: None,
+        options: None,
     }
 }
 

@@ -11,6 +11,7 @@ mod hold;
 mod id;
 mod number;
 mod numbering;
+mod options;
 mod pattern;
 mod place;
 mod policy_test;
@@ -22,7 +23,6 @@ mod room;
 mod route;
 mod rule;
 mod secret;
-mod terms;
 mod text;
 mod trunk;
 mod usage_limits;
@@ -40,6 +40,7 @@ pub use id::{
 };
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use numbering::{AllowedDestinations, DialledNumber, InvalidDestination};
+pub use options::{RuleDirection, RuleOptions, TrunkOptions, international_prefix};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy_test::{Expectation, PolicyTest};
@@ -56,7 +57,6 @@ pub use room::{
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
-pub use terms::{RuleDirection, RuleTerms, TrunkTerms, international_prefix};
 pub use text::{Attributes, Headers};
 pub use trunk::{
     Auth, CallLimits, CodecChoice, HeaderRules, InboundTrunk, InboundTrunkSpec, IncludeHeaders,

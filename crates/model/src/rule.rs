@@ -1,6 +1,6 @@
 use crate::{
     Attributes, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, RoomConfig, RoomName,
-    RuleTerms, SealedPin, Stamps, TrunkId,
+    RuleOptions, SealedPin, Stamps, TrunkId,
 };
 
 /// Selects the room that a call enters.
@@ -40,7 +40,7 @@ pub struct DispatchRuleSpec {
     /// Codecs, encryption and media timeout.
     pub media: Option<MediaConfig>,
     /// Settings that LiveKit's API does not have.
-    pub terms: Option<Box<RuleTerms>>,
+    pub options: Option<Box<RuleOptions>>,
 }
 
 /// How a rule builds the name of the room.

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use crate::{
     AllowedAddress, Attributes, CountryCode, Headers, PhoneNumber, Sealed, Timestamp, TrunkId,
-    TrunkTerms,
+    TrunkOptions,
 };
 
 /// A trunk that accepts incoming calls.
@@ -42,7 +42,7 @@ pub struct InboundTrunkSpec {
     /// Codecs, encryption and media timeout.
     pub media: Option<MediaConfig>,
     /// Settings that LiveKit's API does not have.
-    pub terms: Option<Box<TrunkTerms>>,
+    pub options: Option<Box<TrunkOptions>>,
 }
 
 /// A trunk that places outgoing calls.
@@ -82,7 +82,7 @@ pub struct OutboundTrunkSpec {
     /// Codecs, encryption and media timeout.
     pub media: Option<MediaConfig>,
     /// Settings that LiveKit's API does not have.
-    pub terms: Option<Box<TrunkTerms>>,
+    pub options: Option<Box<TrunkOptions>>,
 }
 
 /// When an object was created and last changed, by the clock of the deciding node.

@@ -1,6 +1,6 @@
 //! Commands and their partial updates.
 //!
-//! The *terms* of a trunk or rule are its settings that LiveKit's API does not have.
+//! The *options* of a trunk or rule are its settings that LiveKit's API does not have.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,14 +20,14 @@ use crate::{AccountUpdate, Draft, Rollback};
 pub enum Command {
     /// Adds an inbound trunk.
     CreateInboundTrunk(Box<InboundTrunkSpec>),
-    /// Replaces an inbound trunk. A username without a password keeps the stored password. The terms are also kept, as
+    /// Replaces an inbound trunk. A username without a password keeps the stored password. The options are also kept, as
     /// the client may not know them.
     ReplaceInboundTrunk(TrunkId, Box<InboundTrunkSpec>),
     /// Changes the fields that the update sets.
     UpdateInboundTrunk(TrunkId, Box<InboundTrunkUpdate>),
     /// Adds an outbound trunk.
     CreateOutboundTrunk(Box<OutboundTrunkSpec>),
-    /// Replaces an outbound trunk. A username without a password keeps the stored password. The terms are also kept, as
+    /// Replaces an outbound trunk. A username without a password keeps the stored password. The options are also kept, as
     /// the client may not know them.
     ReplaceOutboundTrunk(TrunkId, Box<OutboundTrunkSpec>),
     /// Changes the fields that the update sets.
@@ -36,7 +36,7 @@ pub enum Command {
     DeleteTrunk(TrunkId),
     /// Adds a dispatch rule.
     CreateDispatchRule(Box<DispatchRuleSpec>),
-    /// Replaces a dispatch rule. Its terms are kept, as the client may not know them.
+    /// Replaces a dispatch rule. Its options are kept, as the client may not know them.
     ReplaceDispatchRule(DispatchRuleId, Box<DispatchRuleSpec>),
     /// Changes the fields that the update sets.
     UpdateDispatchRule(DispatchRuleId, Box<DispatchRuleUpdate>),
@@ -120,7 +120,7 @@ pub struct InboundTrunkUpdate {
     /// Requests noise suppression.
     pub krisp_enabled: Option<bool>,
     /// Settings that LiveKit's API does not have.
-    pub terms: TrunkTermsUpdate,
+    pub options: TrunkOptionsUpdate,
 }
 
 /// A partial change of an outbound trunk; `None` keeps the field.
@@ -149,7 +149,7 @@ pub struct OutboundTrunkUpdate {
     /// Replaces all media settings.
     pub media: Option<MediaConfig>,
     /// Settings that LiveKit's API does not have.
-    pub terms: TrunkTermsUpdate,
+    pub options: TrunkOptionsUpdate,
 }
 
 /// A partial change of a dispatch rule; `None` keeps the field.
@@ -171,9 +171,9 @@ pub struct DispatchRuleUpdate {
     pub media: Option<MediaConfig>,
 }
 
-/// A partial change of a trunk's terms; `None` keeps the field.
+/// A partial change of a trunk's options; `None` keeps the field.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct TrunkTermsUpdate {
+pub struct TrunkOptionsUpdate {
     /// Further restricts the callers that `allowed_numbers` accepts.
     pub allowed_callers: Option<Vec<CallerPattern>>,
     /// The preferred region of the trunk's calls.

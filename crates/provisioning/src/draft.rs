@@ -53,14 +53,14 @@ fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
     match object {
         Object::InboundTrunk(trunk) => {
             let trunk = Arc::make_mut(trunk);
-            let prefix = international_prefix(trunk.spec.terms.as_deref());
+            let prefix = international_prefix(trunk.spec.options.as_deref());
             replace_prefix(&mut trunk.spec.numbers, prefix);
             replace_prefix(&mut trunk.spec.allowed_numbers, prefix);
             Some((trunk.id.clone(), prefix.into()))
         }
         Object::OutboundTrunk(trunk) => {
             let trunk = Arc::make_mut(trunk);
-            let prefix = international_prefix(trunk.spec.terms.as_deref());
+            let prefix = international_prefix(trunk.spec.options.as_deref());
             replace_prefix(&mut trunk.spec.numbers, prefix);
             Some((trunk.id.clone(), prefix.into()))
         }

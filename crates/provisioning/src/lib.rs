@@ -28,7 +28,7 @@ pub use catalog::Catalog;
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate,
-    RoutingRuleUpdate, RuleSwitches, TrunkTermsUpdate,
+    RoutingRuleUpdate, RuleSwitches, TrunkOptionsUpdate,
 };
 pub use decide::plan::{Plan, Problem, plan};
 pub use decide::rollback::Rollback;

@@ -5,10 +5,10 @@
 
 use tandem_model::{
     AllowedAddress, Attributes, Auth, MediaConfig, MediaEncryption, PhoneNumber, Sealed, TrunkId,
-    TrunkTerms,
+    TrunkOptions,
 };
 
-use crate::{ListChange, Refusal, TrunkTermsUpdate, texts};
+use crate::{ListChange, Refusal, TrunkOptionsUpdate, texts};
 
 /// An element of a [`ListChange`].
 pub(crate) trait ListElement: Clone + PartialEq {
@@ -121,33 +121,42 @@ pub(crate) fn keep_password(auth: &mut Auth, stored: &Auth) {
     }
 }
 
-/// Changes the terms. A trunk with numbers is not idle.
-pub(crate) fn change_terms(
-    stored: &mut Option<Box<TrunkTerms>>,
+/// Changes the options. A trunk with numbers is not idle.
+pub(crate) fn change_options(
+    stored: &mut Option<Box<TrunkOptions>>,
     numbers: &[PhoneNumber],
-    change: &TrunkTermsUpdate,
+    change: &TrunkOptionsUpdate,
 ) {
-    let mut terms = stored.take().map(|terms| *terms).unwrap_or_default();
-    set(&mut terms.allowed_callers, change.allowed_callers.as_ref());
-    set(&mut terms.geo_region, change.geo_region.as_ref());
-    set(&mut terms.tags, change.tags.as_ref());
-    set(&mut terms.recording, change.recording.as_ref());
-    set(&mut terms.dtmf, change.dtmf.as_ref());
+    let mut options = stored.take().map(|options| *options).unwrap_or_default();
     set(
-        &mut terms.noise_suppression,
+        &mut options.allowed_callers,
+        change.allowed_callers.as_ref(),
+    );
+    set(&mut options.geo_region, change.geo_region.as_ref());
+    set(&mut options.tags, change.tags.as_ref());
+    set(&mut options.recording, change.recording.as_ref());
+    set(&mut options.dtmf, change.dtmf.as_ref());
+    set(
+        &mut options.noise_suppression,
         change.noise_suppression.as_ref(),
     );
-    set(&mut terms.health_interval, change.health_interval.as_ref());
-    set(&mut terms.registration, change.registration.as_ref());
-    set(&mut terms.refer_trunk, change.refer_trunk.as_ref());
-    set(&mut terms.advertised_host, change.advertised_host.as_ref());
     set(
-        &mut terms.international_prefix,
+        &mut options.health_interval,
+        change.health_interval.as_ref(),
+    );
+    set(&mut options.registration, change.registration.as_ref());
+    set(&mut options.refer_trunk, change.refer_trunk.as_ref());
+    set(
+        &mut options.advertised_host,
+        change.advertised_host.as_ref(),
+    );
+    set(
+        &mut options.international_prefix,
         change.international_prefix.as_ref(),
     );
-    set(&mut terms.limits, change.limits.as_ref());
-    terms.is_idle &= numbers.is_empty();
-    *stored = terms.boxed();
+    set(&mut options.limits, change.limits.as_ref());
+    options.is_idle &= numbers.is_empty();
+    *stored = options.boxed();
 }
 
 /// Merges attributes by key; an empty value removes the key.

@@ -60,10 +60,10 @@ pub(crate) fn common_prefix<'a>(catalog: &'a Catalog, trunks: &[TrunkId]) -> &'a
 
 /// The international prefix of a trunk of either direction; empty for a missing trunk.
 pub(crate) fn trunk_prefix<'a>(catalog: &'a Catalog, id: &TrunkId) -> &'a str {
-    let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.terms);
-    let outbound = || catalog.outbound_trunk(id).map(|trunk| &trunk.spec.terms);
-    let terms = inbound.or_else(outbound);
-    international_prefix(terms.and_then(|terms| terms.as_deref()))
+    let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
+    let outbound = || catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options);
+    let options = inbound.or_else(outbound);
+    international_prefix(options.and_then(|options| options.as_deref()))
 }
 
 /// Empty unless all prefixes are equal.

@@ -68,7 +68,7 @@ fn inbound_number_belongs_to_one_rule() {
 }
 
 #[test]
-fn replace_keeps_terms_and_idle_state() {
+fn replace_keeps_options_and_idle_state() {
     let mut harness = Harness::default();
     let trunk = harness.inbound(inbound(&[ONE], &[]));
     let id = created(&mut harness, RuleDirection::Inbound, &[ONE]);
@@ -84,20 +84,20 @@ fn replace_keeps_terms_and_idle_state() {
     let replace = Box::new(rule(None, &[trunk.as_str()], &[], &[ONE]));
     harness.accepts(&Command::ReplaceDispatchRule(id.clone(), replace));
     let stored = harness.catalog.dispatch_rule(&id).expect("a rule");
-    let terms = stored.spec.terms.clone().expect("terms");
-    assert!(terms.recording && terms.tags == ["t".into()]);
+    let options = stored.spec.options.clone().expect("terms");
+    assert!(options.recording && options.tags == ["t".into()]);
 
     let is_idle = |harness: &Harness| {
         let stored = harness.catalog.inbound_trunk(&trunk).expect("a trunk");
         stored
             .spec
-            .terms
+            .options
             .as_ref()
-            .is_some_and(|terms| terms.is_idle)
+            .is_some_and(|options| options.is_idle)
     };
     harness.accepts(&Command::DetachNumber(PhoneNumber::new(ONE)));
     assert!(is_idle(&harness));
-    // A client that reads the trunk without its terms and writes it back must not open it to every number.
+    // A client that reads the trunk without its options and writes it back must not open it to every number.
     let stored = harness
         .catalog
         .inbound_trunk(&trunk)
@@ -139,7 +139,12 @@ fn trunk_change_updates_rules_in_same_envelope() {
     assert_eq!(released.len(), 2, "{released:?}");
     let rule = harness.catalog.dispatch_rule(&ours).expect("a rule");
     assert!(rule.spec.scope.numbers.is_empty());
-    assert!(rule.spec.terms.as_ref().is_some_and(|terms| terms.is_idle));
+    assert!(
+        rule.spec
+            .options
+            .as_ref()
+            .is_some_and(|options| options.is_idle)
+    );
     assert!(
         harness
             .accepts(&Command::ReleaseNumber(PhoneNumber::new(ONE)))

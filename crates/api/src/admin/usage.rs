@@ -11,7 +11,7 @@ use tandem_wire::admin as wire;
 
 use crate::auth::Grant;
 use crate::context::Context;
-use crate::livekit::terms::shown_limits;
+use crate::livekit::options::shown_limits;
 use crate::webhooks::EventQueue;
 use crate::webhooks::event::Event;
 use crate::{Answer, Api, ApiConfig, ApiError, KeyLimits};
@@ -26,12 +26,12 @@ impl Api {
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()
-            .map(|trunk| (&trunk.id, &trunk.spec.terms));
+            .map(|trunk| (&trunk.id, &trunk.spec.options));
         let outbound = catalog
             .outbound_trunks()
-            .map(|trunk| (&trunk.id, &trunk.spec.terms));
-        let trunks = inbound.chain(outbound).filter_map(|(id, terms)| {
-            let limits = terms.as_ref()?.limits.if_set()?;
+            .map(|trunk| (&trunk.id, &trunk.spec.options));
+        let trunks = inbound.chain(outbound).filter_map(|(id, options)| {
+            let limits = options.as_ref()?.limits.if_set()?;
             Some(self.usage_of(&Payer::Trunk(id.clone()), limits))
         });
         let keys = self

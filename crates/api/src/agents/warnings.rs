@@ -62,9 +62,9 @@ impl Api {
         let is_recorded = rule.spec.attributes.contains_key(RECORDING_ATTRIBUTE)
             || rule
                 .spec
-                .terms
+                .options
                 .as_ref()
-                .is_some_and(|terms| terms.recording);
+                .is_some_and(|options| options.recording);
         let recording = (is_external && is_recorded).then(|| {
             "recording has no effect while rooms.backend is \"livekit\": use room_config.egress"
                 .to_owned()

@@ -97,11 +97,13 @@ impl<'a> Diagnosis<'a> {
 
     /// The trunk's part in a refusal by a limit. The record does not have the limits of keys and tokens.
     fn limit(&self, reason: ReasonCode) -> Finding {
-        let inbound = self.inbound.map(|trunk| &trunk.spec.terms);
-        let terms = inbound
-            .or(self.outbound.map(|trunk| &trunk.spec.terms))
+        let inbound = self.inbound.map(|trunk| &trunk.spec.options);
+        let options = inbound
+            .or(self.outbound.map(|trunk| &trunk.spec.options))
             .and_then(Option::as_ref);
-        let limits = terms.map(|terms| terms.limits.clone()).unwrap_or_default();
+        let limits = options
+            .map(|options| options.limits.clone())
+            .unwrap_or_default();
         let (trunk, quota) = (self.trunk_label(), limits.quota);
         let quotas = [
             (ReasonCode::CallsPerDay, quota.calls_per_day),

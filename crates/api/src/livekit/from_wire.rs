@@ -16,7 +16,7 @@ use tandem_provisioning::{
 use tandem_wire::livekit as wire;
 
 use super::duration::duration;
-use super::terms::{OutboundFields as _, OwnFields as _, own_terms};
+use super::options::{OutboundFields as _, OwnFields as _, own_options};
 use crate::ApiError;
 
 /// Converts parts of requests, and seals their secrets.
@@ -29,7 +29,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipInboundTrunkInfo,
     ) -> Result<InboundTrunkSpec, ApiError> {
-        let terms = own_terms(info.own_fields()?);
+        let options = own_options(info.own_fields()?);
         Ok(InboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -55,7 +55,7 @@ impl Reader<'_> {
             krisp_enabled: info.krisp_enabled,
             media_encryption: encryption(info.media_encryption),
             media: info.media.map(media).transpose()?,
-            terms,
+            options,
         })
     }
 
@@ -63,7 +63,7 @@ impl Reader<'_> {
         &self,
         update: wire::SipInboundTrunkUpdate,
     ) -> Result<InboundTrunkUpdate, ApiError> {
-        let terms = update.own_fields()?;
+        let options = update.own_fields()?;
         Ok(InboundTrunkUpdate {
             numbers: update
                 .numbers
@@ -88,7 +88,7 @@ impl Reader<'_> {
             metadata: update.metadata.map(Into::into),
             media_encryption: update.media_encryption.map(encryption),
             media: update.media.map(media).transpose()?,
-            terms,
+            options,
             ..InboundTrunkUpdate::default()
         })
     }
@@ -97,7 +97,7 @@ impl Reader<'_> {
         &self,
         info: wire::SipOutboundTrunkInfo,
     ) -> Result<OutboundTrunkSpec, ApiError> {
-        let terms = own_terms(info.outbound_fields()?);
+        let options = own_options(info.outbound_fields()?);
         Ok(OutboundTrunkSpec {
             name: info.name.into(),
             metadata: info.metadata.into(),
@@ -119,7 +119,7 @@ impl Reader<'_> {
             destination_country: country(&info.destination_country)?,
             from_host: info.from_host.into(),
             media: info.media.map(media).transpose()?,
-            terms,
+            options,
         })
     }
 
@@ -127,7 +127,7 @@ impl Reader<'_> {
         &self,
         update: wire::SipOutboundTrunkUpdate,
     ) -> Result<OutboundTrunkUpdate, ApiError> {
-        let terms = update.outbound_fields()?;
+        let options = update.outbound_fields()?;
         Ok(OutboundTrunkUpdate {
             address: update.address.map(Into::into),
             transport: update.transport.map(transport),
@@ -146,7 +146,7 @@ impl Reader<'_> {
                 .transpose()?,
             from_host: update.from_host.map(Into::into),
             media: update.media.map(media).transpose()?,
-            terms,
+            options,
         })
     }
 
@@ -183,7 +183,7 @@ impl Reader<'_> {
             krisp_enabled: info.krisp_enabled,
             media_encryption: encryption(info.media_encryption),
             media: info.media.map(media).transpose()?,
-            terms: None,
+            options: None,
         })
     }
 

@@ -318,7 +318,7 @@ fn outbound_request(
     revision: Revision,
 ) -> Result<OutboundRequest, Fault> {
     let room = room_name("room_name", &request.room_name)?;
-    let prefix = international_prefix(trunk.terms.as_deref());
+    let prefix = international_prefix(trunk.options.as_deref());
     let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
     let identity = match (
         request.participant_identity.as_str(),
@@ -385,7 +385,7 @@ fn call_id(context: &Context) -> CallId {
 
 fn from_number(wanted: &str, trunk: &OutboundTrunkSpec) -> Result<PhoneNumber, Fault> {
     if !wanted.is_empty() {
-        let prefix = international_prefix(trunk.terms.as_deref());
+        let prefix = international_prefix(trunk.options.as_deref());
         return Ok(PhoneNumber::new(wanted).without_prefix(prefix));
     }
     let drawn = trunk.numbers.choose(&mut rand::rng()).cloned();

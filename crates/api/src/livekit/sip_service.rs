@@ -6,7 +6,7 @@ use tandem_wire::livekit as wire;
 use super::egress_secrets::with_stored_secrets;
 use super::from_wire::Reader;
 use super::list::{is_after_cursor, matches_ids, numbers_overlap};
-use super::terms::{OutboundFields as _, OwnFields as _, replacing};
+use super::options::{OutboundFields as _, OwnFields as _, replacing};
 use super::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use crate::api::recorded_or_stored;
 use crate::auth::Grant;
@@ -135,7 +135,7 @@ impl Api {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
                 let named = InboundTrunkUpdate {
-                    terms: trunk.own_fields()?,
+                    options: trunk.own_fields()?,
                     ..InboundTrunkUpdate::default()
                 };
                 let spec = Box::new(self.reader().inbound_trunk(trunk)?);
@@ -168,7 +168,7 @@ impl Api {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
                 let named = OutboundTrunkUpdate {
-                    terms: trunk.outbound_fields()?,
+                    options: trunk.outbound_fields()?,
                     ..OutboundTrunkUpdate::default()
                 };
                 let spec = Box::new(self.reader().outbound_trunk(trunk)?);

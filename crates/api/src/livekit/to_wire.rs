@@ -20,7 +20,7 @@ use tandem_wire::well_known::Timestamp as WireTimestamp;
 
 use super::duration::wire_duration;
 use super::egress_secrets::without_secrets;
-use super::terms::{refer_trunk, registration, shown_limits, shown_text};
+use super::options::{refer_trunk, registration, shown_limits, shown_text};
 
 /// Converts objects, and opens the secrets that may be shown.
 pub(crate) struct Writer<'a> {
@@ -42,7 +42,7 @@ pub(crate) enum ShownSecrets {
 impl Writer<'_> {
     pub(crate) fn inbound_trunk(&self, trunk: &InboundTrunk) -> wire::SipInboundTrunkInfo {
         let spec = &trunk.spec;
-        let terms = spec.terms.as_deref();
+        let options = spec.options.as_deref();
         wire::SipInboundTrunkInfo {
             sip_trunk_id: trunk.id.to_string(),
             name: spec.name.to_string(),
@@ -73,16 +73,16 @@ impl Writer<'_> {
             updated_at: Some(timestamp(trunk.stamps.updated_at)),
             auth_realm: spec.auth.realm.to_string(),
             media: spec.media.as_ref().map(media),
-            refer_trunk_id: refer_trunk(terms),
-            advertised_host: shown_text(terms, |terms| &terms.advertised_host),
-            international_prefix: shown_text(terms, |terms| &terms.international_prefix),
-            limits: terms.and_then(|terms| shown_limits(&terms.limits)),
+            refer_trunk_id: refer_trunk(options),
+            advertised_host: shown_text(options, |options| &options.advertised_host),
+            international_prefix: shown_text(options, |options| &options.international_prefix),
+            limits: options.and_then(|options| shown_limits(&options.limits)),
         }
     }
 
     pub(crate) fn outbound_trunk(&self, trunk: &OutboundTrunk) -> wire::SipOutboundTrunkInfo {
         let spec = &trunk.spec;
-        let terms = spec.terms.as_deref();
+        let options = spec.options.as_deref();
         wire::SipOutboundTrunkInfo {
             sip_trunk_id: trunk.id.to_string(),
             name: spec.name.to_string(),
@@ -105,16 +105,16 @@ impl Writer<'_> {
             created_at: Some(timestamp(trunk.stamps.created_at)),
             updated_at: Some(timestamp(trunk.stamps.updated_at)),
             media: spec.media.as_ref().map(media),
-            health_interval: terms
-                .and_then(|terms| terms.health_interval)
+            health_interval: options
+                .and_then(|options| options.health_interval)
                 .map(wire_duration),
-            registration: terms
-                .and_then(|terms| terms.registration.as_ref())
+            registration: options
+                .and_then(|options| options.registration.as_ref())
                 .map(registration),
-            refer_trunk_id: refer_trunk(terms),
-            advertised_host: shown_text(terms, |terms| &terms.advertised_host),
-            international_prefix: shown_text(terms, |terms| &terms.international_prefix),
-            limits: terms.and_then(|terms| shown_limits(&terms.limits)),
+            refer_trunk_id: refer_trunk(options),
+            advertised_host: shown_text(options, |options| &options.advertised_host),
+            international_prefix: shown_text(options, |options| &options.international_prefix),
+            limits: options.and_then(|options| shown_limits(&options.limits)),
         }
     }
 

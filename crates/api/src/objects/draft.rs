@@ -243,7 +243,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             let section = match object
                 .rule_terms
                 .as_ref()
-                .is_some_and(|terms| terms.outbound)
+                .is_some_and(|options| options.outbound)
             {
                 true => Section::OUTBOUND_TRUNKS,
                 false => Section::INBOUND_TRUNKS,

@@ -7,7 +7,7 @@ use tandem_control_plane::Vault;
 use tandem_model::{
     Account, AllowedAddress, CallerPattern, CountryRoute, CountryRouteSpec, DispatchRule,
     DispatchRuleSpec, HeaderRules, InboundTrunk, OutboundTrunk, PhoneNumber, RuleDirection,
-    RuleKind, RuleTerms, Stamps, TrunkTerms, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
+    RuleKind, RuleOptions, Stamps, TrunkOptions, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Object, ObjectId};
 use tandem_wire::admin as wire;
@@ -36,24 +36,32 @@ pub(super) fn object(
     let (reader, stamps) = (Reader(vault), Stamps::default());
     Ok(
         match (id, message.kind, message.trunk_terms, message.rule_terms) {
-            (ObjectId::InboundTrunk(id), Some(Kind::InboundTrunk(trunk)), terms, None) => {
+            (ObjectId::InboundTrunk(id), Some(Kind::InboundTrunk(trunk)), options, None) => {
                 let mut spec = reader.inbound_trunk(trunk)?;
-                add_trunk_terms(&mut spec.terms, &spec.numbers, terms.unwrap_or_default())?;
+                add_trunk_options(
+                    &mut spec.options,
+                    &spec.numbers,
+                    options.unwrap_or_default(),
+                )?;
                 Object::InboundTrunk(Arc::new(InboundTrunk { id, stamps, spec }))
             }
-            (ObjectId::OutboundTrunk(id), Some(Kind::OutboundTrunk(trunk)), terms, None) => {
+            (ObjectId::OutboundTrunk(id), Some(Kind::OutboundTrunk(trunk)), options, None) => {
                 let mut spec = reader.outbound_trunk(trunk)?;
-                add_trunk_terms(&mut spec.terms, &spec.numbers, terms.unwrap_or_default())?;
+                add_trunk_options(
+                    &mut spec.options,
+                    &spec.numbers,
+                    options.unwrap_or_default(),
+                )?;
                 Object::OutboundTrunk(Arc::new(OutboundTrunk { id, stamps, spec }))
             }
-            (ObjectId::DispatchRule(id), Some(Kind::DispatchRule(rule)), None, terms) => {
+            (ObjectId::DispatchRule(id), Some(Kind::DispatchRule(rule)), None, options) => {
                 if rule.rule.as_ref().is_none_or(|rule| rule.rule.is_none()) {
                     let text = "the rule names no room: add dispatch_rule_direct, dispatch_rule_individual or \
                             dispatch_rule_callee";
                     return Err(wrong("rule", text));
                 }
                 let mut spec = reader.dispatch_rule(rule)?;
-                add_rule_terms(&mut spec, terms.unwrap_or_default())?;
+                add_rule_options(&mut spec, options.unwrap_or_default())?;
                 Object::DispatchRule(Arc::new(DispatchRule { id, stamps, spec }))
             }
             (ObjectId::CountryRoute(destination), Some(Kind::CountryRoute(route)), None, None) => {
@@ -85,12 +93,12 @@ pub(super) fn object(
     )
 }
 
-fn add_trunk_terms(
-    terms: &mut Option<Box<TrunkTerms>>,
+fn add_trunk_options(
+    options: &mut Option<Box<TrunkOptions>>,
     numbers: &[PhoneNumber],
     more: wire::TrunkTerms,
 ) -> Result<(), ApiError> {
-    let all = TrunkTerms {
+    let all = TrunkOptions {
         is_idle: is_idle(more.idle, numbers)?,
         allowed_callers: each(
             "terms.allowed_callers",
@@ -102,14 +110,14 @@ fn add_trunk_terms(
         recording: more.recording,
         dtmf: more.dtmf,
         noise_suppression: more.noise_suppression,
-        ..*terms.take().unwrap_or_default()
+        ..*options.take().unwrap_or_default()
     };
-    *terms = all.boxed();
+    *options = all.boxed();
     Ok(())
 }
 
-fn add_rule_terms(spec: &mut DispatchRuleSpec, terms: wire::RuleTerms) -> Result<(), ApiError> {
-    if terms.random_room {
+fn add_rule_options(spec: &mut DispatchRuleSpec, options: wire::RuleTerms) -> Result<(), ApiError> {
+    if options.random_room {
         let RuleKind::Individual {
             room_prefix,
             no_randomness: false,
@@ -120,41 +128,41 @@ fn add_rule_terms(spec: &mut DispatchRuleSpec, terms: wire::RuleTerms) -> Result
         };
         spec.kind = RuleKind::Random { room_prefix };
     }
-    let priority = u16::try_from(terms.priority).map_err(|_| {
+    let priority = u16::try_from(options.priority).map_err(|_| {
         wrong(
             "terms.priority",
-            format!("{} is too high: write 0 to {}", terms.priority, u16::MAX),
+            format!("{} is too high: write 0 to {}", options.priority, u16::MAX),
         )
     })?;
-    let terms = RuleTerms {
-        direction: match terms.outbound {
+    let options = RuleOptions {
+        direction: match options.outbound {
             true => RuleDirection::Outbound,
             false => RuleDirection::Inbound,
         },
-        is_idle: is_idle(terms.idle, &spec.scope.numbers)?,
+        is_idle: is_idle(options.idle, &spec.scope.numbers)?,
         allowed_callers: each(
             "terms.allowed_callers",
-            &terms.allowed_callers,
+            &options.allowed_callers,
             CallerPattern::try_new,
         )?,
         allowed_addresses: each(
             "terms.allowed_addresses",
-            &terms.allowed_addresses,
+            &options.allowed_addresses,
             AllowedAddress::try_new,
         )?,
         priority,
         headers: HeaderRules {
-            literal: map(terms.headers),
-            to_attributes: map(terms.headers_to_attributes),
-            from_attributes: map(terms.attributes_to_headers),
-            include: include(terms.include_headers),
+            literal: map(options.headers),
+            to_attributes: map(options.headers_to_attributes),
+            from_attributes: map(options.attributes_to_headers),
+            include: include(options.include_headers),
         },
-        tags: terms.tags.into_iter().map(Into::into).collect(),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        api_key: terms.api_key.into(),
+        tags: options.tags.into_iter().map(Into::into).collect(),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        api_key: options.api_key.into(),
     };
-    spec.terms = terms.boxed();
+    spec.options = options.boxed();
     Ok(())
 }
 

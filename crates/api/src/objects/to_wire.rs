@@ -2,7 +2,7 @@
 
 use tandem_control_plane::Vault;
 use tandem_model::{
-    AllowedAddress, CallerPattern, DispatchRule, RuleDirection, RuleKind, TrunkTerms,
+    AllowedAddress, CallerPattern, DispatchRule, RuleDirection, RuleKind, TrunkOptions,
 };
 use tandem_provisioning::Object;
 use tandem_wire::admin as wire;
@@ -27,15 +27,15 @@ pub(super) fn with_secrets(vault: &Vault, object: &Object) -> wire::Object {
     let mut message = wire::Object::default();
     let kind = match object {
         Object::InboundTrunk(trunk) => {
-            message.trunk_terms = trunk.spec.terms.as_deref().map(trunk_terms);
+            message.trunk_terms = trunk.spec.options.as_deref().map(trunk_options);
             Kind::InboundTrunk(writer.inbound_trunk(trunk))
         }
         Object::OutboundTrunk(trunk) => {
-            message.trunk_terms = trunk.spec.terms.as_deref().map(trunk_terms);
+            message.trunk_terms = trunk.spec.options.as_deref().map(trunk_options);
             Kind::OutboundTrunk(writer.outbound_trunk(trunk))
         }
         Object::DispatchRule(rule) => {
-            message.rule_terms = rule_terms(rule);
+            message.rule_terms = rule_options(rule);
             Kind::DispatchRule(writer.dispatch_rule(rule))
         }
         Object::CountryRoute(route) => Kind::CountryRoute(country_route(route)),
@@ -46,35 +46,35 @@ pub(super) fn with_secrets(vault: &Vault, object: &Object) -> wire::Object {
     message
 }
 
-fn trunk_terms(terms: &TrunkTerms) -> wire::TrunkTerms {
+fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
     wire::TrunkTerms {
-        idle: terms.is_idle,
-        allowed_callers: texts(&terms.allowed_callers, CallerPattern::as_str),
-        geo_region: terms.geo_region.to_string(),
-        tags: texts(&terms.tags, AsRef::as_ref),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        noise_suppression: terms.noise_suppression,
+        idle: options.is_idle,
+        allowed_callers: texts(&options.allowed_callers, CallerPattern::as_str),
+        geo_region: options.geo_region.to_string(),
+        tags: texts(&options.tags, AsRef::as_ref),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        noise_suppression: options.noise_suppression,
     }
 }
 
-fn rule_terms(rule: &DispatchRule) -> Option<wire::RuleTerms> {
-    let terms = rule.spec.terms.clone().unwrap_or_default();
+fn rule_options(rule: &DispatchRule) -> Option<wire::RuleTerms> {
+    let options = rule.spec.options.clone().unwrap_or_default();
     let message = wire::RuleTerms {
-        idle: terms.is_idle,
-        outbound: terms.direction == RuleDirection::Outbound,
+        idle: options.is_idle,
+        outbound: options.direction == RuleDirection::Outbound,
         random_room: matches!(rule.spec.kind, RuleKind::Random { .. }),
-        allowed_callers: texts(&terms.allowed_callers, CallerPattern::as_str),
-        allowed_addresses: texts(&terms.allowed_addresses, AllowedAddress::as_str),
-        priority: terms.priority.into(),
-        headers: map(&terms.headers.literal),
-        headers_to_attributes: map(&terms.headers.to_attributes),
-        attributes_to_headers: map(&terms.headers.from_attributes),
-        include_headers: include(terms.headers.include),
-        tags: texts(&terms.tags, AsRef::as_ref),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        api_key: terms.api_key.to_string(),
+        allowed_callers: texts(&options.allowed_callers, CallerPattern::as_str),
+        allowed_addresses: texts(&options.allowed_addresses, AllowedAddress::as_str),
+        priority: options.priority.into(),
+        headers: map(&options.headers.literal),
+        headers_to_attributes: map(&options.headers.to_attributes),
+        attributes_to_headers: map(&options.headers.from_attributes),
+        include_headers: include(options.headers.include),
+        tags: texts(&options.tags, AsRef::as_ref),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        api_key: options.api_key.to_string(),
     };
     (message != wire::RuleTerms::default()).then_some(message)
 }

@@ -70,9 +70,9 @@ pub(super) fn new_call(
     let is_recorded = match rule {
         Some(rule) => rule
             .spec
-            .terms
+            .options
             .as_ref()
-            .is_some_and(|terms| terms.recording),
+            .is_some_and(|options| options.recording),
         None => fields.flag("recordAudio")?.unwrap_or_default(),
     };
     if is_recorded {
@@ -82,9 +82,9 @@ pub(super) fn new_call(
     }
     request.krisp_enabled |= trunk
         .spec
-        .terms
+        .options
         .as_ref()
-        .is_some_and(|terms| terms.noise_suppression);
+        .is_some_and(|options| options.noise_suppression);
     Ok(NewCall {
         request,
         rule: rule.map(|rule| rule.id.clone()),
@@ -199,12 +199,12 @@ fn check_own_settings(fields: &Fields<'_>) -> Result<(), ApiError> {
 
 /// Applies the rule's settings in place of the call's own.
 fn apply_rule(request: &mut wire::CreateSipParticipantRequest, rule: &DispatchRule) {
-    let terms = rule.spec.terms.as_deref().cloned().unwrap_or_default();
-    let headers = terms.headers.literal.iter();
+    let options = rule.spec.options.as_deref().cloned().unwrap_or_default();
+    let headers = options.headers.literal.iter();
     request.headers = headers
         .map(|(name, value)| (name.to_string(), value.to_string()))
         .collect();
-    request.include_headers = included(terms.headers.include);
+    request.include_headers = included(options.headers.include);
     request.hide_phone_number = rule.spec.hide_phone_number;
     request.krisp_enabled = rule.spec.krisp_enabled;
     let id = rule.id.as_str().to_owned();

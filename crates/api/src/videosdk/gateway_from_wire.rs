@@ -1,14 +1,16 @@
 //! Converts a gateway's JSON to a trunk, or to a change of one.
 //!
-//! A *gateway* is VideoSDK's name for a trunk. A trunk's *terms* are its settings that LiveKit's API lacks.
+//! A *gateway* is VideoSDK's name for a trunk. A trunk's *options* are its settings that LiveKit's API lacks.
 
 use serde_json::{Map, Value};
 use tandem_control_plane::Vault;
 use tandem_model::{
     AllowedAddress, Auth, CallerPattern, InboundTrunkSpec, MediaConfig, MediaEncryption,
-    OutboundTrunkSpec, PhoneNumber, Sealed, SipTransport, TrunkTerms,
+    OutboundTrunkSpec, PhoneNumber, Sealed, SipTransport, TrunkOptions,
 };
-use tandem_provisioning::{InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, TrunkTermsUpdate};
+use tandem_provisioning::{
+    InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, TrunkOptionsUpdate,
+};
 
 use super::fields::{Fields, parse_each, wrong};
 use super::rule_from_wire::number;
@@ -87,26 +89,26 @@ impl<'a> Gateway<'a> {
         })
     }
 
-    fn take_terms(&mut self) -> TrunkTerms {
-        TrunkTerms {
+    fn take_options(&mut self) -> TrunkOptions {
+        TrunkOptions {
             geo_region: self.geo_region.unwrap_or_default().into(),
             tags: self.tags.take().unwrap_or_default(),
             recording: self.recording.unwrap_or_default(),
             dtmf: self.dtmf.unwrap_or_default(),
-            ..TrunkTerms::default()
+            ..TrunkOptions::default()
         }
     }
 
     /// A change resets the switches and the region if it leaves them out, as in VideoSDK's reference.
-    fn take_terms_update(&mut self) -> TrunkTermsUpdate {
-        TrunkTermsUpdate {
+    fn take_options_update(&mut self) -> TrunkOptionsUpdate {
+        TrunkOptionsUpdate {
             allowed_callers: None,
             geo_region: Some(self.geo_region.unwrap_or_default().into()),
             tags: self.tags.take(),
             recording: Some(self.recording.unwrap_or_default()),
             dtmf: Some(self.dtmf.unwrap_or_default()),
             noise_suppression: None,
-            ..TrunkTermsUpdate::default()
+            ..TrunkOptionsUpdate::default()
         }
     }
 }
@@ -120,8 +122,8 @@ pub(super) fn inbound(
     let name = fields.required_text("name")?;
     let mut gateway = Gateway::read(&fields, vault)?;
     let (exact, patterns) = split_callers(gateway.callers.take().unwrap_or_default());
-    let mut terms = gateway.take_terms();
-    terms.allowed_callers = patterns;
+    let mut options = gateway.take_options();
+    options.allowed_callers = patterns;
     Ok(InboundTrunkSpec {
         name: name.into(),
         numbers: required_numbers(&mut gateway)?,
@@ -132,7 +134,7 @@ pub(super) fn inbound(
         krisp_enabled: gateway.noise_suppression.unwrap_or_default(),
         media: gateway.encryption.map(encrypted),
         media_encryption: gateway.encryption.unwrap_or_default(),
-        terms: terms.boxed(),
+        options: options.boxed(),
         ..InboundTrunkSpec::default()
     })
 }
@@ -149,8 +151,8 @@ pub(super) fn inbound_change(
     let (exact, patterns) = callers.map_or((None, None), |(exact, patterns)| {
         (Some(exact), Some(patterns))
     });
-    let mut terms = gateway.take_terms_update();
-    terms.allowed_callers = patterns;
+    let mut options = gateway.take_options_update();
+    options.allowed_callers = patterns;
     let auth = gateway.auth.take();
     Ok(InboundTrunkUpdate {
         name: gateway.name.map(Into::into),
@@ -165,7 +167,7 @@ pub(super) fn inbound_change(
         media: gateway
             .encryption
             .map(|wanted| encrypted_as(stored.media.as_ref(), wanted)),
-        terms,
+        options,
         ..InboundTrunkUpdate::default()
     })
 }
@@ -181,9 +183,9 @@ pub(super) fn outbound(
         fields.required_text("address")?,
     );
     let mut gateway = Gateway::read(&fields, vault)?;
-    let mut terms = gateway.take_terms();
-    terms.noise_suppression = gateway.noise_suppression.unwrap_or_default();
-    terms.allowed_callers = gateway.callers.take().unwrap_or_default();
+    let mut options = gateway.take_options();
+    options.noise_suppression = gateway.noise_suppression.unwrap_or_default();
+    options.allowed_callers = gateway.callers.take().unwrap_or_default();
     Ok(OutboundTrunkSpec {
         name: name.into(),
         address: address.into(),
@@ -195,7 +197,7 @@ pub(super) fn outbound(
         auth: gateway.take_auth(),
         media: gateway.encryption.map(encrypted),
         media_encryption: gateway.encryption.unwrap_or_default(),
-        terms: terms.boxed(),
+        options: options.boxed(),
         ..OutboundTrunkSpec::default()
     })
 }
@@ -212,9 +214,9 @@ pub(super) fn outbound_change(
     if address == Some("") {
         return Err(wrong("address", "must not be empty"));
     }
-    let mut terms = gateway.take_terms_update();
-    terms.noise_suppression = Some(gateway.noise_suppression.unwrap_or_default());
-    terms.allowed_callers = gateway.callers.take();
+    let mut options = gateway.take_options_update();
+    options.noise_suppression = Some(gateway.noise_suppression.unwrap_or_default());
+    options.allowed_callers = gateway.callers.take();
     let auth = gateway.auth.take();
     Ok(OutboundTrunkUpdate {
         name: gateway.name.map(Into::into),
@@ -228,7 +230,7 @@ pub(super) fn outbound_change(
         media: gateway
             .encryption
             .map(|wanted| encrypted_as(stored.media.as_ref(), wanted)),
-        terms,
+        options,
         ..OutboundTrunkUpdate::default()
     })
 }

@@ -175,17 +175,17 @@ impl VideoSdk {
             let mut kept = InboundTrunkUpdate::default();
             (kept.name, kept.media, kept.media_encryption) =
                 (update.name, update.media, update.media_encryption);
-            kept.terms.geo_region = from_wire::region(&fields, "sipRegion")?.map(Into::into);
+            kept.options.geo_region = from_wire::region(&fields, "sipRegion")?.map(Into::into);
             Command::UpdateInboundTrunk(gateway.clone(), Box::new(kept))
         } else if let Some(trunk) = catalog.outbound_trunk(&gateway) {
             let update = from_wire::outbound_change(&object, &trunk.spec, self.api.plane.vault())?;
             let mut kept = OutboundTrunkUpdate {
-                terms: tandem_provisioning::TrunkTermsUpdate::default(),
+                options: tandem_provisioning::TrunkOptionsUpdate::default(),
                 numbers: None,
                 metadata: None,
                 ..update
             };
-            kept.terms.geo_region = from_wire::region(&fields, "sipRegion")?.map(Into::into);
+            kept.options.geo_region = from_wire::region(&fields, "sipRegion")?.map(Into::into);
             Command::UpdateOutboundTrunk(gateway.clone(), Box::new(kept))
         } else {
             return Err(no_gateway());

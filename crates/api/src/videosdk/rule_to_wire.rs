@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_control_plane::Vault;
 use tandem_model::{
-    AllowedAddress, CallerPattern, DispatchRule, PhoneNumber, RuleDirection, RuleKind, RuleTerms,
+    AllowedAddress, CallerPattern, DispatchRule, PhoneNumber, RuleDirection, RuleKind, RuleOptions,
 };
 
 use super::answer::time;
@@ -12,49 +12,51 @@ use super::rule_from_wire::{DIRECTIONS, INCLUDES};
 /// Converts a rule; `own_key` is shown if the rule has no API key.
 pub(super) fn rule(rule: &DispatchRule, vault: &Vault, own_key: &str) -> Value {
     let spec = &rule.spec;
-    let terms = spec.terms.clone().unwrap_or_default();
+    let options = spec.options.clone().unwrap_or_default();
     let agent = spec
         .room
         .config
         .as_ref()
         .and_then(|config| config.agents.first());
-    let api_key = if terms.api_key.is_empty() {
+    let api_key = if options.api_key.is_empty() {
         own_key
     } else {
-        &terms.api_key
+        &options.api_key
     };
     let mut value = json!({
         "id": rule.id.as_str(),
         "name": spec.name,
-        "type": word(&DIRECTIONS, terms.direction),
+        "type": word(&DIRECTIONS, options.direction),
         "numbers": numbers(&spec.scope.numbers),
         "room": room(rule, vault),
         "agentId": agent.map(|agent| agent.agent_name.clone()),
         "agentMetadata": agent.map_or_else(|| json!({}), |agent| metadata(&agent.metadata)),
         "hidePhoneNumber": spec.hide_phone_number,
-        "tags": terms.tags,
+        "tags": options.tags,
         "apiKey": api_key,
-        "recording": terms.recording,
-        "dtmf": terms.dtmf,
+        "recording": options.recording,
+        "dtmf": options.dtmf,
         "noiseCancellation": spec.krisp_enabled,
-        "allowedNumbers": callers(&spec.scope.inbound_numbers, &terms.allowed_callers),
-        "allowedIpAddresses": addresses(&terms.allowed_addresses),
-        "includeHeaders": word(&INCLUDES, terms.headers.include),
-        "priority": terms.priority,
-        "warnings": warnings(&terms, spec.scope.numbers.is_empty()),
+        "allowedNumbers": callers(&spec.scope.inbound_numbers, &options.allowed_callers),
+        "allowedIpAddresses": addresses(&options.allowed_addresses),
+        "includeHeaders": word(&INCLUDES, options.headers.include),
+        "priority": options.priority,
+        "warnings": warnings(&options, spec.scope.numbers.is_empty()),
         "createdAt": time(rule.stamps.created_at),
         "updatedAt": time(rule.stamps.updated_at),
     });
-    match terms.direction {
-        RuleDirection::Inbound => value["headersToAttributes"] = json!(terms.headers.to_attributes),
-        RuleDirection::Outbound => value["headers"] = json!(terms.headers.literal),
+    match options.direction {
+        RuleDirection::Inbound => {
+            value["headersToAttributes"] = json!(options.headers.to_attributes)
+        }
+        RuleDirection::Outbound => value["headers"] = json!(options.headers.literal),
     }
     value
 }
 
-fn warnings(terms: &RuleTerms, takes_none: bool) -> Vec<&'static str> {
+fn warnings(options: &RuleOptions, takes_none: bool) -> Vec<&'static str> {
     let idle = takes_none.then_some("phoneNumbers is empty: the rule matches no call");
-    let unsupported_settings = unsupported_settings(terms.dtmf).into_iter();
+    let unsupported_settings = unsupported_settings(options.dtmf).into_iter();
     unsupported_settings.chain(idle).collect()
 }
 

@@ -8,8 +8,8 @@ use tandem_model::{
     CountryRoute, CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
     EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
-    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleScope,
-    RuleTerms, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkTerms, Webhook,
+    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions,
+    RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook,
     WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
@@ -90,7 +90,7 @@ fn inbound_trunk(trunk: wire::InboundTrunk) -> Parsed<Arc<InboundTrunk>> {
         krisp_enabled: trunk.krisp_enabled,
         media_encryption: encryption(trunk.media_encryption)?,
         media: trunk.media.map(media).transpose()?,
-        terms: trunk.terms.map(trunk_terms).transpose()?,
+        options: trunk.terms.map(trunk_options).transpose()?,
     };
     Ok(Arc::new(InboundTrunk {
         id: trunk_id(trunk.id)?,
@@ -121,7 +121,7 @@ pub(super) fn outbound_spec(trunk: wire::OutboundTrunk) -> Parsed<OutboundTrunkS
         destination_country: country(&trunk.destination_country)?,
         from_host: trunk.from_host.into(),
         media: trunk.media.map(media).transpose()?,
-        terms: trunk.terms.map(trunk_terms).transpose()?,
+        options: trunk.terms.map(trunk_options).transpose()?,
     })
 }
 
@@ -145,7 +145,7 @@ fn dispatch_rule(rule: wire::DispatchRule) -> Parsed<Arc<DispatchRule>> {
         krisp_enabled: rule.krisp_enabled,
         media_encryption: encryption(rule.media_encryption)?,
         media: rule.media.map(media).transpose()?,
-        terms: rule.terms.map(rule_terms).transpose()?,
+        options: rule.terms.map(rule_options).transpose()?,
     };
     Ok(Arc::new(DispatchRule {
         id: rule_id(rule.id)?,
@@ -221,44 +221,44 @@ fn rule_kind(kind: dispatch_rule::Kind) -> Parsed<RuleKind> {
     })
 }
 
-fn rule_terms(terms: wire::RuleTerms) -> Parsed<Box<RuleTerms>> {
-    let direction = match wire::RuleDirection::try_from(terms.direction) {
+fn rule_options(options: wire::RuleTerms) -> Parsed<Box<RuleOptions>> {
+    let direction = match wire::RuleDirection::try_from(options.direction) {
         Ok(wire::RuleDirection::Inbound) => RuleDirection::Inbound,
         Ok(wire::RuleDirection::Outbound) => RuleDirection::Outbound,
         Err(_) => return Err(invalid("rule direction")),
     };
-    Ok(Box::new(RuleTerms {
+    Ok(Box::new(RuleOptions {
         direction,
-        is_idle: terms.is_idle,
-        allowed_callers: all(terms.allowed_callers, |text| pattern(&text))?,
-        allowed_addresses: all(terms.allowed_addresses, |text| address(&text))?,
-        priority: u16::try_from(terms.priority).map_err(|_| invalid("priority"))?,
-        headers: header_rules(required(terms.headers, "headers")?)?,
-        tags: terms.tags.into_iter().map(Into::into).collect(),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        api_key: terms.api_key.into(),
+        is_idle: options.is_idle,
+        allowed_callers: all(options.allowed_callers, |text| pattern(&text))?,
+        allowed_addresses: all(options.allowed_addresses, |text| address(&text))?,
+        priority: u16::try_from(options.priority).map_err(|_| invalid("priority"))?,
+        headers: header_rules(required(options.headers, "headers")?)?,
+        tags: options.tags.into_iter().map(Into::into).collect(),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        api_key: options.api_key.into(),
     }))
 }
 
-fn trunk_terms(terms: wire::TrunkTerms) -> Parsed<Box<TrunkTerms>> {
-    Ok(Box::new(TrunkTerms {
-        is_idle: terms.is_idle,
-        allowed_callers: all(terms.allowed_callers, |text| pattern(&text))?,
-        geo_region: terms.geo_region.into(),
-        tags: terms.tags.into_iter().map(Into::into).collect(),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        noise_suppression: terms.noise_suppression,
-        health_interval: terms.health_interval.map(span).transpose()?,
-        registration: terms.registration.map(registration).transpose()?,
-        refer_trunk: match &*terms.refer_trunk_id {
+fn trunk_options(options: wire::TrunkTerms) -> Parsed<Box<TrunkOptions>> {
+    Ok(Box::new(TrunkOptions {
+        is_idle: options.is_idle,
+        allowed_callers: all(options.allowed_callers, |text| pattern(&text))?,
+        geo_region: options.geo_region.into(),
+        tags: options.tags.into_iter().map(Into::into).collect(),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        noise_suppression: options.noise_suppression,
+        health_interval: options.health_interval.map(span).transpose()?,
+        registration: options.registration.map(registration).transpose()?,
+        refer_trunk: match &*options.refer_trunk_id {
             "" => None,
             id => Some(trunk_id(id.to_owned())?),
         },
-        advertised_host: terms.advertised_host.into(),
-        international_prefix: terms.international_prefix.into(),
-        limits: super::usage_limits::decode(&terms.limits.unwrap_or_default())
+        advertised_host: options.advertised_host.into(),
+        international_prefix: options.international_prefix.into(),
+        limits: super::usage_limits::decode(&options.limits.unwrap_or_default())
             .map_err(|_| invalid("limits.allowed_destinations"))?,
     }))
 }

@@ -6,7 +6,7 @@ use tandem_model::{
     AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute, DispatchRule,
     HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
     OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Registration, RoomConfig, RoutePolicy,
-    RuleDirection, RuleKind, RuleTerms, SealedPin, SipTransport, Stamps, TrunkTerms, Webhook,
+    RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkOptions, Webhook,
     WebhookKey,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
@@ -84,7 +84,7 @@ fn inbound_trunk(trunk: &InboundTrunk) -> wire::InboundTrunk {
         krisp_enabled: spec.krisp_enabled,
         media_encryption: encryption(spec.media_encryption).into(),
         media: spec.media.as_ref().map(media),
-        terms: spec.terms.as_deref().map(trunk_terms),
+        terms: spec.options.as_deref().map(trunk_options),
     }
 }
 
@@ -114,7 +114,7 @@ pub(super) fn outbound_spec(spec: &OutboundTrunkSpec) -> wire::OutboundTrunk {
             .map_or_else(String::new, |country| country.as_str().to_owned()),
         from_host: spec.from_host.to_string(),
         media: spec.media.as_ref().map(media),
-        terms: spec.terms.as_deref().map(trunk_terms),
+        terms: spec.options.as_deref().map(trunk_options),
     }
 }
 
@@ -138,7 +138,7 @@ fn dispatch_rule(rule: &DispatchRule) -> wire::DispatchRule {
         krisp_enabled: spec.krisp_enabled,
         media_encryption: encryption(spec.media_encryption).into(),
         media: spec.media.as_ref().map(media),
-        terms: spec.terms.as_deref().map(rule_terms),
+        terms: spec.options.as_deref().map(rule_options),
     }
 }
 
@@ -205,44 +205,44 @@ fn rule_kind(kind: &RuleKind) -> dispatch_rule::Kind {
     }
 }
 
-fn rule_terms(terms: &RuleTerms) -> wire::RuleTerms {
-    let direction = match terms.direction {
+fn rule_options(options: &RuleOptions) -> wire::RuleTerms {
+    let direction = match options.direction {
         RuleDirection::Inbound => wire::RuleDirection::Inbound,
         RuleDirection::Outbound => wire::RuleDirection::Outbound,
     };
     wire::RuleTerms {
         direction: direction.into(),
-        is_idle: terms.is_idle,
-        allowed_callers: patterns(&terms.allowed_callers),
-        allowed_addresses: addresses(&terms.allowed_addresses),
-        priority: terms.priority.into(),
-        headers: Some(header_rules(&terms.headers)),
-        tags: texts(&terms.tags),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        api_key: terms.api_key.to_string(),
+        is_idle: options.is_idle,
+        allowed_callers: patterns(&options.allowed_callers),
+        allowed_addresses: addresses(&options.allowed_addresses),
+        priority: options.priority.into(),
+        headers: Some(header_rules(&options.headers)),
+        tags: texts(&options.tags),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        api_key: options.api_key.to_string(),
     }
 }
 
-fn trunk_terms(terms: &TrunkTerms) -> wire::TrunkTerms {
+fn trunk_options(options: &TrunkOptions) -> wire::TrunkTerms {
     wire::TrunkTerms {
-        is_idle: terms.is_idle,
-        allowed_callers: patterns(&terms.allowed_callers),
-        geo_region: terms.geo_region.to_string(),
-        tags: texts(&terms.tags),
-        recording: terms.recording,
-        dtmf: terms.dtmf,
-        noise_suppression: terms.noise_suppression,
-        health_interval: terms.health_interval.map(span),
-        registration: terms.registration.as_ref().map(registration),
-        refer_trunk_id: terms
+        is_idle: options.is_idle,
+        allowed_callers: patterns(&options.allowed_callers),
+        geo_region: options.geo_region.to_string(),
+        tags: texts(&options.tags),
+        recording: options.recording,
+        dtmf: options.dtmf,
+        noise_suppression: options.noise_suppression,
+        health_interval: options.health_interval.map(span),
+        registration: options.registration.as_ref().map(registration),
+        refer_trunk_id: options
             .refer_trunk
             .as_ref()
             .map(ToString::to_string)
             .unwrap_or_default(),
-        advertised_host: terms.advertised_host.to_string(),
-        international_prefix: terms.international_prefix.to_string(),
-        limits: terms.limits.if_set().map(super::usage_limits::encode),
+        advertised_host: options.advertised_host.to_string(),
+        international_prefix: options.international_prefix.to_string(),
+        limits: options.limits.if_set().map(super::usage_limits::encode),
     }
 }
 

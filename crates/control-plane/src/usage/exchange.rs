@@ -168,11 +168,11 @@ impl ControlPlane {
             let Payer::Trunk(id) = &budget.payer else {
                 return budget.quota.minutes_per_day;
             };
-            let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.terms);
-            match inbound.or(catalog.outbound_trunk(id).map(|trunk| &trunk.spec.terms)) {
-                Some(terms) => terms
+            let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
+            match inbound.or(catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options)) {
+                Some(options) => options
                     .as_ref()
-                    .map_or(0, |terms| terms.limits.quota.minutes_per_day),
+                    .map_or(0, |options| options.limits.quota.minutes_per_day),
                 None => budget.quota.minutes_per_day,
             }
         };

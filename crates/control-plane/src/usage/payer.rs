@@ -1,6 +1,6 @@
 use std::fmt;
 
-use tandem_model::{Account, AccountId, Quota, ReasonCode, TrunkId, TrunkTerms};
+use tandem_model::{Account, AccountId, Quota, ReasonCode, TrunkId, TrunkOptions};
 
 use crate::outbound::{NotTaken, Sponsor};
 
@@ -48,8 +48,8 @@ pub struct Budget {
 impl Budget {
     /// `None` if the trunk has no quota.
     #[must_use]
-    pub fn of_trunk(id: &TrunkId, terms: Option<&TrunkTerms>) -> Option<Self> {
-        let quota = terms?.limits.quota;
+    pub fn of_trunk(id: &TrunkId, options: Option<&TrunkOptions>) -> Option<Self> {
+        let quota = options?.limits.quota;
         (!quota.is_unlimited()).then(|| Self {
             payer: Payer::Trunk(id.clone()),
             quota,

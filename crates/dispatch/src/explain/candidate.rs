@@ -63,7 +63,12 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
     };
     let wildcards =
         |one: Subject<'_>| u8::from(one.numbers().is_empty()) + u8::from(one.callers().is_empty());
-    let priority = |rule: &DispatchRule| rule.spec.terms.as_ref().map_or(0, |terms| terms.priority);
+    let priority = |rule: &DispatchRule| {
+        rule.spec
+            .options
+            .as_ref()
+            .map_or(0, |options| options.priority)
+    };
     if BuiltInRule::of(chosen.id()).is_some() {
         "comes before rules that do not name the called number"
     } else if chosen.trunk_ids().is_empty() != other.trunk_ids().is_empty() {

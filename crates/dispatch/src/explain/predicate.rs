@@ -10,8 +10,8 @@ use tandem_provisioning::Catalog;
 
 use super::subject::Subject;
 use super::text::{MAX_VALUES, list, near_miss, quoted, shortened};
+use crate::options::{Caller, rejection};
 use crate::prefixes::NormalizedNumbers;
-use crate::terms::{Caller, rejection};
 use crate::{Attempt, PinInput};
 
 /// A condition of a trunk or rule that a call does not meet.

@@ -219,8 +219,8 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
             trunk.spec.numbers = numbers;
             trunk.spec.allowed_numbers = callers;
             trunk.spec.allowed_addresses = sources;
-            if let Some(terms) = &mut trunk.spec.terms {
-                terms.allowed_callers = patterns;
+            if let Some(options) = &mut trunk.spec.options {
+                options.allowed_callers = patterns;
             }
             Object::InboundTrunk(Arc::new(trunk))
         }
@@ -229,9 +229,9 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
             rule.spec.scope.numbers = numbers;
             rule.spec.scope.inbound_numbers = callers;
             rule.spec.scope.trunk_ids = trunk_ids;
-            if let Some(terms) = &mut rule.spec.terms {
-                terms.allowed_callers = patterns;
-                terms.allowed_addresses = sources;
+            if let Some(options) = &mut rule.spec.options {
+                options.allowed_callers = patterns;
+                options.allowed_addresses = sources;
             }
             Object::DispatchRule(Arc::new(rule))
         }

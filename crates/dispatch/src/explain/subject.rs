@@ -68,14 +68,14 @@ impl<'a> Subject<'a> {
         match self {
             Self::Trunk(trunk) => trunk
                 .spec
-                .terms
+                .options
                 .as_ref()
-                .map_or(&[], |terms| &terms.allowed_callers),
+                .map_or(&[], |options| &options.allowed_callers),
             Self::Rule(rule) => rule
                 .spec
-                .terms
+                .options
                 .as_ref()
-                .map_or(&[], |terms| &terms.allowed_callers),
+                .map_or(&[], |options| &options.allowed_callers),
         }
     }
 
@@ -84,16 +84,24 @@ impl<'a> Subject<'a> {
             Self::Trunk(trunk) => &trunk.spec.allowed_addresses,
             Self::Rule(rule) => rule
                 .spec
-                .terms
+                .options
                 .as_ref()
-                .map_or(&[], |terms| &terms.allowed_addresses),
+                .map_or(&[], |options| &options.allowed_addresses),
         }
     }
 
     pub(super) fn is_idle(self) -> bool {
         match self {
-            Self::Trunk(trunk) => trunk.spec.terms.as_ref().is_some_and(|terms| terms.is_idle),
-            Self::Rule(rule) => rule.spec.terms.as_ref().is_some_and(|terms| terms.is_idle),
+            Self::Trunk(trunk) => trunk
+                .spec
+                .options
+                .as_ref()
+                .is_some_and(|options| options.is_idle),
+            Self::Rule(rule) => rule
+                .spec
+                .options
+                .as_ref()
+                .is_some_and(|options| options.is_idle),
         }
     }
 }

@@ -8,8 +8,8 @@ use tandem_provisioning::{Accounts, Catalog};
 use super::{Matcher, verdict};
 use crate::considered::Recorder;
 use crate::key::Numbers;
+use crate::options::Caller;
 use crate::rule_set::best_admitting;
-use crate::terms::Caller;
 use crate::trunk_entry::TrunkMatch;
 use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict};
 

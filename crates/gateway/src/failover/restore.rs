@@ -94,7 +94,7 @@ impl Gateway {
         if let Some(request) = saved.request.clone() {
             let host = self
                 .config
-                .host_name(request.dial.trunk.terms.as_deref(), flow);
+                .host_name(request.dial.trunk.options.as_deref(), flow);
             let outbound =
                 Outbound::resumed(request, dialog.with_host_name(host), self.resolver.clone()?);
             return Some(Side::Outbound(Box::new(outbound)));
@@ -112,7 +112,7 @@ impl Gateway {
                 .dispatch_rule(id)
                 .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
         });
-        let terms = trunk.and_then(|trunk| trunk.spec.terms.as_deref());
+        let terms = trunk.and_then(|trunk| trunk.spec.options.as_deref());
         Some(Side::Inbound(Box::new(Inbound {
             dialog: dialog.with_host_name(self.config.host_name(terms, flow)),
             invite: None,

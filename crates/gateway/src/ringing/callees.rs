@@ -59,7 +59,7 @@ impl Callees<'_> {
         let request = match self.call.built_in_rule() {
             Some(BuiltInRule::Account) => {
                 let accounts = self.catalog.accounts();
-                let spelled = international(called, international_prefix(self.call.terms()));
+                let spelled = international(called, international_prefix(self.call.options()));
                 self.account(
                     accounts
                         .dialled(called)
@@ -148,7 +148,7 @@ impl Callees<'_> {
     /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
     fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
         let trunk = self.catalog.outbound_trunk(trunk)?;
-        let prefix = international_prefix(trunk.spec.terms.as_deref());
+        let prefix = international_prefix(trunk.spec.options.as_deref());
         let mut request = self.request(number.without_prefix(prefix));
         request.dial.from_number = trunk.spec.numbers.first()?.clone();
         request.sponsor.account = self.call.facts.account_id().cloned();

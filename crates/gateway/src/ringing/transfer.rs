@@ -41,7 +41,7 @@ impl Gateway {
             (None, _) => {
                 let name = self
                     .config
-                    .host_name(call.terms(), flow)
+                    .host_name(call.options(), flow)
                     .or_ip(flow.advertised.ip());
                 uri.is_tel() || host == ACCOUNTS_TRUNK || host.eq_ignore_ascii_case(&name)
             }

@@ -129,14 +129,14 @@ impl Gateway {
             Side::Inbound(inbound) => &inbound.rule.spec.attributes,
             Side::Outbound(outbound) => &outbound.request.participant.attributes,
         };
-        let terms = rule.and_then(|rule| rule.spec.terms.as_ref());
+        let options = rule.and_then(|rule| rule.spec.options.as_ref());
         let room = rule.and_then(|rule| rule.spec.room.config.as_ref());
-        terms.is_some_and(|terms| terms.recording)
+        options.is_some_and(|options| options.recording)
             || attributes
                 .get(RECORDING_ATTRIBUTE)
                 .is_some_and(|value| &**value == "true")
             || room.is_some_and(|room| room.egress.is_some())
-            || call.terms().is_some_and(|terms| terms.recording)
+            || call.options().is_some_and(|options| options.recording)
     }
 
     /// Sends the INVITE, unless the call has ended during the look-up.

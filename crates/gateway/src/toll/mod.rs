@@ -107,7 +107,7 @@ impl Gateway {
         trunk: Option<&InboundTrunk>,
     ) -> Result<(), Refused> {
         let budget =
-            trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.terms.as_deref()));
+            trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
         self.services
             .plane
             .usage()
@@ -165,7 +165,7 @@ impl Services {
             },
             Side::Inbound(inbound) => TollPolicy {
                 trunk: inbound.trunk.as_ref().map(|trunk| &trunk.id),
-                terms: call.terms(),
+                options: call.options(),
                 sponsor,
                 account: None,
                 home: PhoneNumber::new(&call.facts.called).country(),
@@ -214,8 +214,8 @@ impl LiveCall {
             Side::Outbound(outbound) => outbound.request.sponsor.clone(),
             Side::Inbound(_) => Sponsor {
                 narrowed: self
-                    .terms()
-                    .map(|terms| terms.limits.destinations.clone())
+                    .options()
+                    .map(|options| options.limits.destinations.clone())
                     .unwrap_or_default(),
                 ..Sponsor::default()
             },

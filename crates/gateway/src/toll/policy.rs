@@ -4,7 +4,7 @@ use tandem_control_plane::outbound::{OutboundRequest, Sponsor};
 use tandem_control_plane::usage::{Budget, Denied};
 use tandem_model::{
     Account, AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId,
-    TrunkTerms, international, international_prefix,
+    TrunkOptions, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_sip_proto::NameAddr;
@@ -13,7 +13,7 @@ use tandem_sip_proto::NameAddr;
 pub(crate) struct TollPolicy<'a> {
     /// `None` for a trunk inside the request, and for a call without a trunk.
     pub(super) trunk: Option<&'a TrunkId>,
-    pub(super) terms: Option<&'a TrunkTerms>,
+    pub(super) options: Option<&'a TrunkOptions>,
     pub(super) sponsor: &'a Sponsor,
     /// The sponsor's account, as it is now.
     pub(super) account: Option<Arc<Account>>,
@@ -37,7 +37,7 @@ impl<'a> TollPolicy<'a> {
         let caller_country = dial.from_number.country();
         Self {
             trunk: dial.trunk_id.as_ref(),
-            terms: dial.trunk.terms.as_deref(),
+            options: dial.trunk.options.as_deref(),
             sponsor: &request.sponsor,
             account: request
                 .sponsor
@@ -50,7 +50,7 @@ impl<'a> TollPolicy<'a> {
     }
 
     pub(crate) fn budgets(&self) -> Vec<Budget> {
-        let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.terms));
+        let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
         of_trunk
             .into_iter()
             .chain(Budget::of_key(self.sponsor))
@@ -76,7 +76,7 @@ impl<'a> TollPolicy<'a> {
 
     /// Checks a number against every list, and returns its destination if it has one.
     pub(super) fn check_number(&self, number: &str) -> Result<Option<String>, Denied> {
-        let number = international(number, international_prefix(self.terms));
+        let number = international(number, international_prefix(self.options));
         let dialled = DialledNumber::new(&number, self.home);
         self.check_lists(&dialled)?;
         if self
@@ -105,8 +105,8 @@ impl<'a> TollPolicy<'a> {
             &self.sponsor.limits.destinations,
         );
         let of_trunk = self
-            .terms
-            .map_or(&default, |terms| &terms.limits.destinations);
+            .options
+            .map_or(&default, |options| &options.limits.destinations);
         let lists = [
             // Without a stored trunk, only the key can allow premium-rate numbers.
             ("trunk", of_trunk, self.trunk.is_some()),

@@ -320,7 +320,7 @@ fn rule() -> DispatchRuleSpec {
         krisp_enabled: false,
         media_encryption: MediaEncryption::default(),
         media: None,
-        terms: None,
+        options: None,
     }
 }
 

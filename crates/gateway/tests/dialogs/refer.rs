@@ -1,7 +1,7 @@
 //! REFER from a peer (RFC 3515).
 
 use tandem_model::{
-    AllowedAddress, InboundTrunkSpec, OutboundTrunkSpec, PhoneNumber, ReasonCode, TrunkTerms,
+    AllowedAddress, InboundTrunkSpec, OutboundTrunkSpec, PhoneNumber, ReasonCode, TrunkOptions,
 };
 use tandem_provisioning::{Command, Event};
 use tandem_sip_proto::Message;
@@ -26,13 +26,13 @@ impl Scene {
         };
         let made = bench.execute(Command::CreateOutboundTrunk(Box::new(outbound)));
         let outbound = made.events.iter().find_map(Event::outbound_trunk);
-        let terms = TrunkTerms {
+        let options = TrunkOptions {
             refer_trunk: outbound.map(|trunk| trunk.id.clone()),
-            ..TrunkTerms::default()
+            ..TrunkOptions::default()
         };
         bench.execute(Command::CreateInboundTrunk(Box::new(InboundTrunkSpec {
             allowed_addresses: vec![AllowedAddress::try_new("127.0.0.1").expect("an address")],
-            terms: terms.boxed(),
+            options: options.boxed(),
             ..InboundTrunkSpec::default()
         })));
         let mut caller = Phone::new(&bench);

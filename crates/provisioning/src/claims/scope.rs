@@ -35,8 +35,8 @@ impl<'a> Scope<'a> {
             pin: None,
             trunks: vec![None],
             callers: numbers(&spec.allowed_numbers),
-            called: match &spec.terms {
-                Some(terms) if terms.is_idle => Vec::new(),
+            called: match &spec.options {
+                Some(options) if options.is_idle => Vec::new(),
                 _ => numbers(&spec.numbers),
             },
         }
@@ -48,8 +48,10 @@ impl<'a> Scope<'a> {
             pin: spec.pin.as_ref().map(|pin| pin.tag),
             trunks: or_wildcard(spec.scope.trunk_ids.iter()),
             callers: numbers(&spec.scope.inbound_numbers),
-            called: match &spec.terms {
-                Some(terms) if terms.is_idle || terms.direction == RuleDirection::Outbound => {
+            called: match &spec.options {
+                Some(options)
+                    if options.is_idle || options.direction == RuleDirection::Outbound =>
+                {
                     Vec::new()
                 }
                 _ => numbers(&spec.scope.numbers),

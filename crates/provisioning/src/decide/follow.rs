@@ -66,8 +66,8 @@ fn add_trunk_to_rules(
 
 /// Whether the rule was created as a routing rule: only these have an API key.
 pub(super) fn is_routing_rule(rule: &DispatchRule) -> bool {
-    let terms = rule.spec.terms.as_ref();
-    terms.is_some_and(|terms| !terms.api_key.is_empty())
+    let options = rule.spec.options.as_ref();
+    options.is_some_and(|options| !options.api_key.is_empty())
 }
 
 /// Adds the trunk to the rule, unless another rule already claims the calls of this trunk and number.

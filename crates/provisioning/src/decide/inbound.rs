@@ -4,11 +4,11 @@ use tandem_model::{InboundTrunk, InboundTrunkSpec, Timestamp, TrunkId, internati
 
 use super::{free_trunk_id, stamps};
 use crate::merge::{
-    change_auth, change_list, change_terms, check_list, keep_password, set, sync_encryption,
+    change_auth, change_list, change_options, check_list, keep_password, set, sync_encryption,
 };
 use crate::numbers::replace_prefix;
 use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
-use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, TrunkTermsUpdate, texts};
+use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
 
 pub(super) fn create(
     catalog: &Catalog,
@@ -36,8 +36,12 @@ pub(super) fn replace(
     let stored = stored(catalog, id)?;
     let mut spec = spec.clone();
     keep_password(&mut spec.auth, &stored.spec.auth);
-    spec.terms.clone_from(&stored.spec.terms);
-    change_terms(&mut spec.terms, &spec.numbers, &TrunkTermsUpdate::default());
+    spec.options.clone_from(&stored.spec.options);
+    change_options(
+        &mut spec.options,
+        &spec.numbers,
+        &TrunkOptionsUpdate::default(),
+    );
     let spec = with_replaced_prefix(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
@@ -59,7 +63,7 @@ pub(super) fn update(
 
 /// Writes the trunk's numbers with `+` in place of its international prefix, as calls are compared.
 fn with_replaced_prefix(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
-    let prefix = international_prefix(spec.terms.as_deref());
+    let prefix = international_prefix(spec.options.as_deref());
     replace_prefix(&mut spec.numbers, prefix);
     replace_prefix(&mut spec.allowed_numbers, prefix);
     spec
@@ -126,6 +130,6 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    change_terms(&mut spec.terms, &spec.numbers, &update.terms);
+    change_options(&mut spec.options, &spec.numbers, &update.options);
     spec
 }

@@ -4,11 +4,11 @@ use tandem_model::{OutboundTrunk, OutboundTrunkSpec, Timestamp, TrunkId, interna
 
 use super::{free_trunk_id, stamps};
 use crate::merge::{
-    change_auth, change_list, change_terms, check_list, keep_password, set, sync_encryption,
+    change_auth, change_list, change_options, check_list, keep_password, set, sync_encryption,
 };
 use crate::numbers::replace_prefix;
 use crate::validate::{check_auth, check_media, check_outbound};
-use crate::{Catalog, Event, OutboundTrunkUpdate, Refusal, TrunkTermsUpdate, texts};
+use crate::{Catalog, Event, OutboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
 
 pub(super) fn create(
     catalog: &Catalog,
@@ -35,9 +35,13 @@ pub(super) fn replace(
     let stored = stored(catalog, id)?;
     let mut spec = spec.clone();
     keep_password(&mut spec.auth, &stored.spec.auth);
-    // The terms are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
-    spec.terms.clone_from(&stored.spec.terms);
-    change_terms(&mut spec.terms, &spec.numbers, &TrunkTermsUpdate::default());
+    // The options are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
+    spec.options.clone_from(&stored.spec.options);
+    change_options(
+        &mut spec.options,
+        &spec.numbers,
+        &TrunkOptionsUpdate::default(),
+    );
     let spec = with_replaced_prefix(spec);
     check_outbound(&spec)?;
     decide_update(stored, spec, now)
@@ -62,7 +66,7 @@ pub(super) fn update(
 fn with_replaced_prefix(mut spec: OutboundTrunkSpec) -> OutboundTrunkSpec {
     replace_prefix(
         &mut spec.numbers,
-        international_prefix(spec.terms.as_deref()),
+        international_prefix(spec.options.as_deref()),
     );
     spec
 }
@@ -112,6 +116,6 @@ fn updated(stored: &OutboundTrunkSpec, update: &OutboundTrunkUpdate) -> Outbound
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    change_terms(&mut spec.terms, &spec.numbers, &update.terms);
+    change_options(&mut spec.options, &spec.numbers, &update.options);
     spec
 }

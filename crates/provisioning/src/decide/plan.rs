@@ -117,8 +117,8 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
             fallbacks(&rule.spec.attributes)?;
-            if let Some(terms) = &rule.spec.terms {
-                check_rule_headers(&terms.headers)?;
+            if let Some(options) = &rule.spec.options {
+                check_rule_headers(&options.headers)?;
             }
             check_rule_claims(catalog, Some(&rule.id), &rule.spec)
         }

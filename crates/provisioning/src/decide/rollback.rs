@@ -160,14 +160,14 @@ fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
 }
 
 fn used_trunks(object: &Object) -> &[TrunkId] {
-    let terms = match object {
+    let options = match object {
         Object::DispatchRule(rule) => return &rule.spec.scope.trunk_ids,
         Object::Account(account) => return account.spec.options().outbound_trunk.as_slice(),
-        Object::InboundTrunk(trunk) => trunk.spec.terms.as_deref(),
-        Object::OutboundTrunk(trunk) => trunk.spec.terms.as_deref(),
+        Object::InboundTrunk(trunk) => trunk.spec.options.as_deref(),
+        Object::OutboundTrunk(trunk) => trunk.spec.options.as_deref(),
         Object::CountryRoute(_) | Object::Webhook(_) => None,
     };
-    terms.map_or(&[], |terms| terms.refer_trunk.as_slice())
+    options.map_or(&[], |options| options.refer_trunk.as_slice())
 }
 
 /// The trunk over which a rule calls the fallback number of a waiting caller.

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use tandem_model::{
     AgentDispatch, CallerPattern, DispatchRule, DispatchRuleId, DispatchRuleSpec, MediaEncryption,
-    PhoneNumber, RoomOptions, RuleDirection, RuleKind, RuleScope, RuleTerms, Timestamp, TrunkId,
-    TrunkTerms,
+    PhoneNumber, RoomOptions, RuleDirection, RuleKind, RuleOptions, RuleScope, Timestamp, TrunkId,
+    TrunkOptions,
 };
 
 use super::rule;
@@ -31,8 +31,8 @@ pub(super) fn create(
     (random, now): (u128, Timestamp),
 ) -> Result<Vec<Event>, Refusal> {
     let mut spec = updated(&default_rule(direction), change)?;
-    let terms = spec.terms.get_or_insert_default();
-    terms.api_key = change.api_key.clone().unwrap_or_else(|| actor.key.clone());
+    let options = spec.options.get_or_insert_default();
+    options.api_key = change.api_key.clone().unwrap_or_else(|| actor.key.clone());
     set_trunks(catalog, None, &mut spec)?;
     rule::create(catalog, &spec, random, now)
 }
@@ -56,9 +56,9 @@ pub(super) fn release(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) -
     let rules = catalog.rules_of_number(number).map(|stored| {
         let mut spec = stored.spec.clone();
         let rest = without(&spec.scope.numbers, number);
-        let mut terms = take_terms(&mut spec);
-        set_numbers(&mut spec.scope, &mut terms, rest);
-        spec.terms = terms.boxed();
+        let mut options = take_options(&mut spec);
+        set_numbers(&mut spec.scope, &mut options, rest);
+        spec.options = options.boxed();
         rule::updated_event(stored, spec, now)
     });
     rules.chain(detach(catalog, number, now)).collect()
@@ -69,13 +69,13 @@ pub(super) fn detach(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) ->
     let inbound = catalog.inbound_trunks_of_number(number).map(|stored| {
         let mut trunk = stored.as_ref().clone();
         trunk.stamps.updated_at = now;
-        remove_number(&mut trunk.spec.numbers, &mut trunk.spec.terms, number);
+        remove_number(&mut trunk.spec.numbers, &mut trunk.spec.options, number);
         Event::InboundTrunkUpdated(Arc::new(trunk))
     });
     let outbound = catalog.outbound_trunks_of_number(number).map(|stored| {
         let mut trunk = stored.as_ref().clone();
         trunk.stamps.updated_at = now;
-        remove_number(&mut trunk.spec.numbers, &mut trunk.spec.terms, number);
+        remove_number(&mut trunk.spec.numbers, &mut trunk.spec.options, number);
         Event::OutboundTrunkUpdated(Arc::new(trunk))
     });
     inbound.chain(outbound).collect()
@@ -83,12 +83,12 @@ pub(super) fn detach(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) ->
 
 fn remove_number(
     numbers: &mut Vec<PhoneNumber>,
-    terms: &mut Option<Box<TrunkTerms>>,
+    options: &mut Option<Box<TrunkOptions>>,
     number: &PhoneNumber,
 ) {
     *numbers = without(numbers, number);
     if numbers.is_empty() {
-        terms.get_or_insert_default().is_idle = true;
+        options.get_or_insert_default().is_idle = true;
     }
 }
 
@@ -122,17 +122,20 @@ fn default_rule(direction: RuleDirection) -> DispatchRuleSpec {
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,
         media: None,
-        terms: Some(Box::new(RuleTerms {
+        options: Some(Box::new(RuleOptions {
             direction,
             is_idle: true,
-            ..RuleTerms::default()
+            ..RuleOptions::default()
         })),
     }
 }
 
-/// Takes the terms out of a specification; the caller boxes them again.
-fn take_terms(spec: &mut DispatchRuleSpec) -> RuleTerms {
-    spec.terms.take().map(|terms| *terms).unwrap_or_default()
+/// Takes the options out of a specification; the caller boxes them again.
+fn take_options(spec: &mut DispatchRuleSpec) -> RuleOptions {
+    spec.options
+        .take()
+        .map(|options| *options)
+        .unwrap_or_default()
 }
 
 fn updated(
@@ -140,7 +143,7 @@ fn updated(
     change: &RoutingRuleUpdate,
 ) -> Result<DispatchRuleSpec, Refusal> {
     let mut spec = stored.clone();
-    let mut terms = take_terms(&mut spec);
+    let mut options = take_options(&mut spec);
     set(&mut spec.name, change.name.as_ref());
     if let Some((kind, pin)) = &change.room {
         spec.kind.clone_from(kind);
@@ -154,29 +157,32 @@ fn updated(
         &mut spec.krisp_enabled,
         change.switches.noise_suppression.as_ref(),
     );
-    set(&mut terms.recording, change.switches.recording.as_ref());
-    set(&mut terms.dtmf, change.switches.dtmf.as_ref());
+    set(&mut options.recording, change.switches.recording.as_ref());
+    set(&mut options.dtmf, change.switches.dtmf.as_ref());
     set(
-        &mut terms.allowed_addresses,
+        &mut options.allowed_addresses,
         change.allowed_addresses.as_ref(),
     );
-    set(&mut terms.tags, change.tags.as_ref());
-    set(&mut terms.priority, change.priority.as_ref());
-    set(&mut terms.headers.include, change.include_headers.as_ref());
-    set(&mut terms.headers.literal, change.headers.as_ref());
+    set(&mut options.tags, change.tags.as_ref());
+    set(&mut options.priority, change.priority.as_ref());
     set(
-        &mut terms.headers.to_attributes,
+        &mut options.headers.include,
+        change.include_headers.as_ref(),
+    );
+    set(&mut options.headers.literal, change.headers.as_ref());
+    set(
+        &mut options.headers.to_attributes,
         change.headers_to_attributes.as_ref(),
     );
-    check_header_direction(terms.direction, change)?;
-    check_rule_headers(&terms.headers)?;
+    check_header_direction(options.direction, change)?;
+    check_rule_headers(&options.headers)?;
     if let Some(callers) = &change.allowed_callers {
-        set_callers(&mut spec.scope, &mut terms, callers);
+        set_callers(&mut spec.scope, &mut options, callers);
     }
     if let Some(numbers) = &change.numbers {
-        set_numbers(&mut spec.scope, &mut terms, numbers.clone());
+        set_numbers(&mut spec.scope, &mut options, numbers.clone());
     }
-    spec.terms = terms.boxed();
+    spec.options = options.boxed();
     set_agent(&mut spec.room, change);
     Ok(spec)
 }
@@ -201,8 +207,8 @@ fn check_header_direction(
     }
 }
 
-/// Stores numbers in the field that LiveKit's clients see. A list with patterns is stored in the terms.
-fn set_callers(scope: &mut RuleScope, terms: &mut RuleTerms, callers: &[CallerPattern]) {
+/// Stores numbers in the field that LiveKit's clients see. A list with patterns is stored in the options.
+fn set_callers(scope: &mut RuleScope, options: &mut RuleOptions, callers: &[CallerPattern]) {
     let is_wild = callers.iter().any(CallerPattern::is_wild);
     let (exact, patterns) = if is_wild {
         (&[][..], callers)
@@ -211,12 +217,12 @@ fn set_callers(scope: &mut RuleScope, terms: &mut RuleTerms, callers: &[CallerPa
     };
     let numbers = exact.iter().map(|one| PhoneNumber::new(one.as_str()));
     scope.inbound_numbers = numbers.collect();
-    terms.allowed_callers = patterns.to_vec();
+    options.allowed_callers = patterns.to_vec();
 }
 
 /// A rule without numbers becomes idle, because an empty list in the scope would match every number.
-fn set_numbers(scope: &mut RuleScope, terms: &mut RuleTerms, numbers: Vec<PhoneNumber>) {
-    terms.is_idle = numbers.is_empty();
+fn set_numbers(scope: &mut RuleScope, options: &mut RuleOptions, numbers: Vec<PhoneNumber>) {
+    options.is_idle = numbers.is_empty();
     scope.numbers = numbers;
 }
 
@@ -258,9 +264,9 @@ fn set_trunks(
     spec: &mut DispatchRuleSpec,
 ) -> Result<(), Refusal> {
     let direction = spec
-        .terms
+        .options
         .as_ref()
-        .map_or(RuleDirection::Inbound, |terms| terms.direction);
+        .map_or(RuleDirection::Inbound, |options| options.direction);
     let numbers = &spec.scope.numbers;
     check_list(numbers)?;
     let mut trunk_ids: Vec<TrunkId> = Vec::new();

@@ -49,7 +49,7 @@ pub(super) fn replace(
     check_rule(spec)?;
     let stored = stored_inbound(catalog, id)?;
     let mut spec = spec.clone();
-    spec.terms.clone_from(&stored.spec.terms);
+    spec.options.clone_from(&stored.spec.options);
     decide_update(catalog, stored, spec, now)
 }
 
@@ -126,9 +126,9 @@ pub(super) fn updated_event(
 /// A rule with numbers is not idle.
 fn clear_idle(spec: &mut DispatchRuleSpec) {
     if !spec.scope.numbers.is_empty()
-        && let Some(terms) = &mut spec.terms
+        && let Some(options) = &mut spec.options
     {
-        terms.is_idle = false;
+        options.is_idle = false;
     }
 }
 

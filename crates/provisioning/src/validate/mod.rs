@@ -14,7 +14,7 @@ mod webhook;
 
 use tandem_model::{
     Auth, DispatchRuleSpec, Headers, InboundTrunkSpec, MediaConfig, OutboundTrunkSpec, RuleKind,
-    TrunkTerms,
+    TrunkOptions,
 };
 
 use crate::{Refusal, texts};
@@ -39,13 +39,13 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
         && spec.auth.password.is_none()
         && spec.allowed_addresses.is_empty()
         && spec.numbers.is_empty()
-        && !spec.terms.as_ref().is_some_and(|terms| terms.is_idle);
+        && !spec.options.as_ref().is_some_and(|options| options.is_idle);
     if is_open {
         return Err(Refusal::invalid("trunk", texts::TRUNK_IS_OPEN));
     }
     check_numbers("trunk.numbers", &spec.numbers)?;
     check_numbers("trunk.allowed_numbers", &spec.allowed_numbers)?;
-    check_tandem_fields(spec.terms.as_deref())?;
+    check_tandem_fields(spec.options.as_deref())?;
     check_credentials(&spec.auth)?;
     check_media("trunk.media", spec.media.as_ref())?;
     headers::check_literal("trunk.headers", &spec.headers.literal)?;
@@ -54,9 +54,9 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
 }
 
 /// Checks the fields of inbound and outbound trunks that LiveKit's API does not have.
-fn check_tandem_fields(terms: Option<&TrunkTerms>) -> Result<(), Refusal> {
-    numbers::check_prefix(terms)?;
-    let host = terms.map_or("", |terms| &terms.advertised_host);
+fn check_tandem_fields(options: Option<&TrunkOptions>) -> Result<(), Refusal> {
+    numbers::check_prefix(options)?;
+    let host = options.map_or("", |options| &options.advertised_host);
     outbound::check_name("trunk.advertised_host", host)
 }
 
@@ -82,7 +82,7 @@ pub(crate) fn check_outbound(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     outbound::check(spec)?;
     check_credentials(&spec.auth)?;
     check_numbers("trunk.numbers", &spec.numbers)?;
-    check_tandem_fields(spec.terms.as_deref())?;
+    check_tandem_fields(spec.options.as_deref())?;
     headers::check_literal("trunk.headers", &spec.headers.literal)?;
     headers::check_mappings(&spec.headers)?;
     check_media("trunk.media", spec.media.as_ref())

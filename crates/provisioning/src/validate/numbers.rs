@@ -1,4 +1,4 @@
-use tandem_model::{PhoneNumber, TrunkTerms, international_prefix};
+use tandem_model::{PhoneNumber, TrunkOptions, international_prefix};
 
 use crate::Refusal;
 
@@ -16,8 +16,8 @@ pub(crate) fn check(field: &'static str, numbers: &[PhoneNumber]) -> Result<(), 
 }
 
 /// Checks the international prefix.
-pub(crate) fn check_prefix(terms: Option<&TrunkTerms>) -> Result<(), Refusal> {
-    let prefix = international_prefix(terms);
+pub(crate) fn check_prefix(options: Option<&TrunkOptions>) -> Result<(), Refusal> {
+    let prefix = international_prefix(options);
     let is_valid =
         prefix.len() <= MAX_PREFIX_DIGITS && prefix.bytes().all(|octet| octet.is_ascii_digit());
     if is_valid {

@@ -17,7 +17,7 @@ const USER_MARKS: &str = "-_.!~*'()&=+$,";
 /// Checks the fields that only outbound trunks have.
 pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     // An idle trunk has lost its last number, and stays valid without one.
-    let is_idle = spec.terms.as_ref().is_some_and(|terms| terms.is_idle);
+    let is_idle = spec.options.as_ref().is_some_and(|options| options.is_idle);
     if spec.numbers.is_empty() && !is_idle {
         return Err(Refusal::invalid(
             "trunk.numbers",
@@ -32,10 +32,10 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     }
     check_host("trunk.address", "trunk address", &spec.address)?;
     check_host("trunk.from_host", "from_host", &spec.from_host)?;
-    let terms = spec.terms.as_ref();
-    let interval = terms.and_then(|terms| terms.health_interval);
+    let options = spec.options.as_ref();
+    let interval = options.and_then(|options| options.health_interval);
     check_span("trunk.health_interval", interval, HEALTH_INTERVAL)?;
-    let registration = terms.and_then(|terms| terms.registration.as_ref());
+    let registration = options.and_then(|options| options.registration.as_ref());
     registration.map_or(Ok(()), |registration| {
         check_registration(spec, registration)
     })

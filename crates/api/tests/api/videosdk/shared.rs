@@ -108,7 +108,7 @@ async fn rules_in_both_apis() {
 }
 
 #[tokio::test]
-async fn replace_keeps_rule_terms() {
+async fn replace_keeps_rule_options() {
     let servers = Servers::start().await;
     servers.numbers_in(&[ONE]).await;
     let body = json!({

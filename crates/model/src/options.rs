@@ -6,7 +6,7 @@ use crate::{
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct RuleTerms {
+pub struct RuleOptions {
     /// The direction of the calls that the rule applies to.
     pub direction: RuleDirection,
     /// The rule lost its last number and matches no call. A rule with a number is never idle.
@@ -41,7 +41,7 @@ pub enum RuleDirection {
 
 /// Settings of a trunk that LiveKit's API does not have.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct TrunkTerms {
+pub struct TrunkOptions {
     /// The trunk lost its last number and accepts no call. A trunk with a number is never idle.
     pub is_idle: bool,
     /// Further restricts the callers that `allowed_numbers` accepts; empty accepts all of them. Inbound trunks only.
@@ -71,8 +71,8 @@ pub struct TrunkTerms {
     pub limits: UsageLimits,
 }
 
-impl RuleTerms {
-    /// Boxes the terms for a specification; `None` when all have their default.
+impl RuleOptions {
+    /// Boxes the options for a specification; `None` when all have their default.
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
@@ -85,25 +85,25 @@ impl RuleTerms {
     }
 }
 
-impl TrunkTerms {
-    /// Boxes the terms for a specification; `None` when all have their default.
+impl TrunkOptions {
+    /// Boxes the options for a specification; `None` when all have their default.
     #[must_use]
     pub fn boxed(self) -> Option<Box<Self>> {
         (self != Self::default()).then(|| Box::new(self))
     }
 }
 
-/// The dialling prefix of international numbers on a trunk; empty when its terms set none.
+/// The dialling prefix of international numbers on a trunk; empty when its options set none.
 #[must_use]
-pub fn international_prefix(terms: Option<&TrunkTerms>) -> &str {
-    terms.map_or("", |terms| &terms.international_prefix)
+pub fn international_prefix(options: Option<&TrunkOptions>) -> &str {
+    options.map_or("", |options| &options.international_prefix)
 }
 
 impl DispatchRule {
     /// The direction of the calls that the rule applies to.
     #[must_use]
     pub fn direction(&self) -> RuleDirection {
-        let terms = self.spec.terms.as_ref();
-        terms.map_or(RuleDirection::Inbound, |terms| terms.direction)
+        let options = self.spec.options.as_ref();
+        options.map_or(RuleDirection::Inbound, |options| options.direction)
     }
 }

@@ -1,11 +1,11 @@
 //! Trunk fields that only Tandem has, in requests and responses.
 //!
-//! The model stores them as the trunk's *terms* (`TrunkTerms`).
+//! The model stores them as the trunk's *options* (`TrunkOptions`).
 
 use std::time::Duration;
 
-use tandem_model::{AllowedDestinations, Quota, Registration, TrunkId, TrunkTerms, UsageLimits};
-use tandem_provisioning::{Command, TrunkTermsUpdate};
+use tandem_model::{AllowedDestinations, Quota, Registration, TrunkId, TrunkOptions, UsageLimits};
+use tandem_provisioning::{Command, TrunkOptionsUpdate};
 use tandem_wire::livekit as wire;
 
 use super::duration::{duration, wire_duration};
@@ -17,7 +17,7 @@ pub(crate) trait OwnFields {
     ///
     /// # Errors
     /// [`ApiError`], which names the field.
-    fn own_fields(&self) -> Result<TrunkTermsUpdate, ApiError>;
+    fn own_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
 }
 
 /// Tandem's own fields of an outbound trunk.
@@ -26,20 +26,20 @@ pub(crate) trait OutboundFields: OwnFields {
     ///
     /// # Errors
     /// [`ApiError`], which names the field.
-    fn outbound_fields(&self) -> Result<TrunkTermsUpdate, ApiError>;
+    fn outbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
 }
 
 macro_rules! own_fields {
     ($($message:ty),*) => {$(
         impl OwnFields for $message {
-            fn own_fields(&self) -> Result<TrunkTermsUpdate, ApiError> {
+            fn own_fields(&self) -> Result<TrunkOptionsUpdate, ApiError> {
                 let refer_trunk = self.refer_trunk_id.as_deref();
-                Ok(TrunkTermsUpdate {
+                Ok(TrunkOptionsUpdate {
                     refer_trunk: refer_trunk.map(refer_trunk_of).transpose()?,
                     advertised_host: self.advertised_host.as_deref().map(Into::into),
                     international_prefix: self.international_prefix.as_deref().map(Into::into),
                     limits: self.limits.as_ref().map(limits_of).transpose()?,
-                    ..TrunkTermsUpdate::default()
+                    ..TrunkOptionsUpdate::default()
                 })
             }
         }
@@ -49,11 +49,11 @@ macro_rules! own_fields {
 macro_rules! outbound_fields {
     ($($message:ty),*) => {$(
         impl OutboundFields for $message {
-            fn outbound_fields(&self) -> Result<TrunkTermsUpdate, ApiError> {
+            fn outbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError> {
                 let interval = duration("health_interval", self.health_interval.clone())?;
                 let or_none = |interval| Some(interval).filter(|one: &Duration| !one.is_zero());
                 let registration = self.registration.clone();
-                Ok(TrunkTermsUpdate {
+                Ok(TrunkOptionsUpdate {
                     health_interval: interval.map(or_none),
                     registration: registration.map(registration_of).transpose()?,
                     ..self.own_fields()?
@@ -71,18 +71,18 @@ own_fields!(
 );
 outbound_fields!(wire::SipOutboundTrunkInfo, wire::SipOutboundTrunkUpdate);
 
-/// The terms of a new trunk.
-pub(crate) fn own_terms(named: TrunkTermsUpdate) -> Option<Box<TrunkTerms>> {
-    let terms = TrunkTerms {
+/// The options of a new trunk.
+pub(crate) fn own_options(named: TrunkOptionsUpdate) -> Option<Box<TrunkOptions>> {
+    let options = TrunkOptions {
         health_interval: named.health_interval.flatten(),
         registration: named.registration.flatten(),
         refer_trunk: named.refer_trunk.flatten(),
         advertised_host: named.advertised_host.unwrap_or_default(),
         international_prefix: named.international_prefix.unwrap_or_default(),
         limits: named.limits.unwrap_or_default(),
-        ..TrunkTerms::default()
+        ..TrunkOptions::default()
     };
-    terms.boxed()
+    options.boxed()
 }
 
 fn refer_trunk_of(id: &str) -> Result<Option<TrunkId>, ApiError> {
@@ -146,21 +146,21 @@ pub(crate) fn registration(registration: &Registration) -> wire::SipRegistration
 }
 
 /// The trunk for calls that peers request by REFER, in a response.
-pub(crate) fn refer_trunk(terms: Option<&TrunkTerms>) -> Option<String> {
-    let id = terms.and_then(|terms| terms.refer_trunk.as_ref());
+pub(crate) fn refer_trunk(options: Option<&TrunkOptions>) -> Option<String> {
+    let id = options.and_then(|options| options.refer_trunk.as_ref());
     id.map(ToString::to_string)
 }
 
-/// A text of the terms in a response; `None` if it is empty.
+/// A text of the options in a response; `None` if it is empty.
 pub(crate) fn shown_text(
-    terms: Option<&TrunkTerms>,
-    text: impl Fn(&TrunkTerms) -> &str,
+    options: Option<&TrunkOptions>,
+    text: impl Fn(&TrunkOptions) -> &str,
 ) -> Option<String> {
-    let text = terms.map(text).filter(|text| !text.is_empty());
+    let text = options.map(text).filter(|text| !text.is_empty());
     text.map(str::to_owned)
 }
 
-/// Adds the terms that a replace names, in the same transaction. The other stored terms are kept.
+/// Adds the options that a replace names, in the same transaction. The other stored options are kept.
 pub(crate) fn replacing<U: Default + PartialEq>(
     replace: Command,
     named: U,

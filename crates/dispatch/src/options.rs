@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use tandem_model::{AllowedAddress, CallerPattern, DispatchRule, RuleDirection, RuleTerms};
+use tandem_model::{AllowedAddress, CallerPattern, DispatchRule, RuleDirection, RuleOptions};
 
 use crate::Outcome;
 
@@ -30,17 +30,17 @@ pub(crate) fn rejection(
 
 /// The reason why a rule rejects a caller; `None` if it admits the caller.
 pub(crate) fn rule_rejection(rule: &DispatchRule, caller: Caller<'_>) -> Option<Outcome> {
-    let terms = rule.spec.terms.as_deref()?;
-    let RuleTerms {
+    let options = rule.spec.options.as_deref()?;
+    let RuleOptions {
         allowed_addresses,
         allowed_callers,
         ..
-    } = terms;
+    } = options;
     rejection(caller, allowed_addresses, allowed_callers)
 }
 
 /// Whether a rule can take calls and belongs in the index. Rules for outbound calls and idle rules cannot.
 pub(crate) fn takes_calls(rule: &DispatchRule) -> bool {
-    let terms = rule.spec.terms.as_deref();
-    terms.is_none_or(|terms| terms.direction == RuleDirection::Inbound && !terms.is_idle)
+    let options = rule.spec.options.as_deref();
+    options.is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle)
 }
