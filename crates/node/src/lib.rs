@@ -1,6 +1,6 @@
 //! The `tandem` command: configuration and command line.
 //!
-//! Only this crate reads the environment, files and arguments. [`config::Config`] is the configuration of a node, and
+//! Only this crate and `tandem_cli` read the environment, files and arguments. [`config::Config`] is the configuration of a node, and
 //! [`cli::Cli`] defines the arguments; the binary assembles the running node. Commands are ordinary clients of the API,
 //! and contain no logic of the platform.
 

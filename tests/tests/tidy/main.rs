@@ -48,7 +48,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
         ],
     ),
     ("application", &["control-plane", "api", "gateway"]),
-    ("binary", &["node"]),
+    ("binary", &["cli", "node"]),
 ];
 
 /// Crates that no core may depend on, directly or indirectly.

@@ -6,13 +6,11 @@ use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use serde_json::{Value, json};
+use tandem_cli::{Client, Fault, Progress, record, show};
 use tandem_control_plane::{Summary, restore, verify};
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
-use super::progress::Progress;
-use super::table::record;
-use super::{Client, Fault, show};
 use crate::config::{Config, load};
 use crate::{member, private_data};
 

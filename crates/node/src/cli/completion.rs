@@ -5,8 +5,9 @@ use std::io::{self, Write};
 use clap::builder::PossibleValue;
 use clap::{Command, CommandFactory};
 use clap_complete::Shell;
+use tandem_cli::Fault;
 
-use super::{Cli, Fault};
+use super::Cli;
 
 pub(super) fn run(shell: Shell, out: &mut dyn Write) -> Result<(), Fault> {
     // The generator panics if it cannot write, as to a closed pipe.

@@ -1,11 +1,23 @@
+//! Checks and shows a configuration.
+
 use std::io::Write;
 
 use serde_json::json;
+use tandem_cli::{Fault, show};
 
-use super::{ConfigCommand, Fault, show};
+use super::args::ConfigCommand;
 use crate::certificates::sip_tls;
-use crate::config::{Config, load};
+use crate::config::{Config, ConfigError, load};
 use crate::sounds::{load_recording_announcement, load_sounds};
+
+impl From<ConfigError> for Fault {
+    fn from(error: ConfigError) -> Self {
+        Self::new(
+            error.to_string(),
+            "correct the file; `tandem config show` prints every key with its default",
+        )
+    }
+}
 
 pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
@@ -28,5 +40,51 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fa
             let keys = toml::from_str(&text).expect("the configuration is shown as TOML");
             show(output, &keys, out, |_| text)
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use clap::Parser;
+    use tandem_cli::Exit;
+
+    use super::*;
+    use crate::cli::{Cli, ClientCommand, Command};
+
+    #[test]
+    fn config_check_and_show() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let path = dir.path().join("node.toml");
+        fs::write(&path, "[http]\nlisen = 1\n").expect("the file is written");
+        let name = path.to_str().expect("UTF-8");
+        let check = |arguments: &[&str]| {
+            let arguments = ["tandem", "config"].iter().chain(arguments);
+            let Command::Client(ClientCommand::Config(command)) =
+                Cli::try_parse_from(arguments).expect("known").command
+            else {
+                panic!("another command was parsed");
+            };
+            let mut out = Vec::new();
+            let outcome = run(&command, &mut out);
+            (outcome, String::from_utf8(out).expect("text"))
+        };
+        let fault = check(&["check", name]).0.expect_err("a mistake");
+        assert!(
+            fault
+                .to_string()
+                .starts_with(&format!("{name}:2:1: unknown key")),
+            "{fault}"
+        );
+        assert_eq!(fault.exit(), Exit::Error);
+        fs::write(&path, "[http]\n").expect("the file is written");
+        let (outcome, printed) = check(&["check", name]);
+        outcome.expect("no mistake");
+        assert_eq!(printed, format!("{name}: no mistakes\n"));
+        let (_, with_file) = check(&["show", name]);
+        let (_, without) = check(&["show"]);
+        assert!(without.contains("listen = \"127.0.0.1:7880\""), "{without}");
+        assert_eq!(with_file, without);
     }
 }

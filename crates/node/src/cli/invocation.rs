@@ -5,10 +5,9 @@ use std::iter::successors;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches};
+use tandem_cli::{Common, Exit, Fault, Output};
 
-use super::args::Common;
-use super::output::Output;
-use super::{Cli, Command, Exit, Fault, help};
+use super::{Cli, Command, help};
 
 /// Parses the arguments, passes the command to `run`, and reports a failure in the requested format.
 pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {

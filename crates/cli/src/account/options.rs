@@ -1,0 +1,96 @@
+use std::io;
+
+use clap::Args;
+use serde::Serialize;
+use serde_json::{Value, json};
+use tandem_model::IdSuffix;
+
+use crate::Fault;
+use crate::input::{Fields, from_options, list, map, pair};
+
+/// Fields of an account. An empty value removes a setting.
+#[derive(Debug, Args, Serialize)]
+pub struct AccountOptions {
+    /// Password of the phones, of at least 10 characters; - reads it from standard input
+    #[arg(long, alias = "auth-pass")]
+    password: Option<String>,
+    /// Name that other phones show
+    #[arg(long)]
+    name: Option<String>,
+    /// Extension or phone number, such as 101
+    #[arg(long)]
+    number: Option<String>,
+    /// Identity in rooms
+    #[arg(long)]
+    identity: Option<String>,
+    /// Admit only phones at these addresses or networks; "" admits all
+    #[arg(long, value_name = "NETWORKS")]
+    #[serde(serialize_with = "list")]
+    allowed_addresses: Vec<String>,
+    /// Allow outside calls only to these countries or prefixes, such as US,+4930
+    #[arg(long, value_name = "DESTINATIONS")]
+    #[serde(serialize_with = "list")]
+    allowed_destinations: Vec<String>,
+    /// Trunk for calls to outside numbers
+    #[arg(long = "outbound-trunk", value_name = "ID")]
+    outbound_trunk_id: Option<String>,
+    /// Admit phones only at the gateways of this region
+    #[arg(long)]
+    region: Option<String>,
+    /// Block the account, and end its calls; --disabled=false ends the block
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    disabled: Option<bool>,
+    /// Attribute of the participant; may be repeated
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
+    #[serde(serialize_with = "map")]
+    attributes: Vec<(String, String)>,
+    /// Any text, for your application
+    #[arg(long, value_name = "TEXT")]
+    metadata: Option<String>,
+    #[command(flatten)]
+    #[serde(skip_serializing_if = "AccountLimits::is_unset")]
+    limits: AccountLimits,
+}
+
+/// The limits on an account's calls to outside numbers.
+#[derive(PartialEq, Default, Debug, Args, Serialize)]
+struct AccountLimits {
+    /// Most outside calls in a day (UTC); 0 restores the default of 100
+    #[arg(long, value_name = "N")]
+    calls_per_day: Option<u32>,
+    /// Most minutes of outside calls in a day (UTC); 0 restores the default of 500
+    #[arg(long, value_name = "N")]
+    minutes_per_day: Option<u32>,
+    /// Most concurrent outside calls; 0 restores the default of 5
+    #[arg(long, value_name = "N")]
+    calls_at_once: Option<u32>,
+    /// Most new outside calls in a second; 0 restores the default of 5
+    #[arg(long, value_name = "N")]
+    calls_per_second: Option<u32>,
+}
+
+impl AccountLimits {
+    fn is_unset(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+impl AccountOptions {
+    /// The given fields of an account.
+    pub(super) fn fields(&self, user: Option<&str>) -> Result<Fields, Fault> {
+        let mut fields = from_options(self, "tandem.admin.v1.SIPAccountInfo")?;
+        fields.extend(user.map(|user| ("user".to_owned(), user.into())));
+        if self.password.as_deref() == Some("-") {
+            let line = io::stdin().lines().next().transpose()?;
+            fields.insert("password".to_owned(), line.unwrap_or_default().into());
+        }
+        Ok(fields)
+    }
+}
+
+/// Sets and returns a random password: 70 bits, without characters that look alike.
+pub(super) fn generate_password(fields: &mut Fields) -> Value {
+    let password = json!(IdSuffix::from_random(rand::random()).as_str());
+    fields.insert("password".to_owned(), password.clone());
+    password
+}

@@ -1,0 +1,122 @@
+//! Times as ages, such as `3m`, in output and in options.
+
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use chrono::{DateTime, NaiveDate, NaiveTime, SecondsFormat, TimeDelta, Utc};
+use serde_json::Value;
+
+/// Units with their seconds, largest first.
+const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1)];
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the commands' one reading of the wall clock"
+)]
+pub(crate) fn now() -> DateTime<Utc> {
+    let since = SystemTime::now()
+        .duration_since(UNIX_EPOCH)
+        .unwrap_or_default();
+    DateTime::from_timestamp_nanos(since.as_nanos().try_into().unwrap_or(i64::MAX))
+}
+
+/// The age of a time in RFC 3339: `3m`, or `in 3m` for the future. Any other text stays as it is.
+pub(crate) fn age(time: &str) -> String {
+    time.parse().map_or_else(
+        |_| time.to_owned(),
+        |time: DateTime<Utc>| span(now() - time),
+    )
+}
+
+/// Shortens a time in RFC 3339 to milliseconds, and adds its age. Any other text stays as it is.
+pub(crate) fn with_age(text: String) -> String {
+    text.parse().map_or(text, |time: DateTime<Utc>| {
+        format!(
+            "{} ({})",
+            time.to_rfc3339_opts(SecondsFormat::Millis, true),
+            span(now() - time)
+        )
+    })
+}
+
+/// Rounds down to the largest unit that fits twice, so that 90 minutes do not read as one hour.
+pub(crate) fn span(span: TimeDelta) -> String {
+    let seconds = span.num_seconds().unsigned_abs();
+    let fitting = UNITS.into_iter().find(|(_, length)| seconds >= 2 * length);
+    let (unit, length) = fitting.unwrap_or(('s', 1));
+    let future = if span.num_seconds() < 0 { "in " } else { "" };
+    format!("{future}{}{unit}", seconds / length)
+}
+
+/// Parses a duration such as `45s`, `1.5h` or `1h30m`.
+pub(crate) fn parse_duration(text: &str) -> Result<Duration, String> {
+    let part = |part: &str| {
+        UNITS.into_iter().find_map(|(unit, length)| {
+            let count: f64 = part.strip_suffix(unit)?.parse().ok()?;
+            Duration::try_from_secs_f64(count * length as f64).ok()
+        })
+    };
+    text.split_inclusive(char::is_alphabetic)
+        .try_fold(Duration::ZERO, |sum, text| sum.checked_add(part(text)?))
+        .filter(|_| !text.is_empty())
+        .ok_or_else(|| "write a duration such as 45s, 10m, 1h30m or 7d".to_owned())
+}
+
+/// Converts an age, a date in UTC or a time in RFC 3339 to the API's form of a time.
+pub(crate) fn parse_time(text: &str) -> Result<String, String> {
+    let date = || {
+        Some(
+            text.parse::<NaiveDate>()
+                .ok()?
+                .and_time(NaiveTime::MIN)
+                .and_utc(),
+        )
+    };
+    let ago = || now().checked_sub_signed(TimeDelta::from_std(parse_duration(text).ok()?).ok()?);
+    let time = text.parse().ok().or_else(date).or_else(ago);
+    time.map(rfc3339).ok_or_else(|| {
+        "write an age such as 10m, or a time such as 2026-03-01T14:00:00Z".to_owned()
+    })
+}
+
+/// Converts Unix seconds, as a number or a string, to RFC 3339; anything else to null.
+pub(crate) fn from_unix_seconds(seconds: &Value) -> Value {
+    let seconds = seconds.as_i64().or_else(|| seconds.as_str()?.parse().ok());
+    seconds
+        .and_then(|seconds| DateTime::from_timestamp(seconds, 0))
+        .map(rfc3339)
+        .into()
+}
+
+pub(crate) fn rfc3339(time: DateTime<Utc>) -> String {
+    time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn spans() {
+        for (seconds, text) in [
+            (0, "0s"),
+            (119, "119s"),
+            (200, "3m"),
+            (7_200, "2h"),
+            (900_000, "10d"),
+            (-200, "in 3m"),
+        ] {
+            assert_eq!(span(TimeDelta::seconds(seconds)), text);
+        }
+    }
+
+    #[test]
+    fn durations_and_times() {
+        assert_eq!(parse_duration("1h30m"), Ok(Duration::from_secs(5_400)));
+        for text in ["2026-03-01", "2026-03-01T01:00:00+01:00"] {
+            assert_eq!(parse_time(text).unwrap(), "2026-03-01T00:00:00Z");
+        }
+        for wrong in ["", "5", "m", "-3s", "3x", "5ms", "9999999999999d"] {
+            assert!(parse_time(wrong).is_err(), "{wrong}");
+        }
+    }
+}

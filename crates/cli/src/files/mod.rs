@@ -1,0 +1,146 @@
+//! The files that `apply` reads and `export` writes. `docs/apply.md` describes their format.
+
+mod loaded;
+pub(crate) mod references;
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use serde_json::{Map, Value, json};
+use tandem_wire::admin;
+use tandem_wire::document::{self, Section};
+
+pub(crate) use self::loaded::{Loaded, load};
+use crate::Fault;
+use crate::schema::{self, Violation};
+
+const EXTENSIONS: [&str; 3] = ["yaml", "yml", "json"];
+/// Bounds the search, because symbolic links can form a cycle.
+const MAX_DEPTH: usize = 16;
+
+/// Replaces each folder by the YAML and JSON files below it, in the order of their names. Hidden entries are skipped.
+pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Fault> {
+    let mut files = Vec::new();
+    for path in paths {
+        collect(path, 0, &mut files).map_err(|error| {
+            let problem = format!("{} cannot be searched: {error}", path.display());
+            Fault::new(problem, "check the permissions and links in this folder")
+        })?;
+    }
+    Ok(files)
+}
+
+fn collect(path: &Path, depth: usize, files: &mut Vec<PathBuf>) -> io::Result<()> {
+    if !path.is_dir() {
+        let extension = path.extension().unwrap_or_default();
+        if depth == 0
+            || EXTENSIONS
+                .iter()
+                .any(|known| extension.eq_ignore_ascii_case(known))
+        {
+            files.push(path.to_owned());
+        }
+        return Ok(());
+    }
+    if depth > MAX_DEPTH {
+        return Err(io::Error::other("its folders are nested too deeply"));
+    }
+    let mut entries = fs::read_dir(path)?.collect::<io::Result<Vec<_>>>()?;
+    entries.retain(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
+    entries.sort_by_key(fs::DirEntry::file_name);
+    entries
+        .iter()
+        .try_for_each(|entry| collect(&entry.path(), depth + 1, files))
+}
+
+/// Whether a file has policy tests, as `night.test.yaml` does.
+pub(crate) fn is_test(file: &Path) -> bool {
+    file.with_extension("")
+        .extension()
+        .is_some_and(|inner| inner == "test")
+}
+
+/// The content of a file with these objects. Their secrets become references that fall back to the stored ones.
+pub(crate) fn document(objects: &[admin::Object]) -> Value {
+    document_with(objects, &mut |name, _| references::to_variable(name))
+}
+
+/// Like [`document()`]; `refer` makes the reference from a secret's unique name and its value.
+pub(crate) fn document_with(
+    objects: &[admin::Object],
+    refer: &mut impl FnMut(&str, &str) -> String,
+) -> Value {
+    let mut lists = Map::new();
+    for (section, fields) in objects.iter().filter_map(document::fields) {
+        let mut fields = Value::Object(fields);
+        references::insert(&mut fields, refer);
+        if let Value::Array(list) = lists.entry(section.list).or_insert_with(|| json!([])) {
+            list.push(fields);
+        }
+    }
+    lists.into()
+}
+
+/// Checks the fields of the object at a JSON pointer, and rewrites them as [`schema::conform`] does.
+pub(crate) fn conform(section: Section, fields: &mut Value, pointer: &str) -> Vec<Violation> {
+    let terms = section
+        .terms
+        .and_then(|name| Some((name, take(fields, "terms")?)));
+    if let Some(name) = section.id.filter(|name| fields.get(name).is_none())
+        && let Some(id) = take(fields, "id")
+    {
+        fields[name] = id;
+    }
+    let mut violations = conform_field(section.kind, fields, pointer);
+    if let Some(terms) = section.terms {
+        violations
+            .iter_mut()
+            .for_each(|violation| suggest_terms(terms, violation, pointer));
+    }
+    if let Some((name, mut terms)) = terms {
+        violations.extend(conform_field(name, &mut terms, &format!("{pointer}/terms")));
+        fields["terms"] = terms;
+    }
+    violations
+}
+
+/// The check of LiveKit's message cannot suggest `terms`, or a field that belongs there.
+fn suggest_terms(terms: &str, violation: &mut Violation, object: &str) {
+    let key = violation
+        .pointer
+        .strip_prefix(object)
+        .unwrap_or_default()
+        .trim_start_matches('/');
+    if violation.problem != schema::UNKNOWN_FIELD {
+        return;
+    }
+    if message_of(terms).get_field_by_name(key).is_some() {
+        violation.remedy = format!("move it below terms, as terms.{key}");
+    } else if strsim::damerau_levenshtein(key, "terms") <= 1 {
+        violation.remedy = schema::suggest(key, &["terms"]);
+    }
+}
+
+fn conform_field(name: &str, value: &mut Value, pointer: &str) -> Vec<Violation> {
+    schema::conform(value, pointer, message_of(name).full_name())
+}
+
+fn message_of(name: &str) -> prost_reflect::MessageDescriptor {
+    let field = document::descriptor().get_field_by_name(name);
+    let message = field.and_then(|field| field.kind().as_message().cloned());
+    message.expect("sections name message fields of Object")
+}
+
+/// The JSON of an [`admin::Object`], from fields that have passed [`conform`].
+pub(crate) fn message(section: Section, mut fields: Value) -> Value {
+    let terms = section.terms.zip(take(&mut fields, "terms"));
+    terms.into_iter().chain([(section.kind, fields)]).collect()
+}
+
+/// Removes a field; `None` if it is missing or null.
+pub(crate) fn take(fields: &mut Value, name: &str) -> Option<Value> {
+    fields
+        .as_object_mut()?
+        .remove(name)
+        .filter(|value| !value.is_null())
+}

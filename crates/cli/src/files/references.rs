@@ -1,0 +1,161 @@
+//! References in the texts of a file: `${env:NAME}` and `${file:PATH}`. With `|stored` before the brace, a missing
+//! secret keeps the one that the cluster has. `$${` stands for `${`.
+
+use std::path::Path;
+use std::{env, fs, io};
+
+use serde_json::Value;
+use tandem_model::WebhookUrl;
+use tandem_wire::document::{EGRESS, STORED, is_secret, visit_texts};
+
+use super::loaded::field_pointer;
+use crate::schema::Violation;
+
+const FALLBACK: &str = "|stored";
+const SYNTAX: &str = "write ${env:NAME} or ${file:PATH}, or $${ for a literal ${";
+
+/// A problem and its remedy. Neither may quote a secret.
+type Failure = (String, &'static str);
+
+pub(crate) fn to_variable(name: &str) -> String {
+    format!("${{env:{name}{FALLBACK}}}")
+}
+
+/// Replaces the references of the object at `pointer`. Paths are relative to `folder`.
+pub(super) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<Violation> {
+    let mut violations = Vec::new();
+    visit_texts(
+        fields,
+        "",
+        &mut |path, text| match expand(text, is_secret(path), folder) {
+            Ok(expanded) => *text = expanded,
+            Err((problem, remedy)) => violations.push(Violation {
+                pointer: field_pointer(pointer, path),
+                problem,
+                remedy: remedy.to_owned(),
+            }),
+        },
+    );
+    violations
+}
+
+/// Replaces the secrets of an object by references, and escapes all other texts.
+pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> String) {
+    // Shells allow neither character. The ids `a-b`, `a.b` and `a_b` must still have different variables.
+    let id = fields["id"].as_str().unwrap_or_default().replace('-', "__");
+    let id = id.replace(
+        |letter: char| !letter.is_ascii_alphanumeric() && letter != '_',
+        "___",
+    );
+    visit_texts(fields, "", &mut |path, text| {
+        let is_public = |url: WebhookUrl| url == url.without_tokens();
+        let is_secret_url = path == "url" && !WebhookUrl::try_new(text).is_ok_and(is_public);
+        *text = if is_secret(path) || is_secret_url {
+            let field = path
+                .strip_prefix(EGRESS)
+                .or_else(|| path.rsplit('.').next());
+            let field = field
+                .unwrap_or(path)
+                .trim_start_matches('.')
+                .replace('.', "_");
+            refer(&format!("TANDEM_{id}_{}", field.to_uppercase()), text)
+        } else {
+            text.replace("${", "$${")
+        };
+    });
+}
+
+/// Replaces the references in one text. A secret must have one.
+pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<String, Failure> {
+    if text.is_empty() || (is_secret && text == STORED) {
+        return Ok(text.to_owned());
+    }
+    let (mut expanded, mut rest, mut has_reference) = (String::new(), text, false);
+    while let Some((before, after)) = rest.split_once("${") {
+        if let Some(before) = before.strip_suffix('$') {
+            expanded.extend([before, "${"]);
+            rest = after;
+            continue;
+        }
+        let (reference, after) = after.split_once('}').unwrap_or_default();
+        let source = reference.trim_end_matches(FALLBACK);
+        match read(source, folder)? {
+            Some(value) => expanded.extend([before, &value]),
+            None if is_secret && source != reference => return Ok(STORED.to_owned()),
+            None => {
+                let remedy = match source.starts_with("env:") {
+                    true => "export this variable",
+                    false => {
+                        "write the value to this file, whose path is relative to the file that names it"
+                    }
+                };
+                return Err((format!("${{{source}}} is missing or empty"), remedy));
+            }
+        }
+        (rest, has_reference) = (after, true);
+    }
+    if is_secret && !has_reference {
+        let remedy =
+            "write \"${env:NAME}\" or \"${file:PATH}\", or \"${stored}\" to keep the cluster's";
+        return Err(("a file must not contain a secret".to_owned(), remedy));
+    }
+    Ok(expanded + rest)
+}
+
+/// An empty value counts as missing: an empty PIN would open a room to all callers.
+fn read(source: &str, folder: &Path) -> Result<Option<String>, Failure> {
+    let value = match source.split_once(':') {
+        Some(("env", name)) => env::var(name).ok(),
+        Some(("file", path)) => match fs::read_to_string(folder.join(path)) {
+            Ok(text) => Some(text.trim_end_matches(['\r', '\n']).to_owned()),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => {
+                return Err((
+                    format!("{path} cannot be read: {error}"),
+                    "name a readable text file",
+                ));
+            }
+        },
+        Some(_) | None => return Err(("the reference is malformed".to_owned(), SYNTAX)),
+    };
+    Ok(value.filter(|value| !value.is_empty()))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn secrets_come_only_from_references() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("full"), "${x}\n").unwrap();
+        fs::write(folder.path().join("empty"), "\n").unwrap();
+        for (text, expected) in [
+            ("a${file:full}b", Some("a${x}b")),
+            ("${file:full|stored}", Some("${x}")),
+            ("${file:missing|stored}", Some(STORED)),
+            ("${file:missing}", None),
+            ("${file:empty}", None),
+            ("${file:full", None),
+            ("$${file:full}", None),
+            ("hunter2", None),
+        ] {
+            assert_eq!(
+                expand(text, true, folder.path()).ok().as_deref(),
+                expected,
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
+    fn exported_texts_are_never_expanded() {
+        let original = json!({"metadata": "${env:PATH} $${x} ${${"});
+        let mut fields = original.clone();
+        insert(&mut fields, &mut |name, _| to_variable(name));
+        assert!(resolve(&mut fields, "", Path::new("")).is_empty());
+        assert_eq!(fields, original);
+    }
+}

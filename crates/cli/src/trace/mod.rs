@@ -1,0 +1,58 @@
+//! The trace of a call: as a ladder diagram, as complete messages, or as a pcap file.
+
+mod ladder;
+mod message;
+
+use std::io::Write;
+use std::path::Path;
+
+use serde_json::{Value, json};
+use tandem_sip_trace::pcap::{self, Packet};
+
+use crate::args::TraceArgs;
+use crate::{Client, Fault, show};
+use message::{Trace, TracedMessage};
+
+pub(crate) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::new(&args.common.connection)?;
+    let request = json!({ "call": args.call, "room_name": args.room });
+    let mut answer = client.call("tandem.admin.v1.Admin/TraceCall", &request)?;
+    let trace = Trace::read(&answer)?;
+    if let Some(file) = &args.pcap {
+        write_pcap(&trace, file)?;
+    }
+    add_texts(&mut answer, &trace);
+    let render = if args.messages {
+        ladder::full_text
+    } else {
+        ladder::draw
+    };
+    show(&args.common.output, &answer, out, |_| render(&trace))
+}
+
+fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {
+    let packets = trace.messages.iter().map(|entry| {
+        let (source, destination) = entry.endpoints();
+        Packet {
+            at: entry.at,
+            transport: entry.transport,
+            source,
+            destination,
+            octets: &entry.octets,
+        }
+    });
+    std::fs::write(file, pcap::file(packets)).map_err(|error| {
+        let text = format!("cannot write {}: {error}", file.display());
+        Fault::Input(text)
+    })
+}
+
+/// Adds each message as text, for people who read the JSON output.
+fn add_texts(answer: &mut Value, trace: &Trace) {
+    let entries = answer.get_mut("entries").and_then(Value::as_array_mut);
+    let messages = entries.into_iter().flatten();
+    let messages = messages.filter_map(|entry| entry.get_mut("message"));
+    for (message, TracedMessage { octets, .. }) in messages.zip(&trace.messages) {
+        message["text"] = String::from_utf8_lossy(octets).into();
+    }
+}

@@ -1,0 +1,135 @@
+//! Shows a result once, or again whenever it changes.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use clap::Args;
+use serde_json::Value;
+
+use crate::args::{Common, Output};
+use crate::style::{Style, is_interactive};
+use crate::{Client, Fault, show, show_item};
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
+/// Fields that differ in every response, and so are no change.
+const VOLATILE: [&str; 6] = [
+    "round_trip_ms",
+    "clock_skew_ms",
+    "listed_at",
+    "heard_ms",
+    "staleness_ms",
+    "cpu_permille",
+];
+
+/// Options of the commands that only read.
+#[derive(Clone, Debug, Args)]
+pub struct View {
+    /// Keep running, and print the result again when it changes
+    #[arg(short, long)]
+    pub(crate) watch: bool,
+    #[command(flatten)]
+    pub(crate) common: Common,
+}
+
+impl View {
+    /// Shows the response of a method such as `livekit.RoomService/ListRooms`.
+    pub(crate) fn show(
+        &self,
+        method: &str,
+        request: &Value,
+        out: &mut dyn Write,
+        render: impl Fn(&Output, &Value) -> String,
+    ) -> Result<(), Fault> {
+        self.show_with(|| Ok(self.client()?.call(method, request)?), out, render)
+    }
+
+    /// Each poll needs a new client, because tokens expire.
+    pub(crate) fn client(&self) -> Result<Client, Fault> {
+        Ok(Client::new(&self.common.connection)?)
+    }
+
+    /// Shows the result of `fetch`. While watching, a terminal is redrawn, and other readers get each new result.
+    pub(crate) fn show_with(
+        &self,
+        fetch: impl Fn() -> Result<Value, Fault>,
+        out: &mut dyn Write,
+        render: impl Fn(&Output, &Value) -> String,
+    ) -> Result<(), Fault> {
+        self.show_and_return(fetch, out, render).map(drop)
+    }
+
+    /// Like [`Self::show_with`], and returns the result if it is not watched.
+    pub(crate) fn show_and_return(
+        &self,
+        fetch: impl Fn() -> Result<Value, Fault>,
+        out: &mut dyn Write,
+        render: impl Fn(&Output, &Value) -> String,
+    ) -> Result<Value, Fault> {
+        let output = &self.common.output;
+        let mut answer = fetch()?;
+        if !self.watch {
+            warn_if_partial(&answer);
+            show(output, &answer, out, |answer| render(output, answer))?;
+            return Ok(answer);
+        }
+        let redraws = output.is_text() && is_interactive(&io::stdout());
+        let mut shown = None;
+        loop {
+            let state = Some(without_volatile(&answer));
+            if redraws || shown != state {
+                let (before, after) = if redraws {
+                    (CLEAR_SCREEN, "")
+                } else {
+                    ("", "\n")
+                };
+                show_item(output, &answer, out, |answer| {
+                    format!("{before}{}{after}", render(output, answer))
+                })?;
+                warn_if_partial(&answer);
+            }
+            shown = state;
+            answer = poll(&fetch)?;
+        }
+    }
+}
+
+/// Fetches after [`POLL_INTERVAL`]. While the node is away, as in a restart, this repeats until the user ends the command.
+pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, Fault>) -> Result<T, Fault> {
+    let mut has_warned = false;
+    loop {
+        std::thread::sleep(POLL_INTERVAL);
+        match fetch() {
+            Err(Fault::Client(error)) if error.is_transient() => {
+                if !std::mem::replace(&mut has_warned, true) {
+                    Style::Warn.report("warning", format!("{error}; trying again"));
+                }
+            }
+            outcome => return outcome,
+        }
+    }
+}
+
+pub(crate) fn warn_if_partial(answer: &Value) {
+    if let Some(count @ 1..) = answer["unreachable_nodes"].as_u64() {
+        Style::Warn.report(
+            "warning",
+            format!("{count} of the nodes did not answer: see `tandem cluster status`"),
+        );
+    }
+}
+
+fn without_volatile(value: &Value) -> Value {
+    match value {
+        Value::Object(fields) => {
+            let stable = fields
+                .iter()
+                .filter(|(key, _)| !VOLATILE.contains(&key.as_str()));
+            stable
+                .map(|(key, value)| (key, without_volatile(value)))
+                .collect()
+        }
+        Value::Array(items) => items.iter().map(without_volatile).collect(),
+        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => value.clone(),
+    }
+}
