@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
+use tandem_coordination::Coordination;
 use tandem_model::Revision;
 use tandem_provisioning::{Actor, Command, Event};
 use tandem_rooms::Cluster;
@@ -32,6 +33,7 @@ pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Clone)]
 pub struct Api {
     pub(crate) plane: ControlPlane,
+    pub(crate) coordination: Coordination,
     pub(crate) rooms: Cluster,
     pub(crate) agents: Agents,
     pub(crate) recordings: Recordings,

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use rustls::ServerConfig;
 use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
 use tandem_rooms::{Cluster, Rtc};
 use tandem_sip_proto::{OwnPort, RefusedNetworks};
 use tandem_sip_trace::Capture;
@@ -171,11 +172,11 @@ pub struct Running {
 /// [`ServeError`].
 pub async fn serve(
     config: ApiConfig,
-    plane: ControlPlane,
+    coordination: Coordination,
     rooms: Cluster,
     metrics: MetricsPage,
 ) -> Result<Running, ServeError> {
-    serve_with(config, plane, rooms, metrics, Options::default()).await
+    serve_with(config, coordination, rooms, metrics, Options::default()).await
 }
 
 /// [`serve`] with other limits.
@@ -184,17 +185,18 @@ pub async fn serve(
 /// As [`serve`].
 pub async fn serve_with(
     config: ApiConfig,
-    plane: ControlPlane,
+    coordination: Coordination,
     rooms: Cluster,
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
+    let plane = coordination.plane().clone();
     let listeners = Listeners::bind(&config).await?;
     let (http, grpc) = (listeners.http.address(), listeners.grpc.address());
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
-    let notifier = NotifierOwner::start(&config, &plane, rooms.here()).await?;
+    let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
     let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
     let (recordings, recorder) =
         Recordings::new(&config, http, &plane, &rooms, &notifier, &stopped);
@@ -202,6 +204,7 @@ pub async fn serve_with(
     let forwarder = start_forwarder(plane, options.forward_timeout, &mut tasks);
     let api = new_api(
         &config,
+        coordination,
         forwarder,
         rooms,
         recordings,
@@ -287,6 +290,7 @@ fn start_forwarder(plane: ControlPlane, timeout: Duration, tasks: &mut JoinSet<(
 
 fn new_api(
     config: &ApiConfig,
+    coordination: Coordination,
     forwarder: Forwarder,
     rooms: Cluster,
     recordings: Recordings,
@@ -296,6 +300,7 @@ fn new_api(
 ) -> Api {
     Api {
         plane: forwarder.plane.clone(),
+        coordination,
         forwarder,
         agents: Agents::new(
             rooms.here().clone(),

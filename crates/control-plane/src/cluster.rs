@@ -77,8 +77,19 @@ impl ControlPlane {
         let Leader::At { node, .. } = self.leader() else {
             return None;
         };
-        let (pulse, _) = self.pulse_of(node)?;
-        (pulse.schema_level < SchemaLevel::own()).then_some(node)
+        let level = *self.reported_levels().get(&node)?;
+        (level < SchemaLevel::own()).then_some(node)
+    }
+
+    /// Notes which stored settings a member can read, as its heartbeat has reported.
+    pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
+        self.consensus().set_schema_level(node, level);
+        self.reported_levels().insert(node, level);
+    }
+
+    /// Forgets the reports of nodes that are no longer members.
+    pub fn retain_schema_levels(&self, is_member: impl Fn(NodeId) -> bool) {
+        self.reported_levels().retain(|node, _| is_member(*node));
     }
 
     /// The state of the log and of the cluster's members.
@@ -182,7 +193,8 @@ impl ControlPlane {
     }
 
     /// The connection to a member; `None` if the node is no member or has no valid address.
-    pub(crate) fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
+    #[must_use]
+    pub fn channel_to(&self, node: NodeId) -> Option<tonic::transport::Channel> {
         self.member_channel(node, Purpose::Bulk)
     }
 
@@ -200,7 +212,7 @@ impl ControlPlane {
     }
 
     /// Makes a request with the cluster's name and the trace of the current span in its metadata.
-    pub(crate) fn to_node<T>(&self, message: T) -> tonic::Request<T> {
+    pub fn to_node<T>(&self, message: T) -> tonic::Request<T> {
         let mut request = tonic::Request::new(message);
         // A name that is not valid in a header is left out. The other node then refuses the request.
         if let Some(Ok(name)) = self.cluster().map(|cluster| cluster.name.parse()) {

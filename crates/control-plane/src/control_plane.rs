@@ -1,30 +1,26 @@
 //! The handle for changing and reading trunks and rules.
 
+use std::collections::HashMap;
 use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use arc_swap::Guard;
+use tandem_call_log::CallLog;
 use tandem_consensus::peers::Peers;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, JournalError, NoPeers, NodeId, NotApplied,
-    OpenError, Profile, Retention, Start, SubmitError, Timing, Unknown,
+    OpenError, Profile, Retention, SchemaLevel, Start, SubmitError, Timing, Unknown,
 };
 use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing, policy_tests};
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, decide};
 use tokio::time::timeout;
 
-use crate::failover::CallCopies;
-use crate::nodes::Nodes;
-use crate::outbound::{Originate, PendingCalls, RingTasks};
-use crate::phones::Locations;
-use crate::trunks::TrunkStates;
-use crate::usage::{Usage, UsageOwner};
 use crate::view::{Metrics, View};
-use crate::{CallLog, ClusterConfig, Vault, clock, once};
+use crate::{ClusterConfig, Vault, once};
 
 /// The cluster name of a node without a cluster.
 pub(crate) const ALONE: &str = "tandem";
@@ -32,13 +28,13 @@ pub(crate) const ALONE: &str = "tandem";
 /// The settings of the control plane.
 #[derive(Clone)]
 pub struct Config {
-    /// The directory of the log and the usage counts, used by nothing else. It is created if it is missing.
+    /// The directory of the log. It is created if it is missing.
     pub dir: PathBuf,
     /// The id of this node, which must never change.
     pub node_id: NodeId,
-    /// The number of ended calls to keep; [`crate::calls::ENDED_CALLS`] by default.
+    /// The number of ended calls to keep; [`tandem_call_log::ENDED_CALLS`] by default.
     pub ended_calls: usize,
-    /// The number of refused calls to keep apart from them; [`crate::calls::REFUSED_CALLS`] by default.
+    /// The number of refused calls to keep apart from them; [`tandem_call_log::REFUSED_CALLS`] by default.
     pub refused_calls: usize,
     /// Whether this node accepts calls without an inbound trunk.
     pub calls_without_trunk: CallsWithoutTrunk,
@@ -49,31 +45,25 @@ pub struct Config {
 /// A handle to the control plane. Clones share its state.
 #[derive(Clone)]
 pub struct ControlPlane {
-    pub(crate) inner: Arc<Inner>,
+    inner: Arc<Inner>,
 }
 
-pub(crate) struct Inner {
+struct Inner {
     node_id: NodeId,
     cluster: Option<ClusterConfig>,
     consensus: Consensus,
     view: Arc<View>,
     vault: Vault,
     calls: CallLog,
-    pub(crate) locations: Locations,
-    usage: Arc<Usage>,
-    copies: CallCopies,
-    nodes: Nodes,
-    pending_calls: PendingCalls,
-    pub(crate) rings: Arc<RingTasks>,
-    trunks: TrunkStates,
+    /// The schema level in the last heartbeat of each other member. Unlike the log's own list, it has no levels from
+    /// before this node's start, which may be outdated.
+    reported_levels: Mutex<HashMap<NodeId, SchemaLevel>>,
 }
 
 /// Owns the tasks of the control plane.
 #[must_use = "dropping it leaves the log open: call shutdown"]
 pub struct ControlPlaneOwner {
     consensus: ConsensusOwner,
-    usage: UsageOwner,
-    rings: Arc<RingTasks>,
 }
 
 /// A command with its author and its conditions.
@@ -166,7 +156,6 @@ impl ControlPlane {
             calls.clone(),
             config.calls_without_trunk,
         ));
-        let usage = Arc::new(Usage::open(config.node_id, config.dir.join("usage")).await);
         let name = cluster.as_ref().map(|cluster| cluster.name.clone());
         let log = ConsensusConfig {
             dir: config.dir,
@@ -195,7 +184,6 @@ impl ControlPlane {
             None => Arc::new(NoPeers),
         };
         let (consensus, owner) = Consensus::open(log, Arc::clone(&view) as _, peers).await?;
-        let rings = Arc::new(RingTasks::new());
         let inner = Inner {
             node_id: config.node_id,
             cluster,
@@ -203,26 +191,12 @@ impl ControlPlane {
             view,
             vault,
             calls,
-            locations: Locations::new(config.node_id),
-            usage,
-            copies: CallCopies::default(),
-            nodes: Nodes::default(),
-            pending_calls: PendingCalls::default(),
-            rings: Arc::clone(&rings),
-            trunks: TrunkStates::default(),
+            reported_levels: Mutex::default(),
         };
         let plane = Self {
             inner: Arc::new(inner),
         };
-        let usage = UsageOwner::start(&plane);
-        Ok((
-            plane,
-            ControlPlaneOwner {
-                consensus: owner,
-                usage,
-                rings,
-            },
-        ))
+        Ok((plane, ControlPlaneOwner { consensus: owner }))
     }
 
     /// The id of this node, which never changes.
@@ -235,12 +209,6 @@ impl ControlPlane {
     #[must_use]
     pub fn cluster(&self) -> Option<&ClusterConfig> {
         self.inner.cluster.as_ref()
-    }
-
-    /// The calls that count for quotas.
-    #[must_use]
-    pub fn usage(&self) -> &Arc<Usage> {
-        &self.inner.usage
     }
 
     pub(crate) fn consensus(&self) -> &Consensus {
@@ -271,40 +239,11 @@ impl ControlPlane {
         &self.inner.vault
     }
 
-    /// The state of this node and of the other members.
-    #[must_use]
-    pub fn nodes(&self) -> &Nodes {
-        &self.inner.nodes
-    }
-
-    /// The copies from which calls are continued after a failure.
-    #[must_use]
-    pub fn copies(&self) -> &CallCopies {
-        &self.inner.copies
-    }
-
-    /// Sets the gateway that places outbound calls from this node. Can be set only once.
-    pub fn set_gateway(&self, originate: Arc<dyn Originate>) {
-        self.pending_calls().set_gateway(originate);
-    }
-
-    pub(crate) fn metrics(&self) -> &dyn Metrics {
-        self.inner.view.metrics()
-    }
-
-    pub(crate) fn pending_calls(&self) -> &PendingCalls {
-        &self.inner.pending_calls
-    }
-
-    /// Upgrades a weak handle; `None` once the control plane has ended.
-    pub(crate) fn upgrade(inner: &Weak<Inner>) -> Option<Self> {
-        inner.upgrade().map(|inner| Self { inner })
-    }
-
-    /// The state of the outbound trunks that this node monitors.
-    #[must_use]
-    pub fn trunk_states(&self) -> &TrunkStates {
-        &self.inner.trunks
+    pub(crate) fn reported_levels(&self) -> MutexGuard<'_, HashMap<NodeId, SchemaLevel>> {
+        self.inner
+            .reported_levels
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The call records of this node.
@@ -354,7 +293,7 @@ impl ControlPlane {
                 let facts = Facts {
                     event_id,
                     random: rand::random(),
-                    recorded_at: clock::now(),
+                    recorded_at: tandem_telemetry::now(),
                     actor: request.actor,
                     comment: request.comment,
                     expected_revision: request.expected_revision,
@@ -440,8 +379,6 @@ impl ControlPlaneOwner {
 
     /// Closes the log. Later commands fail with the cause "stopped".
     pub async fn shutdown(self) {
-        self.usage.shutdown().await;
-        self.rings.shutdown().await;
         self.consensus.shutdown().await;
     }
 }

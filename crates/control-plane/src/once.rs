@@ -11,7 +11,7 @@ use tandem_provisioning::{
     Actor, Catalog, Command, Draft, Envelope, Event, Facts, Object, RoutingRuleUpdate, decide,
 };
 
-use crate::{Vault, clock};
+use crate::Vault;
 
 /// Octets of the hash in an event id. Collisions become likely only after 2^64 ids.
 const NAME_OCTETS: usize = 16;
@@ -183,7 +183,7 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
     let facts = Facts {
         event_id: EventId::from_random(0),
         random: 0,
-        recorded_at: clock::now(),
+        recorded_at: tandem_telemetry::now(),
         actor: Actor::new(""),
         comment: "".into(),
         expected_revision: None,

@@ -308,11 +308,11 @@ impl Vault {
     }
 
     /// Seals copies of calls, an encoded message.
-    pub(crate) fn seal_calls(&self, message: &[u8]) -> Sealed {
+    pub fn seal_calls(&self, message: &[u8]) -> Sealed {
         self.seal_with(rand::random(), CALLS, message)
     }
 
-    pub(crate) fn open_calls(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
+    pub fn open_calls(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         self.open_octets(CALLS, sealed)
     }
 

@@ -3,55 +3,22 @@
 use std::sync::Arc;
 
 use arc_swap::{ArcSwap, Guard};
+use tandem_call_log::CallLog;
 use tandem_consensus::Observer;
-use tandem_dispatch::placement::{Placed, PlacementReason};
 use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing};
 use tandem_model::Revision;
 use tandem_provisioning::{Catalog, Envelope};
 use tokio::sync::watch;
 
-use crate::CallLog;
-
 /// Receives counts for the node's metrics.
 pub trait Metrics: Send + Sync + 'static {
-    /// Called once for each new request for an outbound call, with its placement.
-    fn placed(&self, placed: CallPlaced);
-
     /// Called on the log's task after a revision has been recorded and applied. `objects` is the number of trunks and
     /// rules in the catalog.
     fn recorded(&self, revision: Revision, objects: usize);
 }
 
-/// The result of placing an outbound call.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallPlaced {
-    /// A gateway of the first region took the call.
-    Chosen,
-    /// A gateway of a later region took the call.
-    FellBack,
-    /// No gateway took the call.
-    Nowhere,
-}
-
-impl CallPlaced {
-    pub(crate) fn of(placed: &Placed) -> Self {
-        // A region that only the request prefers may not exist, which is no reason to alert operators.
-        let steps = placed.steps.iter();
-        let regions = steps
-            .filter(|step| step.reason != PlacementReason::Preferred)
-            .count();
-        match (&placed.outcome, regions) {
-            (Err(_), _) => Self::Nowhere,
-            (Ok(_), 0 | 1) => Self::Chosen,
-            (Ok(_), _) => Self::FellBack,
-        }
-    }
-}
-
 /// Ignores all counts.
 impl Metrics for () {
-    fn placed(&self, _placed: CallPlaced) {}
-
     fn recorded(&self, _revision: Revision, _objects: usize) {}
 }
 
@@ -79,10 +46,6 @@ impl View {
             revision: watch::Sender::new(Revision::ZERO),
             metrics,
         }
-    }
-
-    pub(crate) fn metrics(&self) -> &dyn Metrics {
-        &*self.metrics
     }
 
     pub(crate) fn matcher(&self) -> Guard<Arc<Matcher>> {

@@ -6,8 +6,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use tandem_control_plane::{
-    Behind, CallPlaced, Config, ControlPlane, ControlPlaneOwner, ExecuteError, Metrics, Request,
-    Vault, once,
+    Behind, Config, ControlPlane, ControlPlaneOwner, ExecuteError, Metrics, Request, Vault, once,
 };
 use tandem_model::{InboundTrunkSpec, PhoneNumber, Revision, TrunkOptions};
 use tandem_provisioning::{Actor, Command, Event, Refusal};
@@ -17,8 +16,6 @@ use tempfile::tempdir;
 struct Counted(Mutex<Vec<(Revision, usize)>>);
 
 impl Metrics for Counted {
-    fn placed(&self, _placed: CallPlaced) {}
-
     fn recorded(&self, revision: Revision, objects: usize) {
         self.0
             .lock()
@@ -31,7 +28,7 @@ async fn open(dir: &Path, metrics: Arc<dyn Metrics>) -> (ControlPlane, ControlPl
     let config = Config {
         dir: dir.to_owned(),
         node_id: 1,
-        ended_calls: tandem_control_plane::calls::ENDED_CALLS,
+        ended_calls: tandem_call_log::ENDED_CALLS,
         refused_calls: 100,
         calls_without_trunk: tandem_control_plane::CallsWithoutTrunk::Refuse,
         metrics,

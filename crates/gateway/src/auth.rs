@@ -102,7 +102,7 @@ impl Gateway {
         is_right: bool,
         source: IpAddr,
     ) -> CredentialCheck {
-        let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let (user, now) = (credentials.username(), Instant::now());
         let is_right = !self.is_locked_out(source, user, now) && is_right;
         let mut nonces = self.shared.nonces(principal);
@@ -130,7 +130,7 @@ impl Gateway {
         flow: Flow,
         is_stale: bool,
     ) -> Vec<String> {
-        let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let nonce = self
             .shared
             .nonces(Principal::Trunk)

@@ -3,8 +3,7 @@
 //! Both hand the call to somebody else, so an address that the dialog merely knows is not enough: it may be that of a
 //! NAT or of a proxy with many users. Senders without the authority of this module need the call's password.
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::Direction;
+use tandem_call_log::{CallRecord, Direction};
 use tandem_model::CallId;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 

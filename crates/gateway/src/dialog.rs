@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_control_plane::calls::CallEvent;
+use tandem_call_log::CallEvent;
 use tandem_model::ReasonCode;
 use tandem_rooms::Data;
 use tandem_rtp_proto::DialString;

@@ -7,8 +7,8 @@ use tandem_audio::Prompt;
 use tandem_call::{CallStatus, Input, Output, PinPrompt};
 use tandem_sip_trace::MediaFact;
 
-use tandem_control_plane::calls::{CallEvent, CallState};
-use tandem_control_plane::phones::DialogState;
+use tandem_call_log::{CallEvent, CallState};
+use tandem_coordination::phones::DialogState;
 use tandem_model::ReasonCode;
 use tandem_rooms::{Join, ParticipantKind, Replaces};
 use tandem_rtp_io::{LegConfig, LegId, LegReport, Media};
@@ -162,7 +162,7 @@ impl Gateway {
             room_config,
             replaces: call.replaces(),
             sink,
-            at: tandem_control_plane::now(),
+            at: tandem_telemetry::now(),
         };
         if let (Side::Inbound(inbound), Replaces::SameOrigin(_)) = (&mut call.side, &join.replaces)
         {
@@ -274,7 +274,7 @@ impl Gateway {
         self.slot_by_id.remove(&call.id);
         self.ended.truncate(MAX_ENDED - 1);
         self.ended.push_front((slot, call.id.clone()));
-        self.services.plane.usage().end(&call.id);
+        self.services.coordination.usage().end(&call.id);
         self.services.end_transfer(call);
         let mut referrer = None;
         match &mut call.side {
@@ -348,7 +348,7 @@ impl Gateway {
         }
         call.spans.ended(call.final_status, reason, report.as_ref());
         self.services.capture_ended(&call, report.as_ref());
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         let calls = self.services.plane.calls();
         let complete =
             |entry: &mut _| record::ended(entry, call.final_status, reason, report.as_ref());
@@ -432,12 +432,12 @@ impl crate::Services {
     /// Records that the call was answered.
     pub(crate) fn remember_answer(&self, call: &mut LiveCall, now: Instant) {
         call.spans.answered();
-        self.plane.usage().answer(&call.id);
+        self.coordination.usage().answer(&call.id);
         self.report_dialog(call, DialogState::Confirmed);
         instruments::call_answered(now.elapsed() + (now - call.began));
         self.plane.calls().update(&call.id, |record| {
             record.state = CallState::Active;
-            record.times.answered = Some(tandem_control_plane::now());
+            record.times.answered = Some(tandem_telemetry::now());
             record.final_status = Some(200);
         });
     }

@@ -5,7 +5,7 @@ use std::time::Instant;
 use rand::seq::IndexedRandom as _;
 use slotmap::SparseSecondaryMap;
 use tandem_call::Input;
-use tandem_control_plane::outbound::{Dial, OwnAddresses};
+use tandem_coordination::outbound::{Dial, OwnAddresses};
 use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
 use tandem_sip_proto::Endpoint;
 
@@ -61,7 +61,7 @@ impl Gateway {
                 .then(|| self.services.plane.vault().pseudonym_key()),
             catalog.revision(),
         );
-        request.sponsor.account = call.facts.account_id().cloned();
+        request.owner.account = call.facts.account_id().cloned();
         request.limits.max_forwards = call.facts.hops_left;
         // Several callers may wait in one room, and equal identities would replace each other.
         request.participant.identity =

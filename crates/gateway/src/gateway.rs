@@ -13,6 +13,7 @@ use ahash::RandomState;
 use slotmap::SlotMap;
 use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes, CallId, ReasonCode};
 use tandem_rooms::{Cluster, RoomEvent, Rooms, RpcRequest};
 use tandem_rtp_io::{Media, MediaEvent};
@@ -79,6 +80,8 @@ pub struct Gateway {
 pub struct Services {
     /// Catalog, matcher, secrets and call records.
     pub plane: ControlPlane,
+    /// Nodes, quotas, phones, ringing and the copies of calls.
+    pub coordination: Coordination,
     /// Rooms.
     pub rooms: Rooms,
     /// Media.
@@ -160,7 +163,7 @@ impl Gateway {
         key: [u8; 32],
     ) -> Self {
         let cluster = Cluster::alone(services.rooms.clone());
-        let trunk_monitor = TrunkMonitor::new(services.plane.trunk_states().clone());
+        let trunk_monitor = TrunkMonitor::new(services.coordination.trunk_states().clone());
         let (edge, lockout) = (Edge::new(&config.edge), config.edge.lockout);
         Self {
             phones: Phones::new(&config.registrar, command_sender.thread()),
@@ -463,13 +466,17 @@ impl TransactionUser for Gateway {
     }
 
     fn handle_keep_alive(&mut self, flow: Flow) {
-        let plane = &self.services.plane;
-        plane.with_locations(|locations| locations.handle_keep_alive(flow));
+        self.services
+            .coordination
+            .phones()
+            .with_locations(|locations| locations.handle_keep_alive(flow));
     }
 
     fn handle_connection_lost(&mut self, connection: u64) {
-        let plane = &self.services.plane;
-        plane.with_locations(|locations| locations.handle_connection_lost(connection));
+        self.services
+            .coordination
+            .phones()
+            .with_locations(|locations| locations.handle_connection_lost(connection));
     }
 
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {

@@ -10,7 +10,7 @@ pub(crate) fn asks_for_privacy(invite: &Message) -> bool {
 
 /// An attribute with the current time, in milliseconds since 1970.
 pub(crate) fn time_attribute(name: &str) -> (Box<str>, Box<str>) {
-    let milliseconds = tandem_control_plane::now().unix_nanos / 1_000_000;
+    let milliseconds = tandem_telemetry::now().unix_nanos / 1_000_000;
     (name.into(), milliseconds.to_string().into())
 }
 

@@ -4,7 +4,7 @@
 //! music in place of ours, or nothing.
 
 use tandem_audio::Sound;
-use tandem_control_plane::calls::CallEvent;
+use tandem_call_log::CallEvent;
 use tandem_model::{Attributes, Hold, ReasonCode, SEND_ONLY_ATTRIBUTE, WaitPolicy};
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;

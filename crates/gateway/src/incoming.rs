@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::{Input, PinCheck};
-use tandem_control_plane::calls::VerdictRecord;
+use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{Entry, PinInput, PseudonymKey, Verdict, entry};
 use tandem_model::ReasonCode;
 use tandem_rooms::Cluster;

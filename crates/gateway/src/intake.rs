@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, CallConfig, InboundCall, Liveness};
-use tandem_control_plane::calls::CallRecord;
+use tandem_call_log::CallRecord;
 use tandem_dispatch::{
     Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
 };
@@ -310,7 +310,7 @@ impl Gateway {
         let (ips, host) = (self.config.media_ips(intake.flow), intake.flow.peer.ip());
         let reservation = self.services.media.reserve_for(ips, stream.as_ref(), host);
         let reservation =
-            reservation.inspect_err(|_| self.services.plane.usage().cancel(&intake.id));
+            reservation.inspect_err(|_| self.services.coordination.usage().cancel(&intake.id));
         let reservation = reservation.map_err(|_| Refused {
             status: 503,
             reason: ReasonCode::NoPort,
@@ -465,7 +465,7 @@ impl Gateway {
             decision,
         );
         let notice = record::repair(&intake.id, intake.invite);
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         let complete = |entry: &mut CallRecord| {
             notice.into_iter().for_each(|notice| entry.notice(notice));
             record::ended(entry, status, reason, None);

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
 use tandem_model::{CallId, RECORDING_ATTRIBUTE, SipTransport};
 use tandem_sip_proto::{HostName, Invitation};

@@ -5,7 +5,7 @@ use std::time::Instant;
 use slotmap::{Key as _, KeyData, new_key_type};
 use tandem_call::{Call, Liveness};
 use tandem_control_plane::ControlPlane;
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Attempt, PinInput, merged_media};
 use tandem_model::{
     Account, AccountId, Attributes, BRIDGE_ATTRIBUTE, CallId, DispatchRule, HeaderRules,

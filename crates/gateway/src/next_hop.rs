@@ -1,6 +1,6 @@
 //! Selects the next hop of an INVITE (RFC 3261 §8.1.2).
 
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_model::{OutboundTrunkSpec, SipTransport};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{NameAddr, Transport};

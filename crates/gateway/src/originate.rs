@@ -1,12 +1,18 @@
 //! Requests for outbound calls. The requester waits in its own task, the call runs on the SIP thread.
 
+use std::sync::Arc;
+
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_control_plane::outbound::{
+use tandem_call_log::CallRecord;
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
+use tandem_coordination::outbound::{
     Begun, CallFailed, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate, OutboundRequest,
     PlacedCall, Settlement, TransferError, TransferRequest, Transferred,
 };
-use tandem_control_plane::{CallRecord, ControlPlane, WeakControlPlane};
+use tandem_coordination::phones::PhoneRegistry;
+use tandem_coordination::usage::Usage;
 use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, LookupError, Resolver};
@@ -99,7 +105,10 @@ impl Requester {
 /// Places calls through this node's gateway.
 #[derive(Clone)]
 pub struct Originator {
-    plane: WeakControlPlane,
+    // Not the whole `Coordination`: that holds this originator, and the cycle would keep the log open.
+    plane: ControlPlane,
+    usage: Arc<Usage>,
+    phones: Arc<PhoneRegistry>,
     command_sender: CommandSender<GatewayCommand>,
     rooms: Cluster,
     resolver: Resolver,
@@ -182,13 +191,15 @@ impl Originator {
     /// Places calls through the gateway behind this mailbox.
     #[must_use]
     pub fn new(
-        plane: &ControlPlane,
+        coordination: &Coordination,
         command_sender: CommandSender<GatewayCommand>,
         rooms: Cluster,
         resolver: Resolver,
     ) -> Self {
         Self {
-            plane: plane.downgrade(),
+            plane: coordination.plane().clone(),
+            usage: Arc::clone(coordination.usage()),
+            phones: Arc::clone(coordination.phones()),
             command_sender,
             rooms,
             resolver,
@@ -226,20 +237,16 @@ impl Originator {
         request: OutboundRequest,
         span: Span,
     ) -> Result<Begun, NotTaken> {
-        let stopped = || refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
-        let (plane, call) = (
-            self.plane.upgrade().ok_or_else(stopped)?,
-            request.call.clone(),
-        );
-        if plane.calls().has_live(&call)
-            && let Some(record) = plane.calls().get(&call)
+        let call = request.call.clone();
+        if self.plane.calls().has_live(&call)
+            && let Some(record) = self.plane.calls().get(&call)
         {
             return self.join_live(record).await;
         }
-        toll::reserve(&plane, &request).await?;
-        self.begin(&plane, request, span)
+        toll::reserve(&self.plane, &self.usage, &request).await?;
+        self.begin(request, span)
             .await
-            .inspect_err(|_| plane.usage().cancel(&call))
+            .inspect_err(|_| self.usage.cancel(&call))
     }
 
     /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
@@ -272,13 +279,14 @@ impl Originator {
         found.unwrap_or_else(|| ParticipantSid::from_random(rand::random()))
     }
 
-    async fn begin(
-        self,
-        plane: &ControlPlane,
-        mut request: OutboundRequest,
-        span: Span,
-    ) -> Result<Begun, NotTaken> {
-        let contacts = fork_targets(&mut request.dial, plane, &self.resolver).await;
+    async fn begin(&self, mut request: OutboundRequest, span: Span) -> Result<Begun, NotTaken> {
+        let contacts = fork_targets(
+            &mut request.dial,
+            &self.phones,
+            self.plane.node_id(),
+            &self.resolver,
+        )
+        .await;
         let targets = match request.dial.phones {
             None => self.targets(&request).await?,
             Some(_) if contacts.is_empty() => {

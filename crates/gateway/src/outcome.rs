@@ -1,6 +1,6 @@
 //! Reasons of failed outbound calls.
 
-use tandem_control_plane::outbound::CallFailed;
+use tandem_coordination::outbound::CallFailed;
 use tandem_model::ReasonCode;
 use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy};
 

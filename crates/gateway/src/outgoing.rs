@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, Input, Liveness, OutboundCall, OutboundConfig};
-use tandem_control_plane::outbound::{CallFailed, OutboundRequest};
+use tandem_coordination::outbound::{CallFailed, OutboundRequest};
 use tandem_dispatch::Entry;
 use tandem_model::{CallId, MediaEncryption, ReasonCode};
 use tandem_rtp_io::Toward;

@@ -1,7 +1,7 @@
-use tandem_control_plane::calls::{
+use tandem_call_log::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
 };
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, PhoneNumber, ReasonCode};
 use tandem_rtp_io::LegReport;
@@ -78,7 +78,7 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
         parties,
         state: CallState::Ringing,
         times: Times {
-            started: tandem_control_plane::now(),
+            started: tandem_telemetry::now(),
             answered: None,
             ended: None,
         },

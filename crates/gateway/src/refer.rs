@@ -5,10 +5,11 @@ use std::time::Instant;
 
 use rand::seq::IndexedRandom as _;
 use tandem_call::{Input, Referral, ReferralStep};
-use tandem_control_plane::calls::{CallEvent, CallRecord, TransferStep};
-use tandem_control_plane::outbound::{
-    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, Sponsor,
+use tandem_call_log::{CallEvent, CallRecord, TransferStep};
+use tandem_coordination::outbound::{
+    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
 };
+use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::PseudonymKey;
 use tandem_dispatch::placement::may_serve;
 use tandem_model::{
@@ -41,7 +42,7 @@ const SIPFRAG: &str = "message/sipfrag;version=2.0";
 /// A pending or finished REFER.
 pub(crate) struct LiveReferral {
     state_machine: Referral,
-    /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
+    /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 mod sponsor2.4.6).
     id: Option<u32>,
 }
 
@@ -223,7 +224,7 @@ impl Gateway {
             return Err((603, ReasonCode::NoGateway));
         }
         let room = room(call).ok_or(refused)?;
-        let (hides_number, sponsor) = (call.hides_number(), call.sponsor());
+        let (hides_number, owner) = (call.hides_number(), call.call_owner());
         let here = self.own_uri_if_replacing(slot, &refer_request, endpoint);
         let dial = dial(&refer_request, trunk, (here, &self.config.redirects));
         let dial = dial.ok_or((400, ReasonCode::BadRequest))?;
@@ -240,13 +241,13 @@ impl Gateway {
             .clone()
             .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
         request.participant.attributes.extend(bridge);
-        let request = OutboundRequest { sponsor, ..request };
+        let request = OutboundRequest { owner, ..request };
         self.admit_outbound(&request, Some(&refer_request))
             .map_err(|denied| (toll::status_of(&denied), denied.reason))?;
         Ok((refer_request, request, resolver))
     }
 
-    /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
+    /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 mod sponsor7).
     fn own_uri_if_replacing(
         &self,
         referrer: Slot,
@@ -431,7 +432,7 @@ impl crate::Services {
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
     /// one.
     pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
-        let gateways = self.plane.gateways();
+        let gateways = self.coordination.nodes().gateways();
         let own = self.plane.node_id();
         let here = gateways.iter().find(|gateway| gateway.node == own);
         let country = trunk.spec.destination_country;
@@ -447,7 +448,7 @@ fn number_at_trunk(request: &mut OutboundRequest) -> Option<Destination> {
     next_hop(request).ok().filter(|_| has_user)
 }
 
-/// The NOTIFY with a status (RFC 3515 §2.4.4).
+/// The NOTIFY with a status (RFC 3515 mod sponsor2.4.4).
 fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
     let event = id.map_or_else(|| "refer".to_owned(), |id| format!("refer;id={id}"));
     let state = match is_last {
@@ -513,7 +514,7 @@ pub(crate) fn request_into_room(
     OutboundRequest {
         call,
         rule: None,
-        sponsor: Sponsor::default(),
+        owner: CallOwner::default(),
         participant: participant(room, &dial.number, hiding_key),
         dial,
         region: None,

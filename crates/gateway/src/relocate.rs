@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use tandem_control_plane::calls::{CallEvent, MoveStep};
-use tandem_control_plane::outbound::{MoveError, MoveRequest};
+use tandem_call_log::{CallEvent, MoveStep};
+use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, ParticipantKind, Replaces, RoomEvent};
 use tandem_sip_proto::Endpoint;
 use tokio::sync::oneshot;
@@ -88,7 +88,7 @@ impl Gateway {
             room_config: None,
             replaces: Replaces::Anybody,
             sink: sink.clone(),
-            at: tandem_control_plane::now(),
+            at: tandem_telemetry::now(),
         };
         let participant = match self.cluster.enter(join, call.relayed_audio()) {
             Entering::Now(Ok(joined)) => {

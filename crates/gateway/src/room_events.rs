@@ -79,7 +79,7 @@ impl Gateway {
         if let Some(call) = self.calls.get_mut(slot)
             && let Some(leg) = call.media.leg
         {
-            let (audio, now) = (call.relayed_audio(), tandem_control_plane::now());
+            let (audio, now) = (call.relayed_audio(), tandem_telemetry::now());
             let participant = self.cluster.reenter(checkpoint, (leg, audio), sink, now);
             call.participant = participant.map(RoomParticipant::Remote);
         }

@@ -3,8 +3,8 @@
 use std::time::Instant;
 
 use tandem_call::{Input, Transfer, TransferInput, TransferOutcome, TransferStep};
-use tandem_control_plane::calls::{CallEvent, TransferStep as Step};
-use tandem_control_plane::outbound::{TransferError, TransferRequest, Transferred};
+use tandem_call_log::{CallEvent, TransferStep as Step};
+use tandem_coordination::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_model::ReasonCode;
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{

@@ -9,17 +9,18 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_control_plane::trunks::{
+use tandem_call_log::trunks::{
     RegistrationStage, RegistrationState as Registered, TargetHealth, TargetState, TrunkState,
     TrunkStates,
 };
-use tandem_control_plane::{Vault, now as wall_clock};
+use tandem_control_plane::Vault;
 use tandem_model::{OutboundTrunk, Timestamp, TrunkId};
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{
     ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
 };
 use tandem_telemetry::instruments;
+use tandem_telemetry::now as wall_clock;
 
 use crate::GatewayConfig;
 use crate::binding::{binding, probe_uri};

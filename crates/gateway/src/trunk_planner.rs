@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
 use tandem_dispatch::placement::{GatewayView, may_serve, registrar_of};
 use tandem_model::{OutboundTrunk, Revision, TrunkId};
 use tandem_provisioning::Catalog;
@@ -42,13 +42,13 @@ impl TrunkPlanner {
     /// Starts the task, which sends its plans to the gateway behind the mailbox.
     #[must_use]
     pub fn start(
-        plane: ControlPlane,
+        coordination: Coordination,
         resolver: Resolver,
         command_sender: CommandSender<GatewayCommand>,
     ) -> Self {
         let (stop, mut stopped) = watch::channel(false);
         let planner = PlannerTask {
-            plane,
+            coordination,
             resolver,
             command_sender,
             revision: None,
@@ -75,7 +75,7 @@ impl TrunkPlanner {
 }
 
 struct PlannerTask {
-    plane: ControlPlane,
+    coordination: Coordination,
     resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
     /// The catalog revision of `trunks`.
@@ -113,13 +113,13 @@ impl PlannerTask {
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
-            let catalog = self.plane.catalog();
+            let catalog = self.coordination.plane().catalog();
             self.update_trunks(&catalog);
             if self.trunks.is_empty() && self.sent.is_empty() {
                 continue;
             }
-            let gateways = self.plane.gateways();
-            let own = self.plane.node_id();
+            let gateways = self.coordination.nodes().gateways();
+            let own = self.coordination.plane().node_id();
             let tasks = |trunk| tasks(&catalog, trunk, &gateways, own);
             let all_tasks: Vec<TrunkTasks> = self.trunks.iter().cloned().map(tasks).collect();
             self.look_up(&all_tasks).await;

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use tandem_control_plane::outbound::MoveRequest;
+use tandem_coordination::outbound::MoveRequest;
 use tandem_model::{Fallback, ReasonCode, RoomName, WaitPolicy};
 use tandem_sip_proto::Endpoint;
 use tandem_telemetry::instruments;
@@ -70,7 +70,7 @@ impl Gateway {
 
     /// Withdraws the agents of the call's room, and may request another one. `None` if the call has no room.
     pub(crate) fn replace_agents(&self, slot: Slot, agent_name: Option<&str>) -> Option<()> {
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         match self.calls.get(slot)?.participant.as_ref()? {
             RoomParticipant::Local(handle) => {
                 self.services

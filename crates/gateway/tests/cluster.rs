@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::tone::{self, Sine};
 use tandem_audio::{Decoder, EDGE_FRAME, Encoder};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
     AnswerPolicy, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
@@ -43,7 +44,7 @@ struct Node {
 }
 
 impl Node {
-    fn start(id: u64, plane: &ControlPlane) -> Self {
+    fn start(id: u64, coordination: &Coordination) -> Self {
         let runtime = runtime();
         let first = PORTS.fetch_add(100, Ordering::Relaxed);
         let config = MediaConfig {
@@ -72,7 +73,8 @@ impl Node {
         });
         let services = Services {
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
-            plane: plane.clone(),
+            plane: coordination.plane().clone(),
+            coordination: coordination.clone(),
             rooms,
             media,
             refused: RefusedNetworks::default(),
@@ -128,6 +130,7 @@ fn runtime() -> tokio::runtime::Runtime {
 struct Net {
     nodes: Vec<Node>,
     rooms: [RoomName; 2],
+    coordination: Option<CoordinationOwner>,
     plane: Option<ControlPlaneOwner>,
     runtime: tokio::runtime::Runtime,
     _dir: tempfile::TempDir,
@@ -147,7 +150,11 @@ impl Net {
         };
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
-        let nodes: Vec<Node> = (1..=count).map(|id| Node::start(id, &plane)).collect();
+        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()));
+        let (coordination, coordination_owner) = runtime.block_on(started);
+        let nodes: Vec<Node> = (1..=count)
+            .map(|id| Node::start(id, &coordination))
+            .collect();
         for node in &nodes {
             let known = nodes.iter().map(|node| RoomNode {
                 id: node.id,
@@ -181,6 +188,7 @@ impl Net {
         Self {
             nodes,
             rooms,
+            coordination: Some(coordination_owner),
             plane: Some(owner),
             runtime,
             _dir: dir,
@@ -192,6 +200,9 @@ impl Drop for Net {
     fn drop(&mut self) {
         for node in &mut self.nodes {
             node.kill();
+        }
+        if let Some(coordination) = self.coordination.take() {
+            self.runtime.block_on(coordination.shutdown());
         }
         if let Some(plane) = self.plane.take() {
             self.runtime.block_on(plane.shutdown());

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use tandem_control_plane::ControlPlane;
-use tandem_control_plane::nodes::{NodeState, PULSE_INTERVAL};
+use tandem_coordination::Coordination;
+use tandem_coordination::nodes::{NodeState, PULSE_INTERVAL};
 use tandem_rooms::{Cluster, RoomNode};
 use tokio::sync::Notify;
 use tokio::time::sleep;
@@ -15,39 +15,40 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 const NO_ROOM: &str = "";
 
 /// Runs the failure detector and passes its verdicts to the rooms, until aborted.
-pub(crate) async fn poll_nodes(plane: ControlPlane, rooms: Cluster) {
+pub(crate) async fn poll_nodes(coordination: Coordination, rooms: Cluster) {
     let changed = Notify::new();
     // Separate loops, because a report to a silent node must not delay the verdict on that node.
     tokio::join!(
-        plane.detect_failures(),
-        update_room_nodes(&plane, &rooms, &changed),
+        coordination.nodes().detect_failures(),
+        update_room_nodes(&coordination, &rooms, &changed),
         report_rooms(&rooms, &changed),
     );
 }
 
-async fn update_room_nodes(plane: &ControlPlane, rooms: &Cluster, changed: &Notify) {
-    let mut liveness = plane.nodes().watch_liveness();
+async fn update_room_nodes(coordination: &Coordination, rooms: &Cluster, changed: &Notify) {
+    let mut liveness = coordination.nodes().watch_liveness();
     loop {
         let has_changed = tokio::select! {
             Ok(()) = liveness.changed() => true,
             () = sleep(PULSE_INTERVAL) => false,
         };
-        rooms.set_nodes(room_nodes(plane));
+        rooms.set_nodes(room_nodes(coordination));
         if has_changed {
             changed.notify_one();
         }
     }
 }
 
-fn room_nodes(plane: &ControlPlane) -> Vec<RoomNode> {
-    let liveness = plane.nodes().watch_liveness().borrow().clone();
-    let members = plane.status().members.into_iter();
+fn room_nodes(coordination: &Coordination) -> Vec<RoomNode> {
+    let liveness = coordination.nodes().watch_liveness().borrow().clone();
+    let members = coordination.plane().status().members.into_iter();
     let with_rooms = members.filter(|(_, status)| status.member.roles.rooms);
     let nodes = with_rooms.map(|(id, status)| {
         let is_reachable = liveness
             .get(&id)
             .is_none_or(|other| other.state == NodeState::Alive);
-        let is_draining = plane
+        let is_draining = coordination
+            .nodes()
             .pulse_of(id)
             .is_some_and(|(pulse, _)| pulse.is_draining);
         RoomNode {

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use tandem_control_plane::ControlPlane;
-use tandem_control_plane::nodes::DiskUsage;
-use tandem_control_plane::trunks::{RegistrationStage, TargetHealth, TrunkStates};
+use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkStates};
+use tandem_coordination::Coordination;
+use tandem_coordination::nodes::DiskUsage;
 use tandem_node::certificates::Reloader;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
@@ -25,7 +25,7 @@ pub(crate) struct NodeParts {
     pub(crate) metrics: MetricsPage,
     pub(crate) rooms: Rooms,
     pub(crate) media: Media,
-    pub(crate) plane: ControlPlane,
+    pub(crate) coordination: Coordination,
     pub(crate) call_retention: Duration,
     pub(crate) data_dir: PathBuf,
     pub(crate) capture: Capture,
@@ -38,8 +38,8 @@ pub(crate) async fn run_periodic_tasks(
     parts: NodeParts,
     sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync,
 ) {
-    let plane = parts.plane.clone();
-    tokio::join!(each_second(parts, sip), plane.maintain_phones());
+    let coordination = parts.coordination.clone();
+    tokio::join!(each_second(parts, sip), coordination.phones().maintain());
 }
 
 /// Updates metrics, removes expired rooms and call records, and reloads changed certificates.
@@ -48,7 +48,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         metrics,
         rooms,
         media,
-        plane,
+        coordination,
         call_retention,
         data_dir,
         capture,
@@ -61,15 +61,16 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         ticks.tick().await;
         metrics.upkeep();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
-        plane.nodes().set_cpu(cpu.permille());
-        measure_disk(&data_dir, &plane);
+        coordination.nodes().set_cpu(cpu.permille());
+        measure_disk(&data_dir, &coordination);
         if let Some(reloader) = &mut reloader {
             reloader.check();
         }
         rooms.reap(Instant::now());
-        plane
+        coordination
+            .plane()
             .calls()
-            .expire(tandem_control_plane::now(), call_retention);
+            .expire(tandem_telemetry::now(), call_retention);
         let (count, people) = rooms.counts();
         instruments::rooms(count, people);
         let counters = media.counters();
@@ -88,7 +89,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
         );
         let kept = capture.counters();
         instruments::capture(kept.messages, kept.hep_dropped, kept.octets);
-        update_trunk_metrics(plane.trunk_states());
+        update_trunk_metrics(coordination.trunk_states());
         turn.iter().for_each(update_turn_metrics);
         let sip = sip();
         instruments::sip_transactions(sip.servers, sip.clients);
@@ -104,14 +105,14 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
     }
 }
 
-fn measure_disk(dir: &Path, plane: &ControlPlane) {
+fn measure_disk(dir: &Path, coordination: &Coordination) {
     if let Ok(disk) = nix::sys::statvfs::statvfs(dir) {
         let usage = DiskUsage {
             free_bytes: disk.blocks_available().saturating_mul(disk.fragment_size()),
             total_bytes: disk.blocks().saturating_mul(disk.fragment_size()),
         };
         instruments::disk_free(usage.free_bytes);
-        plane.nodes().set_disk(usage);
+        coordination.nodes().set_disk(usage);
     }
 }
 

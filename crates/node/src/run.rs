@@ -15,8 +15,10 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_api::{ApiConfig, Keys, Running, VideoSdkKeys};
-use tandem_control_plane::failover::Failover;
-use tandem_control_plane::{CONTACT_TIMEOUT, CallPlaced, ControlPlane, ControlPlaneOwner, Metrics};
+use tandem_control_plane::{CONTACT_TIMEOUT, ControlPlane, ControlPlaneOwner, Metrics};
+use tandem_coordination::failover::Failover;
+use tandem_coordination::outbound::{CallPlaced, PlacementMetrics};
+use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
     Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Originator, RedirectPolicy,
     Services, TestPhone, TrunkPlanner,
@@ -86,6 +88,8 @@ struct Node {
     webrtc: Option<WebRtc>,
     /// Only with the key of `tandem dev`.
     test_phone: Option<SipIo<Infallible>>,
+    coordination: Coordination,
+    coordination_owner: CoordinationOwner,
     plane: ControlPlane,
     plane_owner: ControlPlaneOwner,
     rooms: Cluster,
@@ -179,7 +183,10 @@ async fn build(config: &Config) -> Result<Node> {
     let gateway = gateway_config(config)?;
     let credentials = Credentials::read(config)?;
     let (plane, plane_owner) = open_log(config, &credentials).await?;
-    let mut failover = failover::open(config, &plane).await;
+    let (coordination, coordination_owner) =
+        Coordination::start(plane.clone(), &config.log_dir(), Arc::new(NodeMetrics)).await;
+    coordination.nodes().introduce(member::facts(config));
+    let mut failover = failover::open(config, &coordination).await;
     let media_events = Arc::new(MediaEventForwarder::default());
     let (media, media_owner) = tandem_rtp_io::start(media_config(config), media_events.clone())
         .context("the media engine")?;
@@ -190,13 +197,14 @@ async fn build(config: &Config) -> Result<Node> {
     let (capture, hep_owner) = start_capture(config).context("the capture")?;
     let mut api = api_config(config, tls.as_ref(), &capture, webrtc.as_ref())?;
     let test_phone = start_test_phone(config, &media, &mut api)?;
-    let api = tandem_api::serve(api, plane.clone(), rooms.clone(), metrics.clone()).await?;
+    let api = tandem_api::serve(api, coordination.clone(), rooms.clone(), metrics.clone()).await?;
     let refused =
         refused_networks(config).with_own_ports([api.http, api.grpc].map(OwnPort::not_sip));
-    let peers = start_peers(config, &credentials, &plane, &rooms, &api).await?;
+    let peers = start_peers(config, &credentials, &coordination, &rooms, &api).await?;
     wait_for_recovery(&plane).await;
     let services = Services {
         plane: plane.clone(),
+        coordination: coordination.clone(),
         rooms: rooms_here.clone(),
         media: media.clone(),
         capture: capture.clone(),
@@ -209,16 +217,22 @@ async fn build(config: &Config) -> Result<Node> {
     media_events.deliver_to(&sip.command_sender());
     let resolver = Resolver::start(resolver_config(config, refused), sip.locals());
     let (resolver, resolver_owner) = resolver.context("the resolver of SIP servers")?;
-    let trunk_monitor = start_calling(config, &plane, &rooms, resolver, sip.command_sender());
-    failover::start(failover.as_mut(), &plane, &sip);
-    plane.nodes().set_ready();
+    let trunk_monitor = start_calling(
+        config,
+        &coordination,
+        &rooms,
+        resolver,
+        sip.command_sender(),
+    );
+    failover::start(failover.as_mut(), &coordination, &sip);
+    coordination.nodes().set_ready();
     let parts = NodeParts {
         call_retention: config.limits.call_retention,
         data_dir: config.storage.dir.clone(),
         metrics,
         rooms: rooms_here,
         media: media.clone(),
-        plane: plane.clone(),
+        coordination: coordination.clone(),
         capture,
         reloader: tls.clone().map(Reloader::new),
         turn: webrtc.as_ref().and_then(WebRtc::turn),
@@ -236,6 +250,8 @@ async fn build(config: &Config) -> Result<Node> {
         media_owner,
         webrtc,
         test_phone,
+        coordination,
+        coordination_owner,
         plane,
         plane_owner,
         rooms,
@@ -270,7 +286,7 @@ fn start_test_phone(
 /// Enables outbound calls and monitors outbound trunks, if this node is a gateway.
 fn start_calling(
     config: &Config,
-    plane: &ControlPlane,
+    coordination: &Coordination,
     rooms: &Cluster,
     resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
@@ -279,12 +295,12 @@ fn start_calling(
         return None;
     }
     let originator = Originator::new(
-        plane,
+        coordination,
         command_sender.clone(),
         rooms.clone(),
         resolver.clone(),
     );
-    plane.set_gateway(Arc::new(originator));
+    coordination.gateway().register(Arc::new(originator));
     for sender in command_sender.to_each() {
         if sender
             .post(GatewayCommand::Resolver(resolver.clone()))
@@ -293,7 +309,11 @@ fn start_calling(
             tracing::error!("the gateway has no resolver: transfers by REFER fail");
         }
     }
-    Some(TrunkPlanner::start(plane.clone(), resolver, command_sender))
+    Some(TrunkPlanner::start(
+        coordination.clone(),
+        resolver,
+        command_sender,
+    ))
 }
 
 async fn open_log(
@@ -322,7 +342,6 @@ async fn open_log(
         owner.shutdown().await;
         return Err(error);
     }
-    plane.nodes().introduce(member::facts(config));
     Ok((plane, owner))
 }
 
@@ -352,7 +371,7 @@ fn all_rooms(
 async fn start_peers(
     config: &Config,
     credentials: &Credentials,
-    plane: &ControlPlane,
+    coordination: &Coordination,
     rooms: &Cluster,
     api: &Running,
 ) -> Result<Option<(PeerListener, JoinHandle<()>)>> {
@@ -360,12 +379,13 @@ async fn start_peers(
         return Ok(None);
     };
     let require_cluster = require_cluster(&cluster.name);
-    let usage = InterceptedService::new(plane.usage_server(), require_cluster.clone());
-    let nodes = InterceptedService::new(plane.nodes_server(), require_cluster.clone());
-    let phones = InterceptedService::new(plane.phones_server(), require_cluster.clone());
-    let calls = InterceptedService::new(plane.calls_server(), require_cluster.clone());
-    let standby = InterceptedService::new(plane.standby_server(), require_cluster.clone());
-    let mut services = Routes::new(plane.raft_server())
+    let usage = InterceptedService::new(coordination.usage().server(), require_cluster.clone());
+    let nodes = InterceptedService::new(coordination.nodes().server(), require_cluster.clone());
+    let phones = InterceptedService::new(coordination.phones().server(), require_cluster.clone());
+    let calls = InterceptedService::new(coordination.gateway().server(), require_cluster.clone());
+    let standby =
+        InterceptedService::new(coordination.replication().server(), require_cluster.clone());
+    let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
         .add_service(phones)
         .add_service(usage)
@@ -376,7 +396,7 @@ async fn start_peers(
         services = services.add_service(InterceptedService::new(rooms, require_cluster));
     }
     let listener = PeerListener::start(cluster.listen, credentials, services).await?;
-    let polling = poll_nodes(plane.clone(), rooms.clone());
+    let polling = poll_nodes(coordination.clone(), rooms.clone());
     Ok(Some((listener, tokio::spawn(polling))))
 }
 
@@ -515,7 +535,7 @@ fn api_config(
 /// Passes applied revisions and placed calls on to the metrics.
 struct NodeMetrics;
 
-impl Metrics for NodeMetrics {
+impl PlacementMetrics for NodeMetrics {
     fn placed(&self, placed: CallPlaced) {
         instruments::call_placed(match placed {
             CallPlaced::Chosen => "chosen",
@@ -523,7 +543,9 @@ impl Metrics for NodeMetrics {
             CallPlaced::Nowhere => "none",
         });
     }
+}
 
+impl Metrics for NodeMetrics {
     fn recorded(&self, revision: Revision, objects: usize) {
         instruments::revision_applied(revision.0, objects);
     }
@@ -535,7 +557,8 @@ async fn wait_for_stop(node: &Node, signals: Signals) -> (StopReason, Option<Str
         mut interrupt,
         mut hangup,
     } = signals;
-    let drains = drain::follow_admission(&node.plane, &node.rooms, node.sip.command_sender());
+    let drains =
+        drain::follow_admission(&node.coordination, &node.rooms, node.sip.command_sender());
     tokio::pin!(drains);
     let mut log_stopped = None;
     loop {

@@ -34,6 +34,7 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "wire",
             "telemetry",
             "tcp-io",
+            "atomic-file",
             "consensus",
             "sip-trace",
             "sip-io",
@@ -47,7 +48,16 @@ const LAYERS: [(&str, &[&str]); 5] = [
             "livekit-client",
         ],
     ),
-    ("application", &["control-plane", "api", "gateway"]),
+    (
+        "application",
+        &[
+            "call-log",
+            "control-plane",
+            "coordination",
+            "api",
+            "gateway",
+        ],
+    ),
     ("binary", &["cli", "node"]),
 ];
 

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use tandem_control_plane::calls::{CallObserver as _, LockoutEvent};
+use tandem_call_log::{CallObserver as _, LockoutEvent};
 use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket};
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;

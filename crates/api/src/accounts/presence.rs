@@ -1,6 +1,6 @@
 //! The state of phones. Every node has a copy for the whole cluster, so no request goes to another node.
 
-use tandem_control_plane::phones::{Binding, MessageSummary, Presence};
+use tandem_coordination::phones::{Binding, MessageSummary, Presence};
 use tandem_model::Account;
 use tandem_wire::admin as wire;
 
@@ -61,7 +61,7 @@ impl Api {
                 "count the urgent messages in new and old too",
             ));
         }
-        self.plane.set_messages(
+        self.coordination.phones().set_messages(
             &account.id,
             MessageSummary {
                 new,
@@ -74,7 +74,7 @@ impl Api {
     }
 
     pub(crate) fn presence(&self, account: &Account) -> wire::SipPresence {
-        let presence = self.plane.presence(&account.id);
+        let presence = self.coordination.phones().presence(&account.id);
         wire::SipPresence {
             sip_account_id: account.id.to_string(),
             user: account.spec.user.to_string(),

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
-use tandem_control_plane::calls::{CallPosition, CallQuery, CallState, Direction};
+use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 use tandem_wire::well_known::Timestamp as WireTimestamp;
@@ -35,7 +35,7 @@ impl Api {
             limit => MOST_CALLS.min(limit as usize),
         };
         let mut answer = wire::ListCallsResponse {
-            listed_at: Some(timestamp(tandem_control_plane::now())),
+            listed_at: Some(timestamp(tandem_telemetry::now())),
             ..Default::default()
         };
         let is_only_here = request.node_id == self.plane.node_id();

@@ -1,5 +1,4 @@
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallState, Direction, KeyExchange, MediaReport};
+use tandem_call_log::{CallRecord, CallState, Direction, KeyExchange, MediaReport};
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
 use tandem_wire::admin as wire;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use tandem_control_plane::nodes::HEARTBEAT_EXPIRY;
 use tandem_control_plane::{Leader, Member, MemberStatus, Role, Roles, Status};
+use tandem_coordination::nodes::HEARTBEAT_EXPIRY;
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
@@ -50,7 +50,7 @@ impl Api {
         let asked = self
             .forwarder
             .to_leader(&address, (SERVICE, "ClusterStatus"), &call);
-        let round_trip = self.plane.nodes().links().round_trip(node);
+        let round_trip = self.coordination.nodes().links().round_trip(node);
         let reply = timeout(LEADER_TIMEOUT + 2 * round_trip, asked)
             .await
             .ok()?
@@ -158,11 +158,18 @@ impl Api {
         let status = self.plane.status();
         let members = status.members.iter();
         let is_heard = |id: u64| {
-            self.plane
+            self.coordination
+                .nodes()
                 .pulse_of(id)
                 .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
         };
-        let link = |id: &u64| self.plane.nodes().links().to(*id).filter(|_| is_heard(*id));
+        let link = |id: &u64| {
+            self.coordination
+                .nodes()
+                .links()
+                .to(*id)
+                .filter(|_| is_heard(*id))
+        };
         let members = members.map(|(id, member)| wire::ClusterMember {
             round_trip_ms: link(id).map(|link| link.round_trip.as_secs_f32() * 1e3),
             clock_skew_ms: link(id).map(|link| link.clock_skew_us as f32 / 1e3),

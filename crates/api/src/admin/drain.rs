@@ -1,7 +1,7 @@
 //! Takes a node out of service and back, without a restart. Neither needs a leader.
 
 use tandem_control_plane::MembershipError;
-use tandem_control_plane::nodes::Admission;
+use tandem_coordination::nodes::Admission;
 use tandem_wire::admin as wire;
 
 use super::calls::SERVICE;
@@ -24,7 +24,7 @@ impl Api {
         if node != 0 && node != self.plane.node_id() {
             let method = if is_drained { "Drain" } else { "Undrain" };
             self.forward_drain(context, node, method).await?;
-        } else if self.plane.nodes().set_drained(is_drained) == Admission::ShuttingDown
+        } else if self.coordination.nodes().set_drained(is_drained) == Admission::ShuttingDown
             && !is_drained
         {
             let text = "the node is shutting down: start it again when it has stopped";
@@ -58,7 +58,7 @@ impl Api {
             );
             ApiError::new(error.code, text)
         })?;
-        self.plane.fetch_heartbeats().await;
+        self.coordination.nodes().fetch_heartbeats().await;
         Ok(())
     }
 }

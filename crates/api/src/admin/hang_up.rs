@@ -1,6 +1,6 @@
 //! Ends a call by its id.
 
-use tandem_control_plane::calls::CallState;
+use tandem_call_log::CallState;
 use tandem_model::CallId;
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
 
@@ -26,7 +26,8 @@ impl Api {
             return Ok(reply.await?.read::<HangUpCallResponse>()?.into());
         };
         let was_live = record.state != CallState::Ended;
-        self.plane
+        self.coordination
+            .gateway()
             .hang_up(&id)
             .map_err(|busy| ApiError::new(Code::Unavailable, busy.to_string()))?;
         Ok(HangUpCallResponse { was_live }.into())

@@ -32,7 +32,7 @@ impl Readiness {
         if let Some(cause) = &status.stopped {
             return Some(format!("the log has stopped: {cause}"));
         }
-        if self.is_draining.load(Ordering::Relaxed) || self.api.plane.nodes().is_draining() {
+        if self.is_draining.load(Ordering::Relaxed) || self.api.coordination.nodes().is_draining() {
             return Some("draining".to_owned());
         }
         let missing_step = if self.api.plane.has_log() {

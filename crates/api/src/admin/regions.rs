@@ -102,7 +102,7 @@ impl Api {
             call: call.as_str(),
         };
         let revision = self.plane.revision();
-        let Placed { outcome, steps } = self.plane.explain_placement(&wanted);
+        let Placed { outcome, steps } = self.coordination.outbound().explain_placement(&wanted);
         let considered = steps.iter().flat_map(|step| self.considered(step));
         let mut message = wire::ExplainPlacementResponse {
             considered: considered.collect(),
@@ -142,7 +142,7 @@ impl Api {
 
     /// The last reported load of a node.
     pub(crate) fn load_of(&self, node: u64) -> Option<wire::NodeLoad> {
-        let (pulse, since) = self.plane.pulse_of(node)?;
+        let (pulse, since) = self.coordination.nodes().pulse_of(node)?;
         let state = match pulse.state(since) {
             GatewayState::Ready(load) if pulse.facts.is_gateway && load.is_full() => "full",
             GatewayState::Ready(_) => "ready",
@@ -169,7 +169,7 @@ impl Api {
 
     /// The countries that a node serves, as it last reported.
     pub(crate) fn countries_of(&self, node: u64) -> Vec<String> {
-        let heard = self.plane.pulse_of(node);
+        let heard = self.coordination.nodes().pulse_of(node);
         let countries = heard.map(|(pulse, _)| pulse.facts.countries);
         let countries = countries.unwrap_or_default().into_iter();
         countries.map(|country| country.to_string()).collect()

@@ -2,8 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::CallKey;
+use tandem_call_log::{CallKey, CallRecord};
 use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_sip_trace::{
     Captured, Direction, FieldParts, FieldView, MediaFact, Quality, TraceEvent,

@@ -1,6 +1,6 @@
 //! The health of outbound trunks, as each gateway sees it.
 
-use tandem_control_plane::trunks::{RegistrationState, TargetState, TrunkState};
+use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState};
 use tandem_model::TrunkId;
 use tandem_wire::admin as wire;
 
@@ -20,7 +20,7 @@ impl Api {
         context.caller.check(Grant::SipRead)?;
         let ids = &request.trunk_ids;
         let is_wanted = |id: &TrunkId| ids.is_empty() || ids.iter().any(|one| one == id.as_str());
-        let own = self.plane.trunk_states().list().into_iter();
+        let own = self.coordination.trunk_states().list().into_iter();
         let own = own.filter(|(id, _)| is_wanted(id));
         let mut items: Vec<_> = own
             .map(|(id, state)| self.trunk_health(&id, &state))

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::json;
-use tandem_control_plane::ControlPlane;
-use tandem_control_plane::usage::{Payer, Totals};
+use tandem_coordination::Coordination;
+use tandem_coordination::usage::{QuotaOwner, Totals};
 use tandem_model::{ACCOUNTS_TRUNK, Account, Quota, UsageLimits};
 use tandem_telemetry::instruments;
 use tandem_wire::admin as wire;
@@ -32,12 +32,11 @@ impl Api {
             .map(|trunk| (&trunk.id, &trunk.spec.options));
         let trunks = inbound.chain(outbound).filter_map(|(id, options)| {
             let limits = options.as_ref()?.limits.if_set()?;
-            Some(self.usage_of(&Payer::Trunk(id.clone()), limits))
+            Some(self.usage_of(&QuotaOwner::Trunk(id.clone()), limits))
         });
-        let keys = self
-            .key_limits
-            .iter()
-            .map(|(key, limits)| self.usage_of(&Payer::Key(key.as_str().into()), &limits.usage));
+        let keys = self.key_limits.iter().map(|(key, limits)| {
+            self.usage_of(&QuotaOwner::Key(key.as_str().into()), &limits.usage)
+        });
         let accounts = catalog
             .accounts()
             .iter()
@@ -52,9 +51,9 @@ impl Api {
     /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such.
     fn usage_of_account(&self, account: &Account) -> Option<wire::Usage> {
         let options = account.spec.options();
-        let payer = Payer::Account(account.id.clone());
+        let quota_owner = QuotaOwner::Account(account.id.clone());
         if options.quota == Quota::default()
-            && self.plane.usage().totals(&payer) == Totals::default()
+            && self.coordination.usage().totals(&quota_owner) == Totals::default()
         {
             return None;
         }
@@ -62,17 +61,17 @@ impl Api {
             destinations: options.allowed_destinations.clone(),
             quota: options.effective_quota(),
         };
-        Some(self.usage_of(&payer, &limits))
+        Some(self.usage_of(&quota_owner, &limits))
     }
 
-    fn usage_of(&self, payer: &Payer, limits: &UsageLimits) -> wire::Usage {
-        let usage = self.plane.usage();
-        let (kind, id, known_destinations) = match payer {
-            Payer::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
-            Payer::Key(key) => ("key", &**key, usage.destinations_of(payer)),
-            Payer::Account(id) => ("account", id.as_str(), usage.destinations_of(payer)),
+    fn usage_of(&self, quota_owner: &QuotaOwner, limits: &UsageLimits) -> wire::Usage {
+        let usage = self.coordination.usage();
+        let (kind, id, known_destinations) = match quota_owner {
+            QuotaOwner::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
+            QuotaOwner::Key(key) => ("key", &**key, usage.destinations_of(quota_owner)),
+            QuotaOwner::Account(id) => ("account", id.as_str(), usage.destinations_of(quota_owner)),
         };
-        let totals = usage.totals(payer);
+        let totals = usage.totals(quota_owner);
         let capped = |count| u32::try_from(count).unwrap_or(u32::MAX);
         wire::Usage {
             kind: kind.to_owned(),
@@ -103,20 +102,20 @@ impl ApiConfig {
 /// Sends the webhook `new_destination` from now on.
 pub(crate) fn report_new_destinations(
     config: &ApiConfig,
-    plane: &ControlPlane,
+    coordination: &Coordination,
     events: EventQueue,
 ) {
     for key in config.limits_by_key().keys() {
         instruments::new_destination(key, 0);
     }
     instruments::new_destination(ACCOUNTS_TRUNK, 0);
-    plane.usage().observe(move |new| {
-        let (field, payer) = match new.payer {
-            Payer::Key(key) => ("apiKey", &**key),
-            Payer::Account(id) => ("accountId", id.as_str()),
-            Payer::Trunk(id) => ("trunkId", id.as_str()),
+    coordination.usage().observe(move |new| {
+        let (field, quota_owner) = match new.owner {
+            QuotaOwner::Key(key) => ("apiKey", &**key),
+            QuotaOwner::Account(id) => ("accountId", id.as_str()),
+            QuotaOwner::Trunk(id) => ("trunkId", id.as_str()),
         };
-        let fields = json!({"destination": {field: payer, "name": new.destination, "callId": new.call.as_str()}});
+        let fields = json!({"destination": {field: quota_owner, "name": new.destination, "callId": new.call.as_str()}});
         events.send(Event::livekit("new_destination", None, fields).of_call(new.call));
     });
 }

@@ -31,10 +31,7 @@ impl Api {
             &request.attributes,
             &Attributes::new(),
         )?;
-        let (name, now) = (
-            room_name("room", &request.room)?,
-            tandem_control_plane::now(),
-        );
+        let (name, now) = (room_name("room", &request.room)?, tandem_telemetry::now());
         self.rooms
             .create_room(&name, &RoomConfig::default(), now)
             .await

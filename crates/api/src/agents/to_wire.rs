@@ -147,6 +147,6 @@ pub(super) fn dispatch(
 }
 
 fn unix_nanos(past: Instant) -> i64 {
-    let now = u128::from(tandem_control_plane::now().unix_nanos);
+    let now = u128::from(tandem_telemetry::now().unix_nanos);
     i64::try_from(now.saturating_sub(past.elapsed().as_nanos())).unwrap_or(i64::MAX)
 }

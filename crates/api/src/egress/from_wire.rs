@@ -165,8 +165,7 @@ impl Plan {
         labels
             .notices
             .extend(unsupported.into_iter().map(|(_, text)| text));
-        let now =
-            DateTime::from_timestamp_nanos(tandem_control_plane::now().unix_nanos.cast_signed());
+        let now = DateTime::from_timestamp_nanos(tandem_telemetry::now().unix_nanos.cast_signed());
         let values = [
             ("room_name", request.room.as_str()),
             ("room_id", &labels.room_sid),

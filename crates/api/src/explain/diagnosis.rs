@@ -1,7 +1,6 @@
 //! Explains failures outside routing, with the values of the call's record and trace.
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::Direction;
+use tandem_call_log::{CallRecord, Direction};
 use tandem_dispatch::explain::{label, list, quoted};
 use tandem_dispatch::merged_media;
 use tandem_model::{

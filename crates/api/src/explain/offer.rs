@@ -1,5 +1,4 @@
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::KeyExchange;
+use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::Codec;
 

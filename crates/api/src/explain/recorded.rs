@@ -1,7 +1,6 @@
 //! Explains a call that a node has seen.
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallKey, Direction};
+use tandem_call_log::{CallKey, CallRecord, Direction};
 use tandem_dispatch::{Attempt, Routing};
 use tandem_model::{CallId, ReasonCode};
 use tandem_wire::admin as wire;

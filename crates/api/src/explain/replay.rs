@@ -1,7 +1,6 @@
 //! Routes a recorded call with two catalogs.
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::Direction;
+use tandem_call_log::{CallRecord, Direction};
 use tandem_dispatch::{Attempt, PinInput, Routed, Routing, Verdict, merged_media};
 use tandem_model::{Auth, InboundTrunk, ReasonCode};
 use tandem_wire::admin as wire;

@@ -57,7 +57,7 @@ impl Api {
         if let Some(expected) = expected.filter(|expected| *expected != actual) {
             return Err(Refusal::RevisionMismatch { expected, actual }.into());
         }
-        let plan = rollback.plan(&catalog, tandem_control_plane::now())?;
+        let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
         check_change(&self.plane.routing(), &catalog, &plan.events)?;
         let changes = plan.events.iter().filter_map(|event| {
             let before = catalog.object(&event.object_id()?);

@@ -1,6 +1,6 @@
 //! Request-URI, To and From given in a CreateSIPParticipant request.
 
-use tandem_control_plane::outbound::OwnAddresses;
+use tandem_coordination::outbound::OwnAddresses;
 use tandem_model::SipTransport;
 use tandem_sip_proto::Uri;
 use tandem_wire::livekit as wire;

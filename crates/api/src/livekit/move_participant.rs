@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_control_plane::outbound::{MoveError, MoveRequest};
+use tandem_coordination::outbound::{MoveError, MoveRequest};
 use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{ParticipantHandle, ParticipantInfo, ParticipantKind};
 use tandem_wire::livekit as wire;
@@ -46,7 +46,7 @@ impl Api {
             self.move_client(room, participant, &destination).await?;
             return Ok(Response {}.into());
         }
-        let moved = self.plane.move_call(MoveRequest {
+        let moved = self.coordination.gateway().move_call(MoveRequest {
             call: call_of(&participant, &room, &self.plane)?,
             room: destination,
             identity: participant.identity,
@@ -75,7 +75,7 @@ impl Api {
         client: ParticipantInfo,
         destination: &RoomName,
     ) -> Result<(), ApiError> {
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         let created = self
             .rooms
             .create_room(destination, &RoomConfig::default(), now)

@@ -4,9 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
-use tandem_control_plane::outbound::{
-    Dial, OutboundLimits, OutboundParticipant, OutboundRequest, PlacesCalls as _,
-};
+use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CountryCode, DispatchRuleId, IncludeHeaders,
@@ -68,7 +66,7 @@ impl Api {
             sip_call_id: placed.call.to_string(),
             ..wire::SipParticipantInfo::default()
         };
-        let call = self.plane.place_call(placed).await?;
+        let call = self.coordination.outbound().place_call(placed).await?;
         message.participant_id = call.participant.to_string();
         Ok(Answer::at(revision, message))
     }
@@ -136,7 +134,7 @@ impl Api {
         let placed = placed.to_account(account, has_identity);
         self.check_identity_at_backend(&placed).await?;
         let participant = placed.participant.clone();
-        let branch = self.plane.call_phones(placed).await?;
+        let branch = self.coordination.ringer().call_phones(placed).await?;
         let message = wire::SipParticipantInfo {
             participant_id: branch.call.participant.to_string(),
             participant_identity: participant.identity.into(),
@@ -340,7 +338,7 @@ fn outbound_request(
     Ok(OutboundRequest {
         call: call_id(context),
         rule: None,
-        sponsor: api.sponsor(&context.caller, request.headers.keys())?,
+        owner: api.call_owner(&context.caller, request.headers.keys())?,
         region: preferred_region(&request),
         limits: limits(context, &request)?,
         dial: Dial {

@@ -1,7 +1,7 @@
 //! Finds participants on any node, and their calls.
 
+use tandem_call_log::CallState;
 use tandem_control_plane::ControlPlane;
-use tandem_control_plane::calls::CallState;
 use tandem_model::{CallId, RoomName};
 use tandem_rooms::{ParticipantInfo, ParticipantKind, UnknownParticipant};
 

@@ -46,7 +46,7 @@ impl Api {
             tags: request.tags,
             ..wire::RoomConfiguration::default()
         });
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         let made = self.rooms.create_room(&name, &config, now).await;
         Ok(room(&made.map_err(room_unreachable)?).into())
     }

@@ -1,6 +1,6 @@
 //! Converts SIP failures to API errors.
 
-use tandem_control_plane::outbound::{CallFailed, PlaceError};
+use tandem_coordination::outbound::{CallFailed, PlaceError};
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::ReasonCode;
 use tandem_wire::livekit::SipStatusCode;

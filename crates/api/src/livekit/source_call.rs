@@ -1,7 +1,6 @@
 //! `sip_source_call_id`: an outbound call shows the number of a caller whose inbound call is live.
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallState, Direction};
+use tandem_call_log::{CallRecord, CallState, Direction};
 use tandem_model::{CallId, PhoneNumber};
 use tandem_sip_proto::Uri;
 use tandem_wire::admin::{CallerNumber, GetCallRequest};

@@ -1,6 +1,6 @@
 //! The limits of the API key and the token that request a call. The gateway enforces them.
 
-use tandem_control_plane::outbound::Sponsor;
+use tandem_coordination::usage::CallOwner;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{AllowedDestinations, ReasonCode};
 
@@ -8,15 +8,15 @@ use super::sip_failure::not_placed;
 use crate::{Api, ApiError, Caller};
 
 impl Api {
-    /// The sponsor of a call or transfer whose request has SIP headers with these names.
+    /// The owner of a call or transfer whose request has SIP headers with these names.
     ///
     /// # Errors
     /// `permission_denied` if the limits allow no such request.
-    pub(crate) fn sponsor<'a>(
+    pub(crate) fn call_owner<'a>(
         &self,
         caller: &Caller,
         mut headers: impl Iterator<Item = &'a String>,
-    ) -> Result<Sponsor, ApiError> {
+    ) -> Result<CallOwner, ApiError> {
         let denied = |reason, text| not_placed(&Unplaced { reason, text });
         let key = self
             .key_limits
@@ -43,7 +43,7 @@ impl Api {
             let text = "the API key or token is limited to trunks: remove the header Route";
             return Err(denied(ReasonCode::TrunkNotAllowed, text.to_owned()));
         }
-        Ok(Sponsor {
+        Ok(CallOwner {
             key: caller.key().into(),
             account: None,
             limits: key.usage,

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use tandem_control_plane::outbound::{TransferError, TransferRequest, Transferred};
+use tandem_coordination::outbound::{TransferError, TransferRequest, Transferred};
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_provisioning::check_call;
@@ -74,9 +74,9 @@ impl Api {
                 duration("ringing_timeout", request.ringing_timeout)?,
             ),
             dialtone,
-            sponsor: self.sponsor(&context.caller, request.headers.keys())?,
+            owner: self.call_owner(&context.caller, request.headers.keys())?,
         };
-        match self.plane.transfer_call(transfer).await {
+        match self.coordination.gateway().transfer_call(transfer).await {
             Ok(done) => Ok(response(done).into()),
             Err(TransferError::UnknownCall) => {
                 let unknown = failed(&TransferError::UnknownCall);

@@ -3,10 +3,11 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use tandem_control_plane::{Vault, now};
+use tandem_control_plane::Vault;
 use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId};
 use tandem_provisioning::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
 use tandem_sip_proto::RefusedNetworks;
+use tandem_telemetry::now;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::{Section, child};

@@ -404,7 +404,7 @@ fn join(
         room_config: None,
         replaces: Replaces::Anybody,
         sink,
-        at: tandem_control_plane::now(),
+        at: tandem_telemetry::now(),
     }
 }
 

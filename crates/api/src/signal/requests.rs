@@ -326,6 +326,6 @@ fn response(reason: Reason, request_id: u32, request: Answered) -> Message {
 
 /// Milliseconds since 1970, for pongs.
 pub(crate) fn now_ms() -> i64 {
-    let nanos = tandem_control_plane::now().unix_nanos;
+    let nanos = tandem_telemetry::now().unix_nanos;
     i64::try_from(nanos / 1_000_000).unwrap_or(i64::MAX)
 }

@@ -1,8 +1,7 @@
 //! Converts a call record to a call in VideoSDK's API.
 
 use serde_json::{Value, json};
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallState, Direction};
+use tandem_call_log::{CallRecord, CallState, Direction};
 use tandem_model::{DispatchRuleId, ReasonCode, RoomName, Timestamp, TrunkId};
 use tandem_provisioning::Catalog;
 

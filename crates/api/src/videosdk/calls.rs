@@ -1,8 +1,7 @@
 //! Calls: placed and transferred by the methods of LiveKit's API, listed from the nodes' call records.
 
 use serde_json::{Value, json};
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallFilter, CallState};
+use tandem_call_log::{CallFilter, CallRecord, CallState};
 use tandem_model::{CallId, DispatchRuleId, PhoneNumber, RoomName, TrunkId};
 use tandem_wire::livekit as wire;
 

@@ -42,7 +42,7 @@ impl VideoSdk {
             departure_timeout_s: departure_timeout(&fields)?,
             ..RoomConfig::default()
         };
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         let created = self.api.rooms.create_room(&name, &config, now).await;
         let mut shown = room(&created.map_err(room_unreachable)?);
         shown["warnings"] = warnings(&body).into();

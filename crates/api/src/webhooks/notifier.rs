@@ -1,8 +1,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_control_plane::calls::{CallEvent, CallState};
-use tandem_control_plane::{CallRecord, ControlPlane};
+use tandem_call_log::{CallEvent, CallRecord, CallState};
+use tandem_coordination::Coordination;
 use tandem_model::{ReasonCode, Timestamp};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
@@ -36,7 +36,7 @@ pub(crate) struct NotifierOwner {
 
 /// Converts the inputs of the queue to deliveries.
 struct Notifier {
-    plane: ControlPlane,
+    coordination: Coordination,
     events: EventQueue,
     subscribers: Arc<Subscribers>,
     webhooks: Webhooks,
@@ -46,23 +46,26 @@ impl NotifierOwner {
     /// Opens the journal, and observes the calls and rooms of this node.
     pub(crate) async fn start(
         config: &ApiConfig,
-        plane: &ControlPlane,
+        coordination: &Coordination,
         rooms: &Rooms,
     ) -> Result<Self, ServeError> {
-        let subscribers = Arc::new(Subscribers::new(config, plane.clone()));
+        let subscribers = Arc::new(Subscribers::new(config, coordination.plane().clone()));
         let opened = Webhooks::open(config.webhooks.clone(), subscribers.clone()).await;
         let path = config.webhooks.journal.clone();
         let (webhooks, webhooks_owner) =
             opened.map_err(|source| ServeError::Journal { path, source })?;
         let (events, inputs) = EventQueue::new();
         let has_urls = subscribers.has_any(Format::LiveKit);
-        plane.calls().observe(Box::new(events.clone()), has_urls);
+        coordination
+            .plane()
+            .calls()
+            .observe(Box::new(events.clone()), has_urls);
         if has_urls {
             rooms.observe(Arc::new(events.clone()));
         }
-        crate::admin::usage::report_new_destinations(config, plane, events.clone());
+        crate::admin::usage::report_new_destinations(config, coordination, events.clone());
         let notifier = Notifier {
-            plane: plane.clone(),
+            coordination: coordination.clone(),
             events: events.clone(),
             subscribers,
             webhooks: webhooks.clone(),
@@ -96,7 +99,7 @@ impl Notifier {
     async fn run(self, mut inputs: mpsc::Receiver<Queued>, mut stop: watch::Receiver<()>) {
         // Before all new events, because a new room may have the name of a lost one.
         if !self.webhooks.unfinished().is_empty() {
-            self.plane.recovered(RECOVERY_TIMEOUT).await;
+            self.coordination.plane().recovered(RECOVERY_TIMEOUT).await;
             self.send_final_events();
         }
         let mut intake = Intake::new();
@@ -180,7 +183,7 @@ impl Notifier {
             let convert = |event, call| match format {
                 _ if !self.subscribers.has_any(format) => None,
                 Format::LiveKit => to_wire::call_event(event, call),
-                Format::VideoSdk => videosdk::call_event(event, call, &self.plane),
+                Format::VideoSdk => videosdk::call_event(event, call, self.coordination.plane()),
             };
             let report = Report {
                 event: convert(event, call),
@@ -204,7 +207,7 @@ impl Notifier {
 
     /// Ends the subjects of a killed process, or those that remain at shutdown.
     fn send_final_events(&self) {
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         for mut subject in self.webhooks.unfinished() {
             let event = serde_json::from_slice(&subject.final_event.take().unwrap_or_default());
             if event.is_err() {
@@ -215,7 +218,8 @@ impl Notifier {
             }
             // The process that continues a call reports its end.
             let call = subject.id.split_once('/').map(|(_format, call)| call);
-            let is_continued = call.is_some_and(|call| self.plane.copies().is_continued(call));
+            let is_continued =
+                call.is_some_and(|call| self.coordination.copies().is_continued(call));
             self.send(event.ok().filter(|_| !is_continued), Some(subject), now);
         }
     }

@@ -3,8 +3,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use serde_json::json;
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallEvent, CallObserver, Direction, LockoutEvent};
+use tandem_call_log::{CallEvent, CallObserver, CallRecord, Direction, LockoutEvent};
 use tandem_model::Timestamp;
 use tandem_rooms::{LifecycleEvent, RoomObserver};
 use tandem_webhooks::Webhooks;
@@ -67,7 +66,7 @@ impl EventQueue {
 
     /// Has an event stored and delivered to all its subscribers. Never blocks.
     pub(crate) fn send(&self, input: impl Into<Input>) {
-        self.enqueue(Queued::Input(input.into(), tandem_control_plane::now()));
+        self.enqueue(Queued::Input(input.into(), tandem_telemetry::now()));
     }
 
     fn enqueue(&self, queued: Queued) {

@@ -64,7 +64,7 @@ impl Subscribers {
     }
 
     fn token(&self, body: &[u8]) -> Option<HeaderValue> {
-        let now = seconds(tandem_control_plane::now());
+        let now = seconds(tandem_telemetry::now());
         let claims = json!({
             "iss": self.api_key,
             "iat": now,

@@ -1,8 +1,7 @@
 //! Converts events of rooms and calls to LiveKit's form.
 
 use serde_json::{Value, json};
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallEvent, CallState, Direction, TransferStep};
+use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
 use tandem_rooms::{Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, TrackInfo};
 use tandem_wire::{canonical_json, livekit as wire};
 

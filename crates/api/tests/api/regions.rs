@@ -1,7 +1,7 @@
 //! Country routes, over both protocols.
 
 use serde_json::{Value, json};
-use tandem_control_plane::nodes::NodeFacts;
+use tandem_coordination::nodes::NodeFacts;
 use tandem_model::Region;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::admin_client::AdminClient;
@@ -147,8 +147,8 @@ async fn explain_placement() {
         is_gateway: true,
         most_calls,
     };
-    servers.plane.nodes().introduce(facts(10));
-    servers.plane.nodes().set_ready();
+    servers.coordination.nodes().introduce(facts(10));
+    servers.coordination.nodes().set_ready();
     let explain = json!({"country": "de"});
     let answer = admin(&servers, "ExplainPlacement", &explain).await;
     assert_eq!(answer["node_id"], "1");
@@ -163,7 +163,7 @@ async fn explain_placement() {
 
     let set = json!({"country": "DE", "regions": ["eu", "us"], "policy": "never_leave"});
     admin(&servers, "SetCountryRoute", &set).await;
-    servers.plane.nodes().introduce(facts(0));
+    servers.coordination.nodes().introduce(facts(0));
     let answer = admin(&servers, "ExplainPlacement", &explain).await;
     assert_eq!(answer.get("node_id"), None, "{answer}");
     assert_eq!(answer["reason"], "gateways-full");

@@ -18,6 +18,7 @@ use tandem_api::{
     serve_with,
 };
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_http_client::Networks;
 use tandem_model::{IdSuffix, RoomName};
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
@@ -45,7 +46,9 @@ static METRICS: LazyLock<MetricsPage> =
 pub(crate) struct Servers {
     running: Running,
     owner: ControlPlaneOwner,
+    coordination_owner: CoordinationOwner,
     pub(crate) plane: ControlPlane,
+    pub(crate) coordination: Coordination,
     pub(crate) rooms: Rooms,
     client: Client<HttpConnector, Full<Bytes>>,
     dir: TempDir,
@@ -87,7 +90,7 @@ impl Servers {
         let config = Config {
             dir: dir.path().to_owned(),
             node_id: 1,
-            ended_calls: tandem_control_plane::calls::ENDED_CALLS,
+            ended_calls: tandem_call_log::ENDED_CALLS,
             refused_calls: 100,
             calls_without_trunk: tandem_control_plane::CallsWithoutTrunk::Refuse,
             metrics: Arc::new(()),
@@ -162,9 +165,11 @@ impl Servers {
             ice_servers: None,
         };
         let metrics = METRICS.clone();
+        let (coordination, coordination_owner) =
+            Coordination::start(plane.clone(), dir.path(), Arc::new(())).await;
         let running = serve_with(
             config,
-            plane.clone(),
+            coordination.clone(),
             Cluster::alone(rooms.clone()),
             metrics,
             options,
@@ -173,7 +178,9 @@ impl Servers {
         Self {
             running: running.expect("serves"),
             owner,
+            coordination_owner,
             plane,
+            coordination,
             rooms,
             client: Client::builder(TokioExecutor::new()).build_http(),
             dir,
@@ -204,7 +211,8 @@ impl Servers {
 
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
-        drop((self.plane, self.client));
+        drop((self.plane, self.coordination, self.client));
+        self.coordination_owner.shutdown().await;
         self.owner.shutdown().await;
     }
 
@@ -305,7 +313,7 @@ impl Servers {
             room_config: None,
             replaces: Replaces::Anybody,
             sink: Arc::new(Silent),
-            at: tandem_control_plane::now(),
+            at: tandem_telemetry::now(),
         };
         self.rooms.join(join).expect("a seat")
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use tandem_control_plane::calls::LockoutEvent;
+use tandem_call_log::LockoutEvent;
 use tandem_limits::{LockScope, Penalty, Source};
 use tandem_sip_proto::digest::Credentials;
 use tandem_sip_proto::{Endpoint, Flow, HeaderName, Message, Reply, ServerTx};

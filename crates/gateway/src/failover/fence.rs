@@ -32,7 +32,7 @@ impl Gateway {
             && !std::mem::replace(&mut call.failover.is_suspended, true)
         {
             self.failover.suspended.push(slot);
-            self.services.plane.copies().request_survey();
+            self.services.coordination.copies().request_survey();
         }
     }
 

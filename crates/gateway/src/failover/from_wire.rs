@@ -6,10 +6,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_control_plane::calls::{
-    CallRecord, CallState, Direction, Parties, Times, VerdictRecord,
-};
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_call_log::{CallRecord, CallState, Direction, Parties, Times, VerdictRecord};
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_model::{
     AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Revision,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_call::{Call, InboundCall, Input, Liveness, OutboundCall, Resumption};
-use tandem_control_plane::phones::DialogState;
+use tandem_coordination::phones::DialogState;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
 use tandem_rtp_io::Reservation;
@@ -41,7 +41,7 @@ impl Gateway {
             self.drop_call(stale, ReasonCode::TakenOver, endpoint, now);
         }
         let Some(side) = self.restore_side(&saved, flow, endpoint) else {
-            return abandon(&self.services.plane, &id, Some(saved.record));
+            return abandon(&self.services.coordination, &id, Some(saved.record));
         };
         let account = saved
             .record
@@ -124,7 +124,7 @@ impl Gateway {
     }
 
     fn restore_call(&self, saved: SavedCall, side: Side, flow: Flow, now: Instant) -> LiveCall {
-        let age = tandem_control_plane::now()
+        let age = tandem_telemetry::now()
             .unix_nanos
             .saturating_sub(saved.record.times.started.unix_nanos);
         let began = now.checked_sub(Duration::from_nanos(age)).unwrap_or(now);
@@ -141,7 +141,13 @@ impl Gateway {
         };
         let media = self.restore_media(&saved, flow);
         let reinvite = Reinvite {
-            attempts: Resumption::new(self.services.plane.is_contested(&saved.record.id), now),
+            attempts: Resumption::new(
+                self.services
+                    .coordination
+                    .replication()
+                    .is_contested(&saved.record.id),
+                now,
+            ),
             session: saved.session,
             session_expires: saved.session_expires,
         };

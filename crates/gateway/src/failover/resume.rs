@@ -61,8 +61,13 @@ impl Gateway {
             }
         };
         instruments::failover_call("failed");
-        if self.services.plane.is_contested(&call.id) {
-            self.services.plane.copies().give_back(&call.id);
+        if self
+            .services
+            .coordination
+            .replication()
+            .is_contested(&call.id)
+        {
+            self.services.coordination.copies().give_back(&call.id);
             return self.drop_call(slot, ReasonCode::TakenOver, endpoint, now);
         }
         if has_dialog {
@@ -79,7 +84,7 @@ impl Gateway {
         let call = &mut self.calls[slot];
         call.failover.reinvite = None;
         self.services.resume_usage(call);
-        self.services.plane.copies().confirm(&call.id);
+        self.services.coordination.copies().confirm(&call.id);
         if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
             inbound.ask_pin();
         } else if let Some(input) = self.enter(slot) {
@@ -101,7 +106,7 @@ impl crate::Services {
             return false;
         };
         // Even after a refusal, the peer takes the former owner's CSeq numbers for out of order.
-        self.plane.copies().confirm(&call.id);
+        self.coordination.copies().confirm(&call.id);
         match call.media.stream {
             Some(_) => call.session = Session::of_answer(response, now),
             None => reinvite.attempts.refused(

@@ -1,7 +1,8 @@
 use std::time::Instant;
 
-use tandem_control_plane::failover::{Orphan, Resume};
-use tandem_control_plane::{CallRecord, ControlPlane};
+use tandem_call_log::CallRecord;
+use tandem_coordination::Coordination;
+use tandem_coordination::failover::{Orphan, Resume};
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tandem_sip_proto::Flow;
@@ -15,7 +16,7 @@ const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// Passes the calls of failed processes to this node's gateway.
 pub struct Resumer {
-    plane: ControlPlane,
+    coordination: Coordination,
     command_sender: CommandSender<GatewayCommand>,
     locals: Locals,
 }
@@ -24,21 +25,21 @@ impl Resumer {
     /// The gateway must have received [`GatewayCommand::Resolver`].
     #[must_use]
     pub fn new(
-        plane: ControlPlane,
+        coordination: Coordination,
         command_sender: CommandSender<GatewayCommand>,
         locals: Locals,
     ) -> Self {
         Self {
-            plane,
+            coordination,
             command_sender,
             locals,
         }
     }
 
-    /// `None` if this node cannot open the call's transport. Only a client can open a WebSocket (RFC 7118 §5).
+    /// `None` if this node cannot open the call's transport. Only a client can open a WebSocket (RFC 7118 plane5).
     fn flow_to_peer(&self, saved: &SavedCall) -> Option<Flow> {
         let dialog = Some(&saved.dialog).filter(|dialog| !dialog.transport.is_websocket())?;
-        // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 §7.3).
+        // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 plane7.3).
         let name = saved.tls_name.clone().or_else(|| dialog.next_host());
         self.locals
             .flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
@@ -54,7 +55,7 @@ impl Resume for Resumer {
         } = orphan;
         let Some(mut saved) = from_wire::call(&id, facts) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
-            return abandon(&self.plane, &id, None);
+            return abandon(&self.coordination, &id, None);
         };
         saved
             .dialog
@@ -68,7 +69,7 @@ impl Resume for Resumer {
             )
         });
         if !is_posted {
-            abandon(&self.plane, &id, Some(record));
+            abandon(&self.coordination, &id, Some(record));
         }
     }
 
@@ -87,18 +88,19 @@ fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
 }
 
 /// Gives up a call whose peer this node cannot even address.
-pub(super) fn abandon(plane: &ControlPlane, id: &CallId, record: Option<CallRecord>) {
+pub(super) fn abandon(coordination: &Coordination, id: &CallId, record: Option<CallRecord>) {
     instruments::failover_call("failed");
-    plane.copies().end(id);
-    match record.filter(|_| !plane.is_contested(id)) {
+    coordination.copies().end(id);
+    match record.filter(|_| !coordination.replication().is_contested(id)) {
         Some(record) => {
-            plane.calls().resume(record);
-            plane
+            coordination.plane().calls().resume(record);
+            coordination
+                .plane()
                 .calls()
-                .end(id, tandem_control_plane::now(), |record| {
+                .end(id, tandem_telemetry::now(), |record| {
                     record.reason = Some(ReasonCode::NodeLost)
                 });
         }
-        None => plane.copies().give_back(id),
+        None => coordination.copies().give_back(id),
     }
 }

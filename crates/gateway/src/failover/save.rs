@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_control_plane::CallRecord;
+use tandem_call_log::CallRecord;
 use tandem_dispatch::Entry;
 use tandem_rtp_proto::Trust;
 
@@ -29,7 +29,7 @@ impl Gateway {
             && call.media.trust != Trust::Unconfirmed
             && call.state_machine.is_answered()
             && call.closing.is_none()
-            && self.services.plane.copies().is_enabled()
+            && self.services.coordination.copies().is_enabled()
             && !std::mem::replace(&mut call.failover.is_unsaved, true)
         {
             self.failover.unsaved.push_back((now, slot));
@@ -45,7 +45,7 @@ impl Gateway {
                 let call = &mut self.calls[slot];
                 call.failover.has_copy = true;
                 self.services
-                    .plane
+                    .coordination
                     .copies()
                     .save(&call.id, to_wire::call(saved));
             }
@@ -68,7 +68,7 @@ impl Gateway {
             .get_mut(slot)
             .filter(|call| call.failover.has_copy)
         {
-            let copies = self.services.plane.copies();
+            let copies = self.services.coordination.copies();
             if call.failover.reinvite.take().is_some() {
                 // A BYE has ended the dialog during the take-over, for the former owner too.
                 copies.confirm(&call.id);

@@ -2,8 +2,8 @@ use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_call_log::CallRecord;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::Entry;
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_control_plane::CallRecord;
+use tandem_call_log::CallRecord;
 use tandem_dispatch::{Entry, PinInput};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{Encryption, SavedSession};

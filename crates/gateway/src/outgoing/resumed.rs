@@ -1,4 +1,4 @@
-use tandem_control_plane::outbound::OutboundRequest;
+use tandem_coordination::outbound::OutboundRequest;
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::Dialog;
 use tracing::Span;

@@ -36,7 +36,7 @@ impl Gateway {
                 CredentialCheck::Wrong => {}
             }
         }
-        let unix_s = tandem_control_plane::now().unix_nanos / 1_000_000_000;
+        let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let nonce = self.shared.nonces(Principal::Account).issue(source, unix_s);
         let digests = self.config.registrar.digests.iter();
         let all = digests.map(|digest| challenge(REALM, &nonce, *digest, is_stale));
@@ -89,7 +89,11 @@ impl Gateway {
             &password,
             request.method().as_bytes(),
         );
-        (is_right && account.admits(source, plane.here().region.as_ref()))
-            .then(|| Arc::clone(account))
+        (is_right
+            && account.admits(
+                source,
+                self.services.coordination.nodes().here().region.as_ref(),
+            ))
+        .then(|| Arc::clone(account))
     }
 }

@@ -38,7 +38,7 @@ impl Default for RegistrarConfig {
     }
 }
 
-/// The state that one SIP thread keeps for phones. Bindings are in the control plane.
+/// The state that one SIP thread keeps for phones. Bindings are in `tandem-coordination`.
 pub(crate) struct Phones {
     accepted: AcceptedRequests,
     subscriptions: Subscriptions,

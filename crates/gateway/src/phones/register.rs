@@ -73,9 +73,12 @@ impl Gateway {
         let (plane, refused) = (&self.services.plane, endpoint.refused_networks());
         let (account, now) = (
             (account, plane.catalog().revision()),
-            tandem_control_plane::now(),
+            tandem_telemetry::now(),
         );
-        let bindings = plane
+        let bindings = self
+            .services
+            .coordination
+            .phones()
             .with_locations(|locations| locations.register(account, &request, &refused, now))?;
         Ok(request.response_headers(bindings, now))
     }
@@ -84,10 +87,11 @@ impl Gateway {
     fn repeat_registration(&self, request: &Message, flow: Flow) -> Option<Headers> {
         let bindings = self
             .services
-            .plane
+            .coordination
+            .phones()
             .bindings(&self.account_in_to(request)?.id);
         let request = Register::parse(request, flow, &self.config.registrar.policy).ok()?;
-        Some(request.response_headers(bindings, tandem_control_plane::now()))
+        Some(request.response_headers(bindings, tandem_telemetry::now()))
     }
 
     /// The account whose user or number is in To. The domain is ignored: phones use any name or address of the cluster.

@@ -81,7 +81,8 @@ impl Gateway {
         if own.due_at.is_none() {
             own.cursor = self
                 .services
-                .plane
+                .coordination
+                .phones()
                 .with_locations(|locations| locations.cursor());
             own.due_at = Some(now + POLL_INTERVAL);
         }
@@ -119,11 +120,14 @@ impl Gateway {
         if own.due_at.is_none_or(|at| at > now) {
             return;
         }
-        self.services.plane.with_locations(|locations| {
-            locations.read_changes(&mut own.cursor, |account, _| {
-                own.notifier.handle_change(account)
+        self.services
+            .coordination
+            .phones()
+            .with_locations(|locations| {
+                locations.read_changes(&mut own.cursor, |account, _| {
+                    own.notifier.handle_change(account)
+                });
             });
-        });
         if self.is_draining {
             own.notifier.handle_change_of_all();
         }
@@ -151,7 +155,11 @@ impl Gateway {
                 return Err("deactivated");
             }
             let resource = catalog.accounts().by_id(subscription.resource.as_str());
-            Ok(plane.presence(&resource.ok_or("noresource")?.id))
+            Ok(self
+                .services
+                .coordination
+                .phones()
+                .presence(&resource.ok_or("noresource")?.id))
         };
         self.phones
             .subscriptions

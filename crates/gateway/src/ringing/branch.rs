@@ -3,9 +3,8 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_control_plane::ControlPlane;
-use tandem_control_plane::outbound::{Dial, PlacedCall, Settlement};
-use tandem_control_plane::phones::Binding;
+use tandem_coordination::outbound::{Dial, PlacedCall, Settlement};
+use tandem_coordination::phones::{Binding, PhoneRegistry};
 use tandem_model::{CallId, ParticipantSid};
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::locate::Destination;
@@ -20,17 +19,18 @@ use crate::live::{Side, Slot};
 /// this gateway, so that phones can call back.
 pub(crate) async fn fork_targets(
     dial: &mut Dial,
-    plane: &ControlPlane,
+    registry: &PhoneRegistry,
+    own_node: u64,
     resolver: &Resolver,
 ) -> Vec<ForkTarget> {
     let mut targets = Vec::new();
     let Some(phones) = &dial.phones else {
         return targets;
     };
-    let mut bindings = plane.bindings(&phones.account);
+    let mut bindings = registry.bindings(&phones.account);
     bindings.retain(|binding| phones.bindings.contains(&binding.key()));
     for binding in bindings {
-        let flow = match binding.node == plane.node_id() {
+        let flow = match binding.node == own_node {
             true => Some(Flow {
                 peer: binding.target(),
                 ..binding.flow.to_flow()

@@ -55,7 +55,7 @@ impl Gateway {
             return;
         }
         let cluster = self.cluster.clone();
-        self.services.plane.spawn_after_ring(async move {
+        self.services.coordination.ringer().spawn_after_ring(async move {
             if let Err(error) = bridge.remove_last_call(&cluster).await {
                 tracing::warn!(%error, "the other party of a failed transfer could not be hung up");
             }

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_control_plane::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
-use tandem_control_plane::phones::Binding;
+use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
+use tandem_coordination::phones::Binding;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{
     Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
@@ -100,7 +100,12 @@ impl Callees<'_> {
                 .collect(),
             RingStrategy::One => {
                 let best = accounts.min_by_key(|account| {
-                    let presence = self.gateway.services.plane.presence(&account.id);
+                    let presence = self
+                        .gateway
+                        .services
+                        .coordination
+                        .phones()
+                        .presence(&account.id);
                     (!presence.is_registered(), presence.is_busy())
                 });
                 vec![
@@ -132,7 +137,7 @@ impl Callees<'_> {
         let number = PhoneNumber::new(dialled);
         number.check().ok()?;
         let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
-        request.sponsor.narrowed = options.allowed_destinations.clone();
+        request.owner.narrowed = options.allowed_destinations.clone();
         let dial = &mut request.dial;
         // An extension means nothing outside.
         let is_public =
@@ -151,7 +156,7 @@ impl Callees<'_> {
         let prefix = international_prefix(trunk.spec.options.as_deref());
         let mut request = self.request(number.without_prefix(prefix));
         request.dial.from_number = trunk.spec.numbers.first()?.clone();
-        request.sponsor.account = self.call.facts.account_id().cloned();
+        request.owner.account = self.call.facts.account_id().cloned();
         request.dial.trunk_id = Some(trunk.id.clone());
         request.dial.trunk = trunk.spec.clone();
         Some(self.with_own_identity(request))
@@ -213,13 +218,18 @@ impl Callees<'_> {
         format!("<sip:{}@{}>", escaped(number), self.call.flow.advertised).into_bytes()
     }
 
-    /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 §6.1). `None` if that phone is
+    /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 mod sponsor6.1). `None` if that phone is
     /// not registered.
     fn for_dialled_instance(&self, mut request: OutboundRequest) -> Option<OutboundRequest> {
         if let (Some(instance), Some(phones)) =
             (&self.call.facts.instance, &mut request.dial.phones)
         {
-            let mut bindings = self.gateway.services.plane.bindings(&phones.account);
+            let mut bindings = self
+                .gateway
+                .services
+                .coordination
+                .phones()
+                .bindings(&phones.account);
             bindings.retain(|binding| binding.instance().eq_ignore_ascii_case(instance));
             if bindings.is_empty() {
                 return None;

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_control_plane::phones::{Binding, DialogRole, DialogState};
+use tandem_coordination::phones::{Binding, DialogRole, DialogState};
 use tandem_dispatch::{Decision, Verdict};
 use tandem_model::{Account, MediaConfig, MediaEncryption, ReasonCode};
 use tandem_sip_proto::{Endpoint, Flow, Message, ServerTx, Uri};
@@ -51,7 +51,7 @@ impl Gateway {
                 let is_carrier = is_listed || trunk_auth.is_some();
                 let origin = origin(
                     intake,
-                    &self.services.plane.bindings(&account.id),
+                    &self.services.coordination.phones().bindings(&account.id),
                     is_carrier,
                 );
                 origin.claims(&account.spec, from_user)
@@ -169,7 +169,9 @@ impl Services {
                 Side::Inbound(_) => DialogRole::Initiator,
                 Side::Outbound(_) => DialogRole::Recipient,
             };
-            self.plane.set_dialog(&account.id, &call.id, role, state);
+            self.coordination
+                .phones()
+                .set_dialog(&account.id, &call.id, role, state);
         }
     }
 

@@ -17,7 +17,7 @@ use std::time::Instant;
 use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
 use tandem_call::{Call, Input, RingOutcome};
-use tandem_control_plane::outbound::{
+use tandem_coordination::outbound::{
     Branch, PlaceError, PlacedCall, RingHandle, RingSteps, Settlement,
 };
 use tandem_dispatch::BuiltInRule;
@@ -175,14 +175,18 @@ impl Gateway {
         self.ringing.sequence += 1;
         let (sequence, sender) = (self.ringing.sequence, self.command_sender.clone());
         let _span = self.calls.get(slot).map(|call| call.spans.call().enter());
-        let handle = self.services.plane.ring(steps, move |result| {
-            RingCommand::Outcome {
-                slot: slot.number(),
-                sequence,
-                result,
-            }
-            .post(&sender);
-        });
+        let handle = self
+            .services
+            .coordination
+            .ringer()
+            .ring(steps, move |result| {
+                RingCommand::Outcome {
+                    slot: slot.number(),
+                    sequence,
+                    result,
+                }
+                .post(&sender);
+            });
         self.ringing.callers.insert(
             slot,
             PendingRing {
@@ -255,7 +259,7 @@ impl Gateway {
                 {
                     self.handle_outcome(slot, ring.purpose, result, endpoint, now);
                 } else if let Ok(branch) = result {
-                    self.services.plane.dismiss(branch);
+                    self.services.coordination.ringer().dismiss(branch);
                 }
             }
         }
@@ -312,7 +316,7 @@ impl Gateway {
         self.ringing.connecting.remove(slot);
         self.ringing.callers.remove(slot);
         if let Some(target) = self.ringing.moving.remove(slot) {
-            self.services.plane.dismiss(target);
+            self.services.coordination.ringer().dismiss(target);
         }
         if let Some(call) = self.calls.get_mut(slot) {
             self.services.leave_bridge(call);

@@ -49,9 +49,9 @@ impl Revocations {
 /// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
 /// transferred and left.
 fn is_revoked(call: &LiveCall, catalog: &Catalog) -> bool {
-    let payer = match &call.side {
+    let quota_owner = match &call.side {
         Side::Inbound(_) => None,
-        Side::Outbound(outbound) => outbound.request.sponsor.account.as_ref(),
+        Side::Outbound(outbound) => outbound.request.owner.account.as_ref(),
     };
     let is_blocked = |id: &AccountId| {
         let account = catalog.accounts().by_id(id.as_str());
@@ -62,7 +62,7 @@ fn is_revoked(call: &LiveCall, catalog: &Catalog) -> bool {
             .facts
             .account_id()
             .into_iter()
-            .chain(payer)
+            .chain(quota_owner)
             .any(is_blocked)
 }
 

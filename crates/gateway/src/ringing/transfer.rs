@@ -4,9 +4,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{CallEvent, Direction, TransferStep};
-use tandem_control_plane::outbound::{
+use tandem_call_log::{CallEvent, CallRecord, Direction, TransferStep};
+use tandem_coordination::outbound::{
     Branch, MoveRequest, OutboundRequest, PlaceError, TransferError, Transferred,
 };
 use tandem_model::{ACCOUNTS_TRUNK, Account, BranchRole, Dialtone, IdSuffix, ReasonCode, RoomName};
@@ -80,7 +79,7 @@ impl Gateway {
             (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
                 return self.call_to_self(slot, replaced, endpoint);
             }
-            // The consultation still rings, and such a call cannot be replaced (RFC 3891 §3). It is dialled again.
+            // The consultation still rings, and such a call cannot be replaced (RFC 3891 mod sponsor3). It is dialled again.
             (Some(_), Some(replaced)) => dial(replaced.parties.to.as_str())?,
             // Phones write the domain that they register at, which may be any name of this node.
             (Some(_), None) => dial(&uri.user_decoded())?,
@@ -109,7 +108,7 @@ impl Gateway {
         Some(request)
     }
 
-    /// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7).
+    /// The call with which this node takes the referrer's place in its consultation (RFC 5589 mod sponsor7).
     fn call_to_self(
         &self,
         slot: Slot,
@@ -148,25 +147,30 @@ impl Gateway {
         if let Err(denied) = toll::check_destination(plane, &request) {
             return self.notify_referrer(slot, toll::status_of(&denied), endpoint, now);
         }
-        if request
-            .dial
-            .phones
-            .as_ref()
-            .is_some_and(|phones| plane.bindings(&phones.account).is_empty())
-        {
+        if request.dial.phones.as_ref().is_some_and(|phones| {
+            self.services
+                .coordination
+                .phones()
+                .bindings(&phones.account)
+                .is_empty()
+        }) {
             return self.notify_referrer(slot, 480, endpoint, now);
         }
         let referrer = self.calls.get(slot);
         let bridge = referrer.and_then(|call| ReferredBridge::of(call, &request.participant.room));
-        let handle = plane.ring(vec![vec![request]], move |result| {
-            let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
-            RingCommand::Referred {
-                slot: slot.number(),
-                status,
-                bridge,
-            }
-            .post(&sender);
-        });
+        let handle = self
+            .services
+            .coordination
+            .ringer()
+            .ring(vec![vec![request]], move |result| {
+                let status = result.as_ref().map_or_else(status_for_caller, |_| 200);
+                RingCommand::Referred {
+                    slot: slot.number(),
+                    status,
+                    bridge,
+                }
+                .post(&sender);
+            });
         handle.detach();
     }
 
@@ -210,7 +214,7 @@ impl Gateway {
         callees.bridge = Some(name.into());
         callees.timeout = Some(request.timeout);
         let mut callee = callees.account(&account);
-        callee.sponsor = request.sponsor.clone();
+        callee.owner = request.owner.clone();
         callee
             .dial
             .trunk
@@ -235,7 +239,7 @@ impl Gateway {
                 Ok(Transferred::Completed)
             }
             Ok(branch) => {
-                self.services.plane.dismiss(branch);
+                self.services.coordination.ringer().dismiss(branch);
                 Err(TransferError::CallGone)
             }
             Err(error) if error.reason() == ReasonCode::NoAnswer => Err(TransferError::TimedOut),

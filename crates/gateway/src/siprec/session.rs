@@ -76,7 +76,7 @@ impl RecordingSession {
         );
         let body = metadata::body(
             &sdp.description(),
-            &metadata::snapshot(call, tandem_control_plane::now()),
+            &metadata::snapshot(call, tandem_telemetry::now()),
         );
         let host = gateway.config.host_name(None, flow);
         let headers = [

@@ -9,8 +9,8 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
-use tandem_control_plane::outbound::{OutboundRequest, Sponsor, TransferRequest};
-use tandem_control_plane::usage::{Budget, Denied, NewDestination, Payer};
+use tandem_coordination::outbound::{OutboundRequest, TransferRequest};
+use tandem_coordination::usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, PhoneNumber, ReasonCode};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Endpoint, ReferRequest};
@@ -24,10 +24,14 @@ use crate::next_hop::destination;
 use crate::{Services, record};
 
 /// Checks a call of the API, and counts it at all nodes. A refusal is recorded.
-pub(crate) async fn reserve(plane: &ControlPlane, request: &OutboundRequest) -> Result<(), Denied> {
+pub(crate) async fn reserve(
+    plane: &ControlPlane,
+    usage: &Usage,
+    request: &OutboundRequest,
+) -> Result<(), Denied> {
     let policy = TollPolicy::of_request(request, &plane.catalog());
     let reserved = match check_request(&policy, request) {
-        Ok(_) => plane.reserve_usage(&request.call, &policy.budgets()).await,
+        Ok(_) => usage.reserve(&request.call, &policy.budgets()).await,
         Err(denied) => Err(denied),
     };
     reserved.inspect_err(|denied| record_refusal(plane, request, denied))
@@ -92,9 +96,12 @@ impl Gateway {
         let plane = &self.services.plane;
         let policy = TollPolicy::of_request(request, &plane.catalog());
         let admitted = check_request(&policy, request).and_then(|destinations| {
-            plane.usage().admit(&request.call, &policy.budgets())?;
             self.services
-                .note_destinations(&request.sponsor, &request.call, &destinations);
+                .coordination
+                .usage()
+                .admit(&request.call, &policy.budgets())?;
+            self.services
+                .note_destinations(&request.owner, &request.call, &destinations);
             Ok(())
         });
         admitted.inspect_err(|denied| record_refusal(plane, request, denied))
@@ -109,12 +116,12 @@ impl Gateway {
         let budget =
             trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
         self.services
-            .plane
+            .coordination
             .usage()
             .admit(call, budget.as_slice())
             .map_err(|denied| {
                 instruments::call_limited(denied.reason.code());
-                // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
+                // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 mod sponsor21.5.4).
                 Refused::new(status_of(&denied), denied.reason)
             })
     }
@@ -124,7 +131,7 @@ impl Services {
     /// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
     pub(crate) fn may_redirect(&self, request: &OutboundRequest, uri: &[u8]) -> bool {
         let checked = TollPolicy::of_request(request, &self.plane.catalog()).check_address(uri);
-        self.note_outcome(&request.sponsor, &request.call, checked)
+        self.note_outcome(&request.owner, &request.call, checked)
             .is_ok()
     }
 
@@ -135,7 +142,7 @@ impl Services {
         call: &LiveCall,
         transfer: &TransferRequest,
     ) -> Result<(), Denied> {
-        let policy = self.toll_policy(call, &transfer.sponsor);
+        let policy = self.toll_policy(call, &transfer.owner);
         let checked = policy.check_trunk().and_then(|()| {
             let destination = policy.check_address(transfer.to.as_bytes())?;
             let mut budgets = policy.budgets();
@@ -143,30 +150,33 @@ impl Services {
                 // The new call takes the place of the transferred one.
                 budget.quota.calls_at_once = 0;
             }
-            let (usage, id) = (self.plane.usage(), CallId::from_random(rand::random()));
+            let (usage, id) = (
+                self.coordination.usage(),
+                CallId::from_random(rand::random()),
+            );
             usage.admit(&id, &budgets)?;
             usage.end(&id);
             Ok(destination)
         });
-        self.note_outcome(&transfer.sponsor, &call.id, checked)
+        self.note_outcome(&transfer.owner, &call.id, checked)
     }
 
     /// Goes on counting a call that this process has taken over.
     pub(crate) fn resume_usage(&self, call: &LiveCall) {
-        let budgets = self.toll_policy(call, &call.sponsor()).budgets();
-        self.plane.usage().resume(&call.id, &budgets);
+        let budgets = self.toll_policy(call, &call.call_owner()).budgets();
+        self.coordination.usage().resume(&call.id, &budgets);
     }
 
-    fn toll_policy<'a>(&self, call: &'a LiveCall, sponsor: &'a Sponsor) -> TollPolicy<'a> {
+    fn toll_policy<'a>(&self, call: &'a LiveCall, owner: &'a CallOwner) -> TollPolicy<'a> {
         match &call.side {
             Side::Outbound(outbound) => TollPolicy {
-                sponsor,
+                owner,
                 ..TollPolicy::of_request(&outbound.request, &self.plane.catalog())
             },
             Side::Inbound(inbound) => TollPolicy {
                 trunk: inbound.trunk.as_ref().map(|trunk| &trunk.id),
                 options: call.options(),
-                sponsor,
+                owner,
                 account: None,
                 home: PhoneNumber::new(&call.facts.called).country(),
                 caller_country: None,
@@ -176,29 +186,29 @@ impl Services {
 
     fn note_outcome(
         &self,
-        sponsor: &Sponsor,
+        owner: &CallOwner,
         call: &CallId,
         checked: Result<Option<String>, Denied>,
     ) -> Result<(), Denied> {
         let destination = checked.inspect_err(|denied| {
-            report(call, sponsor, denied);
+            report(call, owner, denied);
             self.plane
                 .calls()
                 .update(call, |record| record.notice(denied.reason));
         })?;
-        self.note_destinations(sponsor, call, destination.as_slice());
+        self.note_destinations(owner, call, destination.as_slice());
         Ok(())
     }
 
-    fn note_destinations(&self, sponsor: &Sponsor, call: &CallId, destinations: &[String]) {
-        let payer = match &sponsor.account {
-            Some(account) => Payer::Account(account.clone()),
-            None if sponsor.key.is_empty() => return,
-            None => Payer::Key(sponsor.key.clone()),
+    fn note_destinations(&self, owner: &CallOwner, call: &CallId, destinations: &[String]) {
+        let quota_owner = match &owner.account {
+            Some(account) => QuotaOwner::Account(account.clone()),
+            None if owner.key.is_empty() => return,
+            None => QuotaOwner::Key(owner.key.clone()),
         };
         for destination in destinations {
-            self.plane.usage().note_destination(NewDestination {
-                payer: &payer,
+            self.coordination.usage().note_destination(NewDestination {
+                owner: &quota_owner,
                 destination,
                 call,
             });
@@ -207,17 +217,17 @@ impl Services {
 }
 
 impl LiveCall {
-    /// The sponsor of calls that the peer requests by REFER. Otherwise the holder of a limited key could call an
+    /// The owner of calls that the peer requests by REFER. Otherwise the holder of a limited key could call an
     /// accomplice, who refers the call anywhere.
-    pub(crate) fn sponsor(&self) -> Sponsor {
+    pub(crate) fn call_owner(&self) -> CallOwner {
         match &self.side {
-            Side::Outbound(outbound) => outbound.request.sponsor.clone(),
-            Side::Inbound(_) => Sponsor {
+            Side::Outbound(outbound) => outbound.request.owner.clone(),
+            Side::Inbound(_) => CallOwner {
                 narrowed: self
                     .options()
                     .map(|options| options.limits.destinations.clone())
                     .unwrap_or_default(),
-                ..Sponsor::default()
+                ..CallOwner::default()
             },
         }
     }
@@ -231,7 +241,7 @@ fn check_request(
     let (dial, own) = (&request.dial, &request.dial.own);
     if dial.phones.is_some() {
         // Registered phones cost nothing, whatever their numbers.
-        return check_trunk(policy.sponsor, Some(ACCOUNTS_TRUNK)).map(|()| Vec::new());
+        return check_trunk(policy.owner, Some(ACCOUNTS_TRUNK)).map(|()| Vec::new());
     }
     policy.check_trunk()?;
     check_host(request)?;
@@ -250,14 +260,14 @@ fn check_request(
         .collect()
 }
 
-/// Keeps a sponsor that is limited to some trunks from reaching another provider by the Request-URI.
+/// Keeps an owner that is limited to some trunks from reaching another provider by the Request-URI.
 fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
     let Some(uri) = request
         .dial
         .own
         .request_uri
         .as_deref()
-        .filter(|_| !request.sponsor.trunks.is_empty())
+        .filter(|_| !request.owner.trunks.is_empty())
     else {
         return Ok(());
     };
@@ -274,15 +284,15 @@ fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
 }
 
 fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
-    report(&request.call, &request.sponsor, denied);
+    report(&request.call, &request.owner, denied);
     plane.calls().refuse(
         record::unplaced(request),
-        tandem_control_plane::now(),
+        tandem_telemetry::now(),
         |record| record.reason = Some(denied.reason),
     );
 }
 
-fn report(call: &CallId, sponsor: &Sponsor, denied: &Denied) {
+fn report(call: &CallId, owner: &CallOwner, denied: &Denied) {
     instruments::call_limited(denied.reason.code());
-    tracing::info!(%call, key = &*sponsor.key, reason = %denied.reason, why = %denied, "a limit stopped a call");
+    tracing::info!(%call, key = &*owner.key, reason = %denied.reason, why = %denied, "a limit stopped a call");
 }

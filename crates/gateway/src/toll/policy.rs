@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
-use tandem_control_plane::outbound::{OutboundRequest, Sponsor};
-use tandem_control_plane::usage::{Budget, Denied};
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_coordination::usage::{Budget, CallOwner, Denied};
 use tandem_model::{
     Account, AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId,
     TrunkOptions, international, international_prefix,
@@ -9,13 +9,13 @@ use tandem_model::{
 use tandem_provisioning::Catalog;
 use tandem_sip_proto::NameAddr;
 
-/// The limits of a trunk and a sponsor together.
+/// The limits of a trunk and an owner together.
 pub(crate) struct TollPolicy<'a> {
     /// `None` for a trunk inside the request, and for a call without a trunk.
     pub(super) trunk: Option<&'a TrunkId>,
     pub(super) options: Option<&'a TrunkOptions>,
-    pub(super) sponsor: &'a Sponsor,
-    /// The sponsor's account, as it is now.
+    pub(super) owner: &'a CallOwner,
+    /// The owner's account, as it is now.
     pub(super) account: Option<Arc<Account>>,
     /// The country of national numbers.
     pub(super) home: Option<CountryCode>,
@@ -38,9 +38,9 @@ impl<'a> TollPolicy<'a> {
         Self {
             trunk: dial.trunk_id.as_ref(),
             options: dial.trunk.options.as_deref(),
-            sponsor: &request.sponsor,
+            owner: &request.owner,
             account: request
-                .sponsor
+                .owner
                 .account
                 .as_ref()
                 .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
@@ -53,14 +53,14 @@ impl<'a> TollPolicy<'a> {
         let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
         of_trunk
             .into_iter()
-            .chain(Budget::of_key(self.sponsor))
+            .chain(Budget::of_key(self.owner))
             .chain(self.account.as_deref().map(Budget::of_account))
             .collect()
     }
 
-    /// Checks that the sponsor may use the trunk. A disabled or deleted account may use none.
+    /// Checks that the owner may use the trunk. A disabled or deleted account may use none.
     pub(super) fn check_trunk(&self) -> Result<(), Denied> {
-        if let Some(id) = &self.sponsor.account
+        if let Some(id) = &self.owner.account
             && self
                 .account
                 .as_ref()
@@ -71,7 +71,7 @@ impl<'a> TollPolicy<'a> {
                 text: format!("account {id} is disabled or deleted"),
             });
         }
-        check_trunk(self.sponsor, self.trunk.map(TrunkId::as_str))
+        check_trunk(self.owner, self.trunk.map(TrunkId::as_str))
     }
 
     /// Checks a number against every list, and returns its destination if it has one.
@@ -102,7 +102,7 @@ impl<'a> TollPolicy<'a> {
     fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
         let (default, of_key) = (
             AllowedDestinations::default(),
-            &self.sponsor.limits.destinations,
+            &self.owner.limits.destinations,
         );
         let of_trunk = self
             .options
@@ -111,7 +111,7 @@ impl<'a> TollPolicy<'a> {
             // Without a stored trunk, only the key can allow premium-rate numbers.
             ("trunk", of_trunk, self.trunk.is_some()),
             ("API key", of_key, self.trunk.is_none()),
-            ("token or caller", &self.sponsor.narrowed, false),
+            ("token or caller", &self.owner.narrowed, false),
         ];
         for (owner, list, applies_if_empty) in lists {
             if (applies_if_empty || !list.is_empty())
@@ -130,9 +130,9 @@ impl<'a> TollPolicy<'a> {
     }
 }
 
-/// Checks that a sponsor may use the trunk with this id.
-pub(super) fn check_trunk(sponsor: &Sponsor, id: Option<&str>) -> Result<(), Denied> {
-    let allowed = &sponsor.trunks;
+/// Checks that an owner may use the trunk with this id.
+pub(super) fn check_trunk(owner: &CallOwner, id: Option<&str>) -> Result<(), Denied> {
+    let allowed = &owner.trunks;
     if allowed.is_empty() || allowed.iter().any(|one| Some(one.as_str()) == id) {
         return Ok(());
     }

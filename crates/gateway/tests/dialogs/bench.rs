@@ -6,8 +6,9 @@ use std::sync::atomic::{AtomicU16, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_control_plane::calls::{CallFilter, CallRecord};
+use tandem_call_log::{CallFilter, CallRecord};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
+use tandem_coordination::{Coordination, CoordinationOwner};
 use tandem_gateway::{
     AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
@@ -87,6 +88,7 @@ struct Owners {
     sip: Option<SipIo<GatewayCommand>>,
     resolver: Option<ResolverOwner>,
     media: Option<MediaOwner>,
+    coordination: Option<CoordinationOwner>,
     owner: Option<ControlPlaneOwner>,
     runtime: tokio::runtime::Runtime,
     _dir: tempfile::TempDir,
@@ -124,6 +126,8 @@ impl Bench {
         };
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
+        let started = Coordination::start(plane.clone(), dir.path(), Arc::new(()));
+        let (coordination, coordination_owner) = runtime.block_on(started);
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
         let rule = DispatchRuleSpec { pin, ..rule() };
         let made = runtime.block_on(plane.execute(
@@ -141,6 +145,7 @@ impl Bench {
         let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
         let services = Services {
             plane: plane.clone(),
+            coordination,
             rooms: rooms.clone(),
             media,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
@@ -180,6 +185,7 @@ impl Bench {
                 sip: Some(sip),
                 resolver: Some(resolver_owner),
                 media: Some(media_owner),
+                coordination: Some(coordination_owner),
                 owner: Some(owner),
                 runtime,
                 _dir: dir,
@@ -298,6 +304,9 @@ impl Drop for Owners {
         }
         if let Some(media) = self.media.take() {
             media.shutdown();
+        }
+        if let Some(coordination) = self.coordination.take() {
+            self.runtime.block_on(coordination.shutdown());
         }
         if let Some(owner) = self.owner.take() {
             self.runtime.block_on(owner.shutdown());

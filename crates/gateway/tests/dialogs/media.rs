@@ -184,9 +184,7 @@ fn unreachable_media_address() {
         rtp.wait_for(MANY);
         until("the notices are there", || {
             let calls = bench.plane.calls();
-            let record = calls
-                .list(tandem_control_plane::calls::CallFilter::Live, 1)
-                .pop();
+            let record = calls.list(tandem_call_log::CallFilter::Live, 1).pop();
             (record?.notices == notices).then_some(())
         });
         assert_eq!(phone.ask("BYE", 2, "", "").status(), 200);
@@ -206,9 +204,7 @@ fn codec_change_within_answer() {
         until("the codec is changed", || {
             rtp.send_as(payload_type, media, 1);
             let calls = bench.plane.calls();
-            let record = calls
-                .list(tandem_control_plane::calls::CallFilter::Live, 1)
-                .pop();
+            let record = calls.list(tandem_call_log::CallFilter::Live, 1).pop();
             (record?.codec == Some(codec)).then_some(())
         });
         rtp.wait_for(MANY);

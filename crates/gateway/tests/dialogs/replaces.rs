@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use tandem_control_plane::calls::CallKey;
+use tandem_call_log::CallKey;
 use tandem_model::{AllowedAddress, InboundTrunkSpec, PhoneNumber, ReasonCode};
 use tandem_provisioning::Command;
 

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use tandem_control_plane::calls::CallFilter;
+use tandem_call_log::CallFilter;
 use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
 use tandem_provisioning::Command;
 use tandem_sip_proto::Method;

@@ -2,7 +2,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::Serialize;
-use tandem_control_plane::failover::FailoverConfig;
+use tandem_coordination::failover::FailoverConfig;
 
 use super::Config;
 use super::reader::{Section, boolean, duration};

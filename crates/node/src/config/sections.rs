@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::Serialize;
-use tandem_control_plane::{CallsWithoutTrunk, calls};
+use tandem_control_plane::CallsWithoutTrunk;
 use tandem_limits::LocalSites;
 
 pub use super::access::{Api, Metrics};
@@ -388,8 +388,8 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             calls: Rtp::default().ports.pairs(),
-            ended_calls: calls::ENDED_CALLS,
-            refused_calls: calls::REFUSED_CALLS,
+            ended_calls: tandem_call_log::ENDED_CALLS,
+            refused_calls: tandem_call_log::REFUSED_CALLS,
             call_retention: Duration::from_secs(7 * 24 * 60 * 60),
         }
     }

@@ -5,7 +5,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tandem_consensus::Role as RaftRole;
 use tandem_control_plane::ControlPlane;
-use tandem_control_plane::nodes::HEARTBEAT_EXPIRY;
+use tandem_coordination::Coordination;
+use tandem_coordination::nodes::HEARTBEAT_EXPIRY;
 use tandem_gateway::GatewayCommand;
 use tandem_sip_io::CommandSender;
 use tokio::sync::oneshot;
@@ -31,9 +32,9 @@ pub(super) async fn shut_down(
     tracing::info!(calls = node.plane.calls().live(), "draining");
     node.api.drain();
     node.rooms.set_draining(true);
-    node.plane.nodes().drain();
+    node.coordination.nodes().drain();
     node.plane.decline_lead(true);
-    transfer_leadership(&node.plane).await;
+    transfer_leadership(&node.coordination).await;
     if !post_to_each(&command_sender, || GatewayCommand::Drain) {
         tracing::warn!("the gateway did not receive the request to drain");
     }
@@ -41,7 +42,7 @@ pub(super) async fn shut_down(
         trunk_monitor.shutdown().await;
     }
     wait_for_calls(&node.plane, timeout).await;
-    wait_for_registrations(&node.plane).await;
+    wait_for_registrations(&node.coordination).await;
     if node.plane.calls().live() > 0 && post_to_each(&command_sender, || GatewayCommand::HangUpAll)
     {
         wait_for_calls(&node.plane, SHUTDOWN_TIMEOUT).await;
@@ -85,6 +86,8 @@ pub(super) async fn shut_down(
         node.media_owner.shutdown();
     });
     closing.await.context("closing sockets")?;
+    drop(node.coordination);
+    node.coordination_owner.shutdown().await;
     drop(node.plane);
     node.plane_owner.shutdown().await;
     Ok(())
@@ -103,7 +106,8 @@ fn post_to_each(
 }
 
 /// Transfers leadership to the ready voter with the most log entries, which saves the cluster an election.
-pub(super) async fn transfer_leadership(plane: &ControlPlane) {
+pub(super) async fn transfer_leadership(coordination: &Coordination) {
+    let plane = coordination.plane();
     let status = plane.status();
     if status.state != RaftRole::Leader {
         return;
@@ -111,7 +115,7 @@ pub(super) async fn transfer_leadership(plane: &ControlPlane) {
     let others = status.members.iter();
     let voters = others.filter(|(id, member)| member.is_voter && **id != status.node_id);
     let is_ready = |id: u64| {
-        let heard = plane.pulse_of(id);
+        let heard = coordination.nodes().pulse_of(id);
         heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
     };
     let Some((next, _)) = voters.max_by_key(|(id, member)| (is_ready(**id), member.matched_index))
@@ -124,9 +128,9 @@ pub(super) async fn transfer_leadership(plane: &ControlPlane) {
 }
 
 /// Waits until all registrations are removed, at most for [`SHUTDOWN_TIMEOUT`].
-async fn wait_for_registrations(plane: &ControlPlane) {
+async fn wait_for_registrations(coordination: &Coordination) {
     let until = tokio::time::Instant::now() + SHUTDOWN_TIMEOUT;
-    let states = plane.trunk_states();
+    let states = coordination.trunk_states();
     while !states.list().is_empty() && tokio::time::Instant::now() < until {
         tokio::time::sleep(DRAIN_POLL_INTERVAL).await;
     }

@@ -166,9 +166,9 @@ fn sing(phones: &mut [&mut Phone], tones: &[f32]) -> Range<u64> {
     for (phone, hertz) in phones.iter_mut().zip(tones) {
         phone.sine = Sine::new(*hertz, phone.codec.sample_rate(), 8000);
     }
-    let start = tandem_control_plane::now().unix_nanos;
+    let start = tandem_telemetry::now().unix_nanos;
     talk(phones, SECOND);
-    start..tandem_control_plane::now().unix_nanos
+    start..tandem_telemetry::now().unix_nanos
 }
 
 fn call(sip: SocketAddr, from: &str, to: &str, codec: Codec) -> Phone {
@@ -333,7 +333,7 @@ fn files_play_after_a_kill() {
         talk_until("the echo is heard", &mut [&mut anna], |phones| {
             phones[0].louder(1600.0, 1000.0) > 20.0
         });
-        let (killed_at, http) = (tandem_control_plane::now().unix_nanos, node.http);
+        let (killed_at, http) = (tandem_telemetry::now().unix_nanos, node.http);
         node.signal("KILL");
         node.wait();
         let playback = Playback::of(http, &info, text(&info["file"]["location"]));

@@ -264,7 +264,7 @@ fn left_s(registration: &Value) -> u64 {
     let until = registration["expires_at"].as_str().expect("RFC 3339");
     let part = |from: usize| -> u64 { until[from..from + 2].parse().expect("digits") };
     let until = part(11) * 3600 + part(14) * 60 + part(17);
-    let now = tandem_control_plane::now().unix_nanos / 1_000_000_000 % DAY_S;
+    let now = tandem_telemetry::now().unix_nanos / 1_000_000_000 % DAY_S;
     (until + DAY_S - now) % DAY_S
 }
 

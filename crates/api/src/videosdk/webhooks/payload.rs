@@ -1,7 +1,7 @@
 //! The body of a webhook request.
 
-use tandem_control_plane::calls::{CallEvent, MoveStep, TransferStep};
-use tandem_control_plane::{CallRecord, ControlPlane};
+use tandem_call_log::{CallEvent, CallRecord, MoveStep, TransferStep};
+use tandem_control_plane::ControlPlane;
 use tandem_model::WebhookEvent;
 
 use super::super::call_to_wire::{call, status};

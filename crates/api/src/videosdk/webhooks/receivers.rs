@@ -86,7 +86,7 @@ impl Receivers for CatalogReceivers {
 }
 
 fn headers(signer: &Signer, body: &[u8]) -> Option<HeaderMap> {
-    let at = tandem_control_plane::now().unix_nanos / 1_000_000;
+    let at = tandem_telemetry::now().unix_nanos / 1_000_000;
     let timed = [at.to_string().as_bytes(), b".", body].concat();
     Some(HeaderMap::from_iter([
         (CONTENT_TYPE, HeaderValue::from_static("application/json")),

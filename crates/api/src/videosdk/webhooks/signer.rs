@@ -55,7 +55,7 @@ fn new_key(vault: &Vault) -> Result<WebhookKey, rsa::Error> {
     Ok(WebhookKey {
         public: public.map_err(rsa::pkcs8::Error::from)?.into(),
         private: vault.seal_signing_key(&pem),
-        created_at: tandem_control_plane::now(),
+        created_at: tandem_telemetry::now(),
     })
 }
 

@@ -14,9 +14,9 @@ use rsa::RsaPublicKey;
 use rsa::pkcs1::EncodeRsaPublicKey as _;
 use rsa::pkcs8::DecodePublicKey as _;
 use serde_json::{Value, json};
-use tandem_control_plane::CallRecord;
-use tandem_control_plane::calls::{
-    CallEvent, CallState, Direction, MoveStep, Parties, Times, TransferStep, VerdictRecord,
+use tandem_call_log::{
+    CallEvent, CallRecord, CallState, Direction, MoveStep, Parties, Times, TransferStep,
+    VerdictRecord,
 };
 use tandem_model::{CallId, PhoneNumber, Revision, RoomName, TrunkId};
 use tokio::net::TcpListener;
@@ -90,7 +90,7 @@ fn is_signed(pem: &str, signature: &str, text: &[u8]) -> bool {
 }
 
 fn record(servers: &Servers, number: u128) -> CallRecord {
-    let now = tandem_control_plane::now();
+    let now = tandem_telemetry::now();
     CallRecord {
         id: CallId::from_random(number),
         sip_call_id: "1@example.test".into(),
@@ -339,7 +339,7 @@ async fn signed_call_events_in_order() {
     calls.update(&id, |call| call.room = RoomName::try_new("desk").ok());
     calls.update(&id, |call| {
         call.state = CallState::Active;
-        call.times.answered = Some(tandem_control_plane::now());
+        call.times.answered = Some(tandem_telemetry::now());
     });
     for step in [
         TransferStep::Initiated,
@@ -354,7 +354,7 @@ async fn signed_call_events_in_order() {
     for step in [MoveStep::Initiated, MoveStep::Failed, MoveStep::Completed] {
         calls.tell(&id, CallEvent::Move(step));
     }
-    calls.end(&id, tandem_control_plane::now(), |_| {});
+    calls.end(&id, tandem_telemetry::now(), |_| {});
 
     let key = servers.public_key().await;
     for (event, status) in [
@@ -400,7 +400,7 @@ async fn only_selected_events_are_sent() {
         let call = record(&servers, number);
         let id = call.id.clone();
         calls.begin(call);
-        let now = tandem_control_plane::now();
+        let now = tandem_telemetry::now();
         calls.end(&id, now, |call| call.final_status = Some(487));
         id
     };

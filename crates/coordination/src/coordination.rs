@@ -1,0 +1,149 @@
+use std::path::Path;
+use std::sync::Arc;
+
+use tandem_call_log::trunks::TrunkStates;
+use tandem_control_plane::ControlPlane;
+
+use crate::failover::{CallCopies, Replication};
+use crate::nodes::Nodes;
+use crate::outbound::{LocalGateway, Outbound, PlacementMetrics, Ringer};
+use crate::phones::PhoneRegistry;
+use crate::usage::{Usage, UsageOwner};
+
+/// The handles of one node. Clones share them.
+///
+/// The log closes only when all handles are dropped, because each has a [`ControlPlane`].
+#[derive(Clone)]
+pub struct Coordination(Arc<Handles>);
+
+struct Handles {
+    plane: ControlPlane,
+    nodes: Arc<Nodes>,
+    usage: Arc<Usage>,
+    phones: Arc<PhoneRegistry>,
+    gateway: Arc<LocalGateway>,
+    outbound: Arc<Outbound>,
+    ringer: Arc<Ringer>,
+    replication: Arc<Replication>,
+    trunk_states: TrunkStates,
+}
+
+/// Owns the tasks that count usage and ring phones.
+#[must_use = "dropping it loses the last counts of usage: call shutdown"]
+pub struct CoordinationOwner {
+    usage: UsageOwner,
+    ringer: Arc<Ringer>,
+}
+
+impl Coordination {
+    /// Reads the saved usage from `dir`, which must exist, and starts the tasks.
+    pub async fn start(
+        plane: ControlPlane,
+        dir: &Path,
+        metrics: Arc<dyn PlacementMetrics>,
+    ) -> (Self, CoordinationOwner) {
+        let nodes = Arc::new(Nodes::new(plane.clone()));
+        let usage = Arc::new(Usage::open(Arc::clone(&nodes), dir.join("usage")).await);
+        let phones = Arc::new(PhoneRegistry::new(plane.clone()));
+        let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
+        let outbound = Arc::new(Outbound::new(
+            Arc::clone(&nodes),
+            Arc::clone(&gateway),
+            metrics,
+        ));
+        let ringer = Arc::new(Ringer::new(Arc::clone(&outbound), Arc::clone(&phones)));
+        let replication = Arc::new(Replication::new(Arc::clone(&nodes)));
+
+        let cut_off = {
+            let gateway = Arc::clone(&gateway);
+            move |call: &_, reason| {
+                // A busy gateway is asked again at the next tick.
+                let _ = gateway.cut_off(call, reason);
+            }
+        };
+        let owner = CoordinationOwner {
+            usage: UsageOwner::start(&usage, cut_off),
+            ringer: Arc::clone(&ringer),
+        };
+        let handles = Handles {
+            plane,
+            nodes,
+            usage,
+            phones,
+            gateway,
+            outbound,
+            ringer,
+            replication,
+            trunk_states: TrunkStates::default(),
+        };
+        (Self(Arc::new(handles)), owner)
+    }
+
+    /// The catalog, the vault and the call records.
+    #[must_use]
+    pub fn plane(&self) -> &ControlPlane {
+        &self.0.plane
+    }
+
+    /// The state of this node and of the other members.
+    #[must_use]
+    pub fn nodes(&self) -> &Arc<Nodes> {
+        &self.0.nodes
+    }
+
+    /// The calls that count for quotas.
+    #[must_use]
+    pub fn usage(&self) -> &Arc<Usage> {
+        &self.0.usage
+    }
+
+    /// The state of the accounts' phones.
+    #[must_use]
+    pub fn phones(&self) -> &Arc<PhoneRegistry> {
+        &self.0.phones
+    }
+
+    /// The calls of this node's gateway.
+    #[must_use]
+    pub fn gateway(&self) -> &Arc<LocalGateway> {
+        &self.0.gateway
+    }
+
+    /// Places outbound calls at any gateway.
+    #[must_use]
+    pub fn outbound(&self) -> &Arc<Outbound> {
+        &self.0.outbound
+    }
+
+    /// Rings several callees for one answer.
+    #[must_use]
+    pub fn ringer(&self) -> &Arc<Ringer> {
+        &self.0.ringer
+    }
+
+    /// Exchanges the copies of calls with other nodes.
+    #[must_use]
+    pub fn replication(&self) -> &Arc<Replication> {
+        &self.0.replication
+    }
+
+    /// The copies from which calls are continued after a failure.
+    #[must_use]
+    pub fn copies(&self) -> &CallCopies {
+        self.0.replication.copies()
+    }
+
+    /// The state of the outbound trunks that this node monitors.
+    #[must_use]
+    pub fn trunk_states(&self) -> &TrunkStates {
+        &self.0.trunk_states
+    }
+}
+
+impl CoordinationOwner {
+    /// Saves the usage and ends the tasks. Call it before the control plane is shut down.
+    pub async fn shutdown(self) {
+        self.usage.shutdown().await;
+        self.ringer.shutdown().await;
+    }
+}

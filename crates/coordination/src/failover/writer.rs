@@ -1,0 +1,45 @@
+//! The thread that keeps the journal up to date.
+
+use std::thread::{park, park_timeout, sleep};
+use std::time::{Duration, Instant};
+
+use tandem_telemetry::instruments;
+use tokio::sync::watch;
+
+use super::CallCopies;
+use super::journal::Journal;
+use super::own::Place;
+
+/// The least time between two batches for a place. Short, because a crash in this time loses the end of a call.
+pub(super) const BATCH_PAUSE: Duration = Duration::from_millis(5);
+/// The most time between two batches while calls last, and the pause after a failure.
+pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Blocks until `stop` changes or is dropped, and then writes the last changes. A task would wake three threads for each batch.
+pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Receiver<()>) {
+    copies.set_writer(std::thread::current());
+    let is_stopped = || stop.has_changed().unwrap_or(true);
+    let mut has_failed = false;
+    loop {
+        let (is_stopping, written_at) = (is_stopped(), Instant::now());
+        let result = journal.write(copies);
+        if let (Err(error), false) = (&result, has_failed) {
+            tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
+        }
+        has_failed = result.is_err();
+        let calls = copies.own().copies().len();
+        instruments::failover_copies("owner", calls);
+        instruments::failover_protected("disk", !has_failed);
+        if is_stopping && (has_failed || copies.own().is_up_to_date(Place::Disk)) {
+            return;
+        }
+        while !is_stopped() && (has_failed || copies.own().is_up_to_date(Place::Disk)) {
+            match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
+                _ if !has_failed && calls == 0 => park(),
+                Some(left) => park_timeout(left),
+                None => break,
+            }
+        }
+        sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));
+    }
+}

@@ -1,0 +1,27 @@
+//! The state that nodes exchange outside the replicated log, so that calls need neither a leader nor a quorum.
+//!
+//! | Module | State |
+//! |---|---|
+//! | [`nodes`] | Heartbeats and liveness of the members |
+//! | [`usage`] | Counts of calls and minutes, for quotas |
+//! | [`phones`] | Bindings, calls and waiting messages of accounts |
+//! | [`outbound`] | Outbound calls on their way to a gateway |
+//! | [`failover`] | Copies of live calls, from which another process continues them |
+//!
+//! Each module has its own gRPC service. [`Coordination`] builds them all; read it first.
+
+mod coordination;
+pub mod failover;
+pub mod nodes;
+pub mod outbound;
+pub mod phones;
+pub mod usage;
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+pub use coordination::{Coordination, CoordinationOwner};
+
+/// Locks a mutex even if a thread has panicked with it, because one panic must not fail all later calls.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

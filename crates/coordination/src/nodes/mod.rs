@@ -1,0 +1,225 @@
+//! The state of the cluster's nodes, from their heartbeats.
+
+mod detector;
+mod from_wire;
+mod links;
+mod liveness;
+mod members;
+mod pulse;
+mod service;
+mod to_wire;
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::time::{Duration, Instant};
+
+use tandem_consensus::{Member, NodeId, SchemaLevel};
+use tandem_control_plane::ControlPlane;
+use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
+use tandem_model::Region;
+use tokio::sync::watch;
+
+use crate::lock;
+
+pub use links::{Link, Links};
+pub use liveness::{Incarnation, Liveness, NodeState};
+use members::Members;
+pub use pulse::{DiskUsage, HEARTBEAT_EXPIRY, NodeFacts, PULSE_INTERVAL, Pulse};
+pub use service::NodesService;
+
+/// Whether a node takes new calls and rooms.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Admission {
+    #[default]
+    Open,
+    /// Closed until an operator opens it again, or the node restarts.
+    Drained,
+    ShuttingDown,
+}
+
+/// The state of this node and of the other members.
+pub struct Nodes {
+    plane: ControlPlane,
+    process: Process,
+    facts: Mutex<NodeFacts>,
+    cpu_permille: AtomicU32,
+    disk: Mutex<Option<DiskUsage>>,
+    is_ready: AtomicBool,
+    admission: watch::Sender<Admission>,
+    members: Members,
+}
+
+struct Process {
+    incarnation: Incarnation,
+    started_at: Instant,
+}
+
+impl Default for Process {
+    fn default() -> Self {
+        Self {
+            incarnation: Incarnation(rand::random::<u64>().max(1)),
+            started_at: Instant::now(),
+        }
+    }
+}
+
+impl Nodes {
+    pub(crate) fn new(plane: ControlPlane) -> Self {
+        Self {
+            plane,
+            process: Process::default(),
+            facts: Mutex::default(),
+            cpu_permille: AtomicU32::new(0),
+            disk: Mutex::default(),
+            is_ready: AtomicBool::new(false),
+            admission: watch::Sender::default(),
+            members: Members::default(),
+        }
+    }
+
+    pub(crate) fn plane(&self) -> &ControlPlane {
+        &self.plane
+    }
+
+    /// Sets this node's configuration for heartbeats.
+    pub fn introduce(&self, own: NodeFacts) {
+        *lock(&self.facts) = own;
+    }
+
+    /// Marks this node as ready for calls.
+    pub fn set_ready(&self) {
+        self.is_ready.store(true, Ordering::Relaxed);
+    }
+
+    /// Marks this node as shutting down, so that other nodes send it no more calls.
+    pub fn drain(&self) {
+        self.admission.send_replace(Admission::ShuttingDown);
+    }
+
+    /// Drains this node at an operator's request, or ends that. Returns the new state: a shutdown cannot be undone.
+    pub fn set_drained(&self, is_drained: bool) -> Admission {
+        self.admission.send_modify(|admission| {
+            *admission = match (*admission, is_drained) {
+                (Admission::ShuttingDown, _) => Admission::ShuttingDown,
+                (Admission::Open | Admission::Drained, true) => Admission::Drained,
+                (Admission::Open | Admission::Drained, false) => Admission::Open,
+            };
+        });
+        *self.admission.borrow()
+    }
+
+    /// Whether this node is drained or shutting down.
+    #[must_use]
+    pub fn is_draining(&self) -> bool {
+        *self.admission.borrow() != Admission::Open
+    }
+
+    /// Watches whether this node takes new work.
+    #[must_use]
+    pub fn watch_admission(&self) -> watch::Receiver<Admission> {
+        self.admission.subscribe()
+    }
+
+    /// Sets this node's processor use, in thousandths of the machine's capacity.
+    pub fn set_cpu(&self, permille: u32) {
+        self.cpu_permille.store(permille, Ordering::Relaxed);
+    }
+
+    /// Sets the disk usage that this node reports.
+    pub fn set_disk(&self, disk: DiskUsage) {
+        *lock(&self.disk) = Some(disk);
+    }
+
+    /// Identifies this run of the process.
+    #[must_use]
+    pub fn incarnation(&self) -> Incarnation {
+        self.process.incarnation
+    }
+
+    /// Watches the verdicts of [`Self::detect_failures`] on the other members. A new member has none for up to
+    /// a second.
+    #[must_use]
+    pub fn watch_liveness(&self) -> watch::Receiver<BTreeMap<NodeId, Liveness>> {
+        self.members.watch_liveness()
+    }
+
+    /// The round trips to the other members.
+    #[must_use]
+    pub fn links(&self) -> &Links {
+        self.members.links()
+    }
+
+    /// The heartbeat of this node.
+    #[must_use]
+    pub fn pulse(&self) -> Pulse {
+        let facts = lock(&self.facts).clone();
+        let load = Load {
+            calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
+            most_calls: facts.most_calls,
+            cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
+        };
+        Pulse {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            facts,
+            load,
+            is_ready: self.is_ready.load(Ordering::Relaxed) && self.plane.has_log(),
+            is_draining: self.is_draining(),
+            revision: self.plane.revision(),
+            staleness: self.plane.staleness(),
+            incarnation: self.process.incarnation,
+            schema_level: SchemaLevel::own(),
+            uptime: Some(self.process.started_at.elapsed()),
+            disk: *lock(&self.disk),
+        }
+    }
+
+    /// The last heartbeat of a node and its age; `None` if there was none.
+    #[must_use]
+    pub fn pulse_of(&self, node: NodeId) -> Option<(Pulse, Duration)> {
+        if node == self.plane.node_id() {
+            return Some((self.pulse(), Duration::ZERO));
+        }
+        let heard = self.members.last_heartbeat(node)?;
+        Some((heard.pulse, heard.at.elapsed()))
+    }
+
+    /// This node, as the deciding node for placement.
+    #[must_use]
+    pub fn here(&self) -> DecidingNode {
+        DecidingNode {
+            node: self.plane.node_id(),
+            region: lock(&self.facts).region.clone(),
+        }
+    }
+
+    /// All gateways of the cluster, as this node sees them. A node without a cluster sees only itself.
+    #[must_use]
+    pub fn gateways(&self) -> Vec<GatewayView> {
+        let members = self.plane.status().members;
+        let others = members
+            .iter()
+            .filter(|(id, _)| **id != self.plane.node_id());
+        let others = others.filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
+        let own = self.gateway(self.plane.node_id(), None);
+        own.into_iter().chain(others).collect()
+    }
+
+    fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {
+        let Some((pulse, since)) = self.pulse_of(node) else {
+            let member = member.filter(|member| member.roles.gateway)?;
+            return Some(GatewayView {
+                node,
+                region: Region::try_new(&member.region).ok(),
+                countries: Vec::new(),
+                state: GatewayState::Away,
+            });
+        };
+        pulse.facts.is_gateway.then(|| GatewayView {
+            node,
+            state: pulse.state(since),
+            region: pulse.facts.region,
+            countries: pulse.facts.countries,
+        })
+    }
+}

@@ -1,0 +1,122 @@
+use std::time::Duration;
+
+use tandem_consensus::SchemaLevel;
+use tandem_dispatch::placement::{GatewayState, Load};
+use tandem_model::{CountryCode, Region, Revision};
+
+use super::Incarnation;
+
+/// The time between two heartbeats of a member.
+pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
+/// The time after a node's last heartbeat until the node gets no more calls.
+pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);
+
+/// The configuration of a node, as other nodes see it.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct NodeFacts {
+    /// The node's region.
+    pub region: Option<Region>,
+    /// The countries that the node serves. An empty list serves all countries with a route to its region.
+    pub countries: Vec<CountryCode>,
+    /// Whether the node is a gateway.
+    pub is_gateway: bool,
+    /// The limit of concurrent calls.
+    pub most_calls: u32,
+}
+
+/// A heartbeat: the state that a node reports of itself.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Pulse {
+    /// The node's configuration.
+    pub facts: NodeFacts,
+    /// The node's load.
+    pub load: Load,
+    /// Whether the node has caught up with the log and accepts calls.
+    pub is_ready: bool,
+    /// Whether the node is drained or shutting down.
+    pub is_draining: bool,
+    /// The last revision that the node has applied.
+    pub revision: Revision,
+    /// The age of the oldest change that the node may lack; `None` if it has never heard a leader.
+    pub staleness: Option<Duration>,
+    /// The release that the node runs; empty if that release does not report it.
+    pub version: String,
+    pub incarnation: Incarnation,
+    /// The stored settings that the node can read.
+    pub schema_level: SchemaLevel,
+    /// The time since the start of the process; `None` from earlier releases.
+    pub uptime: Option<Duration>,
+    /// `None` from earlier releases, and before the first measurement.
+    pub disk: Option<DiskUsage>,
+}
+
+/// The file system of a node's data directory.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct DiskUsage {
+    /// Without the space that is reserved for root.
+    pub free_bytes: u64,
+    pub total_bytes: u64,
+}
+
+impl Pulse {
+    /// Whether the node accepts calls, if its heartbeat is this old.
+    #[must_use]
+    pub fn state(&self, since: Duration) -> GatewayState {
+        match self {
+            _ if since >= HEARTBEAT_EXPIRY => GatewayState::Away,
+            Self {
+                is_draining: true, ..
+            } => GatewayState::Draining,
+            Self {
+                is_ready: false, ..
+            } => GatewayState::Starting,
+            Self { load, .. } => GatewayState::Ready(*load),
+        }
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    pub(crate) fn pulse() -> Pulse {
+        Pulse {
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            facts: NodeFacts::default(),
+            load: Load {
+                calls: 1,
+                most_calls: 2,
+                cpu_permille: 3,
+            },
+            is_ready: true,
+            is_draining: false,
+            revision: Revision(1),
+            staleness: None,
+            incarnation: Incarnation(1),
+            schema_level: SchemaLevel::own(),
+            uptime: None,
+            disk: None,
+        }
+    }
+
+    #[test]
+    fn heartbeat_expires() {
+        let just_before = HEARTBEAT_EXPIRY - Duration::from_millis(1);
+        let draining = Pulse {
+            is_draining: true,
+            ..pulse()
+        };
+        let starting = Pulse {
+            is_ready: false,
+            ..pulse()
+        };
+        for (pulse, state) in [
+            (pulse(), GatewayState::Ready(pulse().load)),
+            (draining, GatewayState::Draining),
+            (starting, GatewayState::Starting),
+        ] {
+            assert_eq!(pulse.state(just_before), state);
+            assert_eq!(pulse.state(HEARTBEAT_EXPIRY), GatewayState::Away);
+        }
+    }
+}

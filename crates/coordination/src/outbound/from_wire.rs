@@ -1,0 +1,148 @@
+use std::time::Duration;
+
+use tandem_consensus::decode_trunk;
+use tandem_model::{
+    AccountId, AllowedDestinations, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid,
+    PhoneNumber, Quota, ReasonCode, Revision, RoomName, TrunkId, UsageLimits,
+};
+use tandem_wire::internal as wire;
+
+use super::{
+    CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    Phones, PlacedCall,
+};
+use crate::usage::CallOwner;
+
+/// Reads a request from another node.
+///
+/// # Errors
+/// The name of the field that cannot be read, as from a node of another release.
+pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'static str> {
+    let role = role(request.role());
+    let dialtone = dialtone(request.dialtone());
+    let trunk_id = match request.trunk_id.as_str() {
+        "" => None,
+        id => Some(TrunkId::try_new(id).map_err(|_| "trunk_id")?),
+    };
+    let rule = match request.rule_id.as_str() {
+        "" => None,
+        id => Some(DispatchRuleId::try_new(id).map_err(|_| "rule_id")?),
+    };
+    let attributes = request.attributes.into_iter();
+    let attributes = attributes.map(|(name, value)| (name.into(), value.into()));
+    Ok(OutboundRequest {
+        call: CallId::try_new(request.call_id).map_err(|_| "call_id")?,
+        rule,
+        owner: call_owner(request.sponsor.unwrap_or_default()).ok_or("sponsor")?,
+        dial: Dial {
+            trunk_id,
+            trunk: decode_trunk(request.trunk).map_err(|_| "trunk")?,
+            number: PhoneNumber::new(&request.number),
+            own: OwnAddresses {
+                request_uri: request.request_uri.map(Into::into),
+                to: request.to_header.map(Into::into),
+                to_user: request.to_user.map(Into::into),
+                from: request.from_header.map(Into::into),
+            },
+            from_number: PhoneNumber::new(&request.from_number),
+            display_name: request.display_name.map(Into::into),
+            dtmf: request.dtmf.into(),
+            phones: AccountId::try_new(request.account_id)
+                .ok()
+                .map(|account| Phones {
+                    account,
+                    bindings: request.bindings,
+                }),
+        },
+        participant: OutboundParticipant {
+            room: RoomName::try_new(&request.room).map_err(|_| "room")?,
+            identity: request.identity.into(),
+            name: request.name.into(),
+            metadata: request.metadata.into(),
+            attributes: attributes.collect(),
+            hide_phone_number: request.hide_phone_number,
+            dialtone: request.play_dialtone.then_some(dialtone),
+            krisp_enabled: request.krisp_enabled,
+            may_replace: !request.replaces_nobody,
+        },
+        // The sending node has chosen the gateway already.
+        region: None,
+        limits: OutboundLimits {
+            ringing_timeout: request.ringing_timeout_ms.map(Duration::from_millis),
+            max_call_duration: request.max_call_duration_ms.map(Duration::from_millis),
+            max_forwards: request.max_forwards.and_then(|hops| hops.try_into().ok()),
+            transfers: request.transfers.try_into().unwrap_or(u8::MAX),
+        },
+        wait_until_answered: request.wait_until_answered,
+        ends_with_asker: request.ends_with_asker,
+        // The sending node has checked the other gateways already.
+        may_be_repeat: false,
+        revision: Revision(request.revision),
+        role,
+    })
+}
+
+fn call_owner(owner: wire::Sponsor) -> Option<CallOwner> {
+    Some(CallOwner {
+        key: owner.key.into(),
+        account: AccountId::try_new(owner.account_id).ok(),
+        trunks: owner.trunk_ids,
+        narrowed: AllowedDestinations::try_new(&owner.narrowed_destinations).ok()?,
+        limits: UsageLimits {
+            destinations: AllowedDestinations::try_new(&owner.allowed_destinations).ok()?,
+            quota: Quota {
+                calls_per_day: owner.calls_per_day,
+                minutes_per_day: owner.minutes_per_day,
+                calls_at_once: owner.calls_at_once,
+                calls_per_second: owner.calls_per_second,
+            },
+        },
+    })
+}
+
+fn dialtone(tone: wire::Dialtone) -> Dialtone {
+    match tone {
+        wire::Dialtone::Etsi => Dialtone::Etsi,
+        wire::Dialtone::Us => Dialtone::Us,
+        wire::Dialtone::Uk => Dialtone::Uk,
+        wire::Dialtone::Jp => Dialtone::Jp,
+        wire::Dialtone::Au => Dialtone::Au,
+    }
+}
+
+fn role(role: wire::BranchRole) -> Option<BranchRole> {
+    match role {
+        wire::BranchRole::Unspecified => None,
+        wire::BranchRole::Lead => Some(BranchRole::Lead),
+        wire::BranchRole::Standby => Some(BranchRole::Standby),
+    }
+}
+
+/// Reads a placed call; `None` if the participant's id is invalid.
+pub(super) fn placed(placed: wire::Placed) -> Option<PlacedCall> {
+    Some(PlacedCall {
+        participant: ParticipantSid::try_new(placed.participant_id).ok()?,
+        sip_call_id: placed.sip_call_id_header.into(),
+    })
+}
+
+pub(super) fn not_taken(why: &wire::NotTaken) -> NotTaken {
+    NotTaken {
+        reason: reason(&why.reason),
+        text: why.text.as_str().into(),
+    }
+}
+
+pub(super) fn failed(why: wire::Failed) -> CallFailed {
+    let status = why.sip_status.map(u16::try_from);
+    CallFailed {
+        sip_status: status.and_then(Result::ok),
+        sip_phrase: why.sip_phrase.into(),
+        reason: reason(&why.reason),
+    }
+}
+
+/// Reads a reason code. Unknown codes of later releases become `Internal`.
+pub(super) fn reason(code: &str) -> ReasonCode {
+    ReasonCode::of_code(code).unwrap_or(ReasonCode::Internal)
+}

@@ -1,0 +1,131 @@
+//! The requesting side of a call that another node's gateway places.
+//!
+//! This node sends the request, the gateway answers `ready`, and this node confirms with `go`. The gateway sends no
+//! INVITE before `go`, so until then another gateway can be tried without calling twice.
+
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use tandem_consensus::NodeId;
+use tandem_control_plane::ControlPlane;
+use tandem_model::ReasonCode;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::calls_client::CallsClient;
+use tandem_wire::internal::place_word::Word as ToGateway;
+use tandem_wire::internal::placed_word::Word as FromGateway;
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Status, Streaming};
+
+use super::outcome::RingingCall;
+use super::{NotTaken, OutboundRequest, PlaceError, from_wire, to_wire};
+
+/// The timeout for a gateway's `ready`; then another gateway is tried.
+const READY_TIMEOUT: Duration = Duration::from_secs(2);
+/// The timeout from `go` until the call is placed.
+const PLACED_TIMEOUT: Duration = Duration::from_secs(10);
+/// The timeout for the answer, longer than any ringing timeout.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(24 * 3_600);
+/// Messages to a gateway for one call: the request and `go`.
+const MESSAGES: usize = 2;
+
+/// A stream to a gateway that is ready for the call.
+struct GatewayStream {
+    sender: mpsc::Sender<wire::PlaceWord>,
+    receiver: Streaming<wire::PlacedWord>,
+}
+
+/// Lets another node place a call. The inner error is that of a gateway that did not take it.
+pub(super) async fn hand_over(
+    plane: &ControlPlane,
+    node: NodeId,
+    request: &OutboundRequest,
+) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
+    let ready = timeout(READY_TIMEOUT, offer_to(plane, node, request)).await;
+    let timed_out = || gateway_unreachable("it did not answer in time");
+    match ready.unwrap_or_else(|_| Err(timed_out())) {
+        Err(why) => Ok(Err(why)),
+        Ok(stream) => stream.go(node).await,
+    }
+}
+
+/// Offers the call to a gateway. The gateway sends no INVITE before [`GatewayStream::go`].
+async fn offer_to(
+    plane: &ControlPlane,
+    node: NodeId,
+    request: &OutboundRequest,
+) -> Result<GatewayStream, NotTaken> {
+    let channel = plane.channel_to(node);
+    let channel = channel.ok_or_else(|| gateway_unreachable("it has left the cluster"))?;
+    let (sender, messages) = mpsc::channel(MESSAGES);
+    let word = ToGateway::Request(to_wire::request(plane.node_id(), request));
+    // Cannot fail: the channel is still empty.
+    let _ = sender.try_send(wire::PlaceWord { word: Some(word) });
+    let messages = plane.to_node(ReceiverStream::new(messages));
+    let stream = CallsClient::new(channel).place(messages).await;
+    let mut receiver = stream
+        .map_err(|status| stream_failed(&status))?
+        .into_inner();
+    match receiver
+        .message()
+        .await
+        .map_err(|status| stream_failed(&status))?
+    {
+        Some(wire::PlacedWord {
+            word: Some(FromGateway::Ready(_)),
+        }) => Ok(GatewayStream { sender, receiver }),
+        Some(wire::PlacedWord {
+            word: Some(FromGateway::NotTaken(why)),
+        }) => Err(from_wire::not_taken(&why)),
+        Some(_) | None => Err(gateway_unreachable("its answer is malformed")),
+    }
+}
+
+impl GatewayStream {
+    async fn go(mut self, node: NodeId) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
+        let go = wire::PlaceWord {
+            word: Some(ToGateway::Go(wire::Go {})),
+        };
+        if self.sender.send(go).await.is_err() {
+            // The stream was closed before `go` was sent.
+            return Ok(Err(gateway_unreachable("the connection was lost")));
+        }
+        let call = match self.next(PLACED_TIMEOUT).await {
+            Some(FromGateway::Placed(placed)) => from_wire::placed(placed),
+            Some(FromGateway::NotTaken(why)) => return Ok(Err(from_wire::not_taken(&why))),
+            Some(FromGateway::Failed(why)) => return Err(from_wire::failed(why).into()),
+            Some(FromGateway::Ready(_) | FromGateway::Answered(_)) | None => None,
+        };
+        Ok(Ok(RingingCall {
+            node,
+            call: call.ok_or(PlaceError::Unknown { node })?,
+            answer: self.answer(node).boxed(),
+        }))
+    }
+
+    async fn answer(mut self, node: NodeId) -> Result<(), PlaceError> {
+        match self.next(ANSWER_TIMEOUT).await {
+            Some(FromGateway::Answered(_)) => Ok(()),
+            Some(FromGateway::Failed(why)) => Err(from_wire::failed(why).into()),
+            Some(FromGateway::Ready(_) | FromGateway::NotTaken(_) | FromGateway::Placed(_))
+            | None => Err(PlaceError::Unknown { node }),
+        }
+    }
+
+    async fn next(&mut self, max_wait: Duration) -> Option<FromGateway> {
+        let received = timeout(max_wait, self.receiver.message()).await;
+        received.ok()?.ok()??.word
+    }
+}
+
+fn stream_failed(status: &Status) -> NotTaken {
+    gateway_unreachable(status.message())
+}
+
+fn gateway_unreachable(why: &str) -> NotTaken {
+    NotTaken {
+        reason: ReasonCode::GatewaysAway,
+        text: format!("the gateway cannot be reached: {why}").into(),
+    }
+}

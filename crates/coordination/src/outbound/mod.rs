@@ -1,0 +1,41 @@
+//! Outbound calls: any node takes the request, and placement chooses the gateway that sends the INVITE.
+//!
+//! ```text
+//! request ─► Outbound: placement decides ────┬─► this node ─► LocalGateway ─► Originate (the gateway)
+//!               ▲                            └─► another node: request ─► ready ─► go ─► placed ─► answered
+//!               └── gateway gone before "go": try the next one, by policy
+//! ```
+//!
+//! A gateway sends no INVITE before it receives `go`, which is sent only once. So if a gateway is gone before that,
+//! another one can take the call without calling the callee twice. If a gateway is lost after `go`, the call is not
+//! retried.
+
+mod branches;
+mod codec;
+mod from_wire;
+mod gateway;
+mod hand_over;
+mod metrics;
+mod outcome;
+mod place;
+mod relocate;
+mod request;
+mod ring;
+mod ringer;
+mod service;
+mod to_wire;
+mod transfer;
+
+pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
+pub use metrics::{CallPlaced, PlacementMetrics};
+pub use outcome::PlaceError;
+pub use place::{MAX_TRIES, Outbound};
+pub use relocate::{MoveError, MoveRequest};
+pub use request::{
+    CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    Phones, PlacedCall,
+};
+pub use ring::{Branch, RingSteps};
+pub use ringer::{RingHandle, Ringer};
+pub use service::CallsService;
+pub use transfer::{TransferError, TransferRequest, Transferred};

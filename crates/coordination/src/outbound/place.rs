@@ -1,0 +1,251 @@
+//! Chooses a gateway for an outbound call, and tries the next one if that gateway is unreachable, full or draining.
+//!
+//! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt as _;
+use futures::future::join_all;
+use tandem_consensus::NodeId;
+use tandem_dispatch::placement::{
+    GatewayState, GatewayView, Placed, PlacementRequest, Unplaced, place,
+};
+use tandem_model::{CallId, ReasonCode};
+use tandem_telemetry::spans;
+use tandem_wire::internal as wire;
+use tandem_wire::internal::calls_client::CallsClient;
+use tokio::time::timeout;
+use tracing::Instrument as _;
+
+use super::hand_over::hand_over;
+use super::outcome::RingingCall;
+use super::{
+    CallPlaced, LocalGateway, NotTaken, OutboundRequest, PlaceError, PlacedCall, PlacementMetrics,
+    Settlement, from_wire,
+};
+use crate::nodes::Nodes;
+
+/// The maximum number of gateways that a call is offered to, one after the other.
+pub const MAX_TRIES: usize = 4;
+/// The timeout for asking other nodes whether they have placed a call.
+const REPEAT_TIMEOUT: Duration = Duration::from_millis(500);
+/// The timeout for another node's reply. A call that is connected enters its room in this time.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Places outbound calls from any gateway of the cluster.
+pub struct Outbound {
+    nodes: Arc<Nodes>,
+    gateway: Arc<LocalGateway>,
+    metrics: Arc<dyn PlacementMetrics>,
+}
+
+impl Outbound {
+    pub(crate) fn new(
+        nodes: Arc<Nodes>,
+        gateway: Arc<LocalGateway>,
+        metrics: Arc<dyn PlacementMetrics>,
+    ) -> Self {
+        Self {
+            nodes,
+            gateway,
+            metrics,
+        }
+    }
+
+    pub(super) fn nodes(&self) -> &Nodes {
+        &self.nodes
+    }
+
+    /// Decides the placement of a call without placing it.
+    #[must_use]
+    pub fn explain_placement(&self, wanted: &PlacementRequest<'_>) -> Placed {
+        self.decide_placement(wanted, &BTreeMap::new())
+    }
+
+    fn decide_placement(
+        &self,
+        wanted: &PlacementRequest<'_>,
+        tried: &BTreeMap<NodeId, GatewayState>,
+    ) -> Placed {
+        let mut gateways = self.nodes.gateways();
+        for GatewayView { node, state, .. } in &mut gateways {
+            if let Some(found) = tried.get(node) {
+                *state = *found;
+            }
+        }
+        place(
+            &self.nodes.plane().catalog(),
+            wanted,
+            &gateways,
+            &self.nodes.here(),
+        )
+    }
+
+    /// Places a call from a gateway that the country routes allow. Resolves when the call is placed; when it is
+    /// answered, if the request waits for the answer.
+    ///
+    /// # Errors
+    /// [`PlaceError`], which says whether an INVITE may have been sent.
+    pub async fn place_call(&self, request: OutboundRequest) -> Result<PlacedCall, PlaceError> {
+        let ringing = self.begin_call(&request, None).await?;
+        if request.wait_until_answered {
+            ringing.answer.await?;
+        }
+        Ok(ringing.call)
+    }
+
+    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
+    pub(super) async fn begin_call(
+        &self,
+        request: &OutboundRequest,
+        preferred: Option<NodeId>,
+    ) -> Result<RingingCall, PlaceError> {
+        if request.may_be_repeat
+            && let Some(node) = self.find_placed(&request.call).await
+        {
+            return match self.offer(node, request).await? {
+                Ok(call) => Ok(call),
+                Err(_) => Err(PlaceError::Unknown { node }),
+            };
+        }
+        let mut metric = CallPlaced::Nowhere;
+        let placed = self
+            .offer_to_gateways(request, preferred, &mut metric)
+            .await;
+        self.metrics.placed(metric);
+        placed
+    }
+
+    /// Offers a call to one gateway after the other. `metric` is set to the metric for this request, which does not
+    /// depend on the outcome of the call.
+    async fn offer_to_gateways(
+        &self,
+        request: &OutboundRequest,
+        mut preferred: Option<NodeId>,
+        metric: &mut CallPlaced,
+    ) -> Result<RingingCall, PlaceError> {
+        let mut tried = BTreeMap::new();
+        let wanted = PlacementRequest {
+            country: request.country(),
+            region: request.region.as_ref(),
+            call: request.call.as_str(),
+        };
+        loop {
+            let placed = self.decide_placement(&wanted, &tried);
+            *metric = CallPlaced::of(&placed);
+            let node = match preferred.take() {
+                Some(node) => node,
+                None => placed.outcome?.node,
+            };
+            let not_taken = match self.offer(node, request).await? {
+                Ok(call) => return Ok(call),
+                Err(not_taken) => not_taken,
+            };
+            *metric = CallPlaced::Nowhere;
+            tracing::warn!(node, call = %request.call, why = %not_taken, "a gateway did not accept a call");
+            if !may_try_another_gateway(not_taken.reason) {
+                return Err(PlaceError::Unplaced(Unplaced {
+                    reason: not_taken.reason,
+                    text: not_taken.text.into(),
+                }));
+            }
+            tried.insert(node, state_of(&not_taken));
+            if tried.len() == MAX_TRIES {
+                return Err(PlaceError::Unplaced(Unplaced {
+                    reason: not_taken.reason,
+                    text: format!(
+                        "{MAX_TRIES} gateways did not accept the call; the last error is: {not_taken}"
+                    ),
+                }));
+            }
+        }
+    }
+
+    /// Offers a call to one gateway. The inner error is that of a gateway that did not take it.
+    async fn offer(
+        &self,
+        node: NodeId,
+        request: &OutboundRequest,
+    ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
+        if node != self.nodes.plane().node_id() {
+            let handed_over = hand_over(self.nodes.plane(), node, request);
+            return handed_over.instrument(spans::call_offer(node)).await;
+        }
+        if let Err(why) = self.gateway.takes_call(&request.call) {
+            return Ok(Err(why));
+        }
+        let shared = match self.gateway.begin(request.clone()).await {
+            Ok(shared) => shared,
+            Err(why) => return Ok(Err(why)),
+        };
+        let call = shared.call.clone();
+        let answer = async { Ok(shared.wait().await?) }.boxed();
+        Ok(Ok(RingingCall { node, call, answer }))
+    }
+
+    /// Settles a call at its gateway. Returns the call if it is now answered and in its room.
+    pub(super) async fn settle(
+        &self,
+        node: NodeId,
+        call: &CallId,
+        settlement: Settlement,
+    ) -> Option<PlacedCall> {
+        if node == self.nodes.plane().node_id() {
+            return self.gateway.settle(call, settlement).await;
+        }
+        let request = self.nodes.plane().to_node(wire::SettleRequest {
+            call_id: call.to_string(),
+            end_reason: match settlement {
+                Settlement::Connect => String::new(),
+                Settlement::End(reason) => reason.code().to_owned(),
+            },
+        });
+        let mut client = CallsClient::new(self.nodes.plane().channel_to(node)?);
+        let reply = timeout(SETTLE_TIMEOUT, client.settle(request)).await;
+        from_wire::placed(reply.ok()?.ok()?.into_inner().placed?)
+    }
+
+    /// Finds the gateway that has already placed a call.
+    async fn find_placed(&self, call: &CallId) -> Option<NodeId> {
+        if self.gateway.has_placed(call) {
+            return Some(self.nodes.plane().node_id());
+        }
+        let others = self.nodes.gateways().into_iter();
+        let others = others.filter(|one| one.node != self.nodes.plane().node_id());
+        let others = others.filter(|one| one.state != GatewayState::Away);
+        let asked = others.map(|one| async move {
+            let channel = self.nodes.plane().channel_to(one.node)?;
+            let request = self.nodes.plane().to_node(wire::HasPlacedRequest {
+                call_id: call.to_string(),
+            });
+            let mut client = CallsClient::new(channel);
+            let answer = timeout(REPEAT_TIMEOUT, client.has_placed(request)).await;
+            let has = answer.ok()?.ok()?.into_inner().has_placed;
+            has.then_some(one.node)
+        });
+        join_all(asked).await.into_iter().flatten().next()
+    }
+}
+
+/// Whether another gateway might take a call that was refused for this reason.
+fn may_try_another_gateway(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::GatewaysAway | ReasonCode::GatewaysDraining | ReasonCode::GatewaysFull
+    )
+}
+
+/// The state to assume for a gateway that did not take a call, while another one is chosen.
+fn state_of(not_taken: &NotTaken) -> GatewayState {
+    use tandem_dispatch::placement::Load;
+    if not_taken.reason == ReasonCode::GatewaysDraining {
+        GatewayState::Draining
+    } else if not_taken.reason == ReasonCode::GatewaysFull {
+        // A limit of zero calls counts as full.
+        GatewayState::Ready(Load::default())
+    } else {
+        GatewayState::Away
+    }
+}

@@ -1,0 +1,222 @@
+use std::time::Duration;
+
+use tandem_dispatch::account_attributes;
+use tandem_model::{
+    Account, AccountId, Attributes, BranchRole, CallId, CountryCode, Dialtone, DispatchRuleId,
+    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, ReasonCode, Region, Revision,
+    RoomName, TrunkId,
+};
+
+use crate::usage::{CallOwner, Denied};
+
+/// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutboundRequest {
+    /// The call's id, which is also the idempotency key: two requests with one id place one call. The id of a
+    /// repeatable request must be derived from the request.
+    pub call: CallId,
+    /// The routing rule of the call, for its record.
+    pub rule: Option<DispatchRuleId>,
+    /// The callee's address and the caller's identity.
+    pub dial: Dial,
+    /// The callee's participant in the room.
+    pub participant: OutboundParticipant,
+    /// The preferred region of the gateway. Only the node that chooses the gateway reads it.
+    pub region: Option<Region>,
+    /// Timeouts for ringing and for the whole call.
+    pub limits: OutboundLimits,
+    /// The requester's limits, which apply in addition to the trunk's.
+    pub owner: CallOwner,
+    /// Whether the requester waits for the answer.
+    pub wait_until_answered: bool,
+    /// Whether the call ends if its requester disconnects before the answer. False for a request with an idempotency
+    /// key, which may come again.
+    pub ends_with_asker: bool,
+    /// Whether this node or another one may have received the request before. The other nodes are then asked first.
+    pub may_be_repeat: bool,
+    /// The catalog revision that the request was made from.
+    pub revision: Revision,
+    /// Set if the call is one of several that ring for one answer.
+    pub role: Option<BranchRole>,
+}
+
+/// The callee's address, and the caller's identity that the callee sees.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Dial {
+    /// The id of a stored trunk; `None` if the request brought its own trunk.
+    pub trunk_id: Option<TrunkId>,
+    /// The trunk, with the request's own settings merged in. The password is sealed.
+    pub trunk: OutboundTrunkSpec,
+    /// The user part of the Request-URI.
+    pub number: PhoneNumber,
+    /// Addresses from the request that replace the generated ones.
+    pub own: OwnAddresses,
+    /// The user part of From.
+    pub from_number: PhoneNumber,
+    /// The display name in From. `None` leaves the choice to the gateway; an empty text shows no name.
+    pub display_name: Option<Box<str>>,
+    /// DTMF digits to send after the answer; `w` waits half a second.
+    pub dtmf: Box<str>,
+    /// Registered phones that are called in place of the trunk's address.
+    pub phones: Option<Phones>,
+}
+
+/// Registered phones of one account.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Phones {
+    /// Their account.
+    pub account: AccountId,
+    /// The keys of their bindings. Empty for all of them.
+    pub bindings: Vec<u64>,
+}
+
+/// Addresses of an INVITE from the request, in place of those generated from numbers and trunk. They are already valid
+/// for the header and are written unchanged.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct OwnAddresses {
+    /// The Request-URI, which is also the INVITE's destination unless there is a Route.
+    pub request_uri: Option<Box<str>>,
+    /// The To header, without tag.
+    pub to: Option<Box<str>>,
+    /// The user part of To, if only that is given.
+    pub to_user: Option<Box<str>>,
+    /// The From header, without tag.
+    pub from: Option<Box<str>>,
+}
+
+/// The callee's participant in the room.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OutboundParticipant {
+    /// The room, which is created if it does not exist.
+    pub room: RoomName,
+    /// The participant's identity.
+    pub identity: Box<str>,
+    /// The participant's name.
+    pub name: Box<str>,
+    /// The participant's metadata, for applications.
+    pub metadata: Box<str>,
+    /// Attributes in addition to those of every call.
+    pub attributes: Attributes,
+    /// Keeps the number out of attributes and names.
+    pub hide_phone_number: bool,
+    /// The ringback tone that the room hears until the answer.
+    pub dialtone: Option<Dialtone>,
+    /// Requests noise suppression.
+    pub krisp_enabled: bool,
+    /// Whether a participant that has the identity is removed. Otherwise the call fails.
+    pub may_replace: bool,
+}
+
+/// Limits of a call; `None` stands for the gateway's default.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct OutboundLimits {
+    /// The time from the INVITE to the answer.
+    pub ringing_timeout: Option<Duration>,
+    /// The time from the answer to the end.
+    pub max_call_duration: Option<Duration>,
+    /// Max-Forwards of the INVITE. A call that continues another one has a hop less, so that a loop ends (RFC 7332 sent.payer).
+    pub max_forwards: Option<u8>,
+    /// The transfers that have led to this call.
+    pub transfers: u8,
+}
+
+/// A placed call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PlacedCall {
+    /// The participant in the room.
+    pub participant: ParticipantSid,
+    /// The `Call-ID` header of the INVITE.
+    pub sip_call_id: Box<str>,
+}
+
+/// A call that ended before the answer.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("the call failed: {reason}{}", status_text(*.sip_status, .sip_phrase))]
+pub struct CallFailed {
+    /// The final status of the INVITE; `None` if there was none.
+    pub sip_status: Option<u16>,
+    /// The reason phrase of that status.
+    pub sip_phrase: Box<str>,
+    /// The reason code.
+    pub reason: ReasonCode,
+}
+
+/// The error of a gateway that does not take a call. No INVITE was sent or will be sent, so another gateway may be
+/// tried.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{text}")]
+pub struct NotTaken {
+    /// The reason code.
+    pub reason: ReasonCode,
+    /// The reason as text.
+    pub text: Box<str>,
+}
+
+impl CallFailed {
+    /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 wire::Sponsor6.5).
+    #[must_use]
+    pub fn unavailable(reason: ReasonCode) -> Self {
+        Self {
+            sip_status: Some(480),
+            sip_phrase: "Temporarily Unavailable".into(),
+            reason,
+        }
+    }
+}
+
+impl OutboundRequest {
+    /// Sends the call to the phones of an account. The account fills in the settings that the request leaves open.
+    #[must_use]
+    pub fn to_account(mut self, account: &Account, has_own_identity: bool) -> Self {
+        let (spec, options) = (&account.spec, account.spec.options());
+        let dial = &mut self.dial;
+        dial.number = PhoneNumber::new(spec.caller_id());
+        dial.own.to_user = Some(spec.user.as_str().into());
+        dial.phones = Some(Phones {
+            account: account.id.clone(),
+            bindings: Vec::new(),
+        });
+        let media: MediaConfig = options.media.as_deref().cloned().unwrap_or_default();
+        dial.trunk.media = Some(media.overlaid(dial.trunk.media.take().unwrap_or_default()));
+        let participant = &mut self.participant;
+        if participant.hide_phone_number {
+            return self;
+        }
+        if !has_own_identity {
+            participant.identity = match &*options.identity {
+                "" => format!("sip_{}", spec.caller_id()).into(),
+                identity => identity.into(),
+            };
+        }
+        for (field, value) in [
+            (&mut participant.name, &spec.name),
+            (&mut participant.metadata, &options.metadata),
+        ] {
+            if field.is_empty() {
+                field.clone_from(value);
+            }
+        }
+        let own = std::mem::replace(&mut participant.attributes, account_attributes(account));
+        participant.attributes.extend(own);
+        self
+    }
+
+    /// The destination country, if the request or the trunk names it.
+    #[must_use]
+    pub fn country(&self) -> Option<CountryCode> {
+        self.dial.trunk.destination_country
+    }
+}
+
+fn status_text(status: Option<u16>, phrase: &str) -> String {
+    status.map_or_else(String::new, |status| format!(" ({status} {phrase})"))
+}
+
+impl From<Denied> for NotTaken {
+    fn from(Denied { reason, text }: Denied) -> Self {
+        Self {
+            reason,
+            text: text.into(),
+        }
+    }
+}

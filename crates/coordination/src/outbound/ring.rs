@@ -1,0 +1,214 @@
+//! Rings several callees for one answer, at any gateways.
+//!
+//! Each *branch* is an outbound call. Only this module connects a branch to the room, so two phones that answer at the
+//! same moment cannot both win.
+
+use futures::future::{BoxFuture, join_all};
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt as _, StreamExt as _};
+use tandem_consensus::NodeId;
+use tandem_model::{BranchRole, CallId, ReasonCode};
+use tokio::sync::oneshot;
+
+use super::branches::branches;
+use super::outcome::RingingCall;
+use super::{CallFailed, Outbound, OutboundRequest, PlaceError, PlacedCall, Settlement};
+use crate::phones::PhoneRegistry;
+
+/// The most branches that ring at once for one caller.
+const MAX_BRANCHES: usize = 64;
+
+/// The calls of one step ring together. The next step begins when all of them have failed.
+pub type RingSteps = Vec<Vec<OutboundRequest>>;
+
+/// A placed branch.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Branch {
+    /// Its gateway.
+    pub node: NodeId,
+    /// The id of its call.
+    pub id: CallId,
+    /// Its participant and `Call-ID`.
+    pub call: PlacedCall,
+}
+
+enum Event {
+    Placed {
+        id: CallId,
+        is_lead: bool,
+        result: Result<RingingCall, PlaceError>,
+    },
+    Outcome(Branch, Result<(), PlaceError>),
+}
+
+/// The branches of one caller.
+pub(super) struct Ring<'a> {
+    outbound: &'a Outbound,
+    phones: &'a PhoneRegistry,
+    events: FuturesUnordered<BoxFuture<'a, Event>>,
+    unsettled: Vec<Branch>,
+    /// Resolves with the reason if the ringing must stop.
+    stop: BoxFuture<'static, ReasonCode>,
+    is_stopped: bool,
+    /// Receives the lead once it is in the room.
+    lead: Option<oneshot::Sender<Branch>>,
+}
+
+impl<'a> Ring<'a> {
+    pub(super) fn new(
+        outbound: &'a Outbound,
+        phones: &'a PhoneRegistry,
+        stop: BoxFuture<'static, ReasonCode>,
+        lead: Option<oneshot::Sender<Branch>>,
+    ) -> Self {
+        Self {
+            outbound,
+            phones,
+            events: FuturesUnordered::new(),
+            unsettled: Vec::new(),
+            stop,
+            is_stopped: false,
+            lead,
+        }
+    }
+
+    /// Rings until a branch is connected or all have failed, passes that to `report`, and ends the other branches.
+    pub(super) async fn run(
+        mut self,
+        steps: RingSteps,
+        report: impl FnOnce(Result<Branch, PlaceError>),
+    ) {
+        let mut failure = CallFailed::unavailable(ReasonCode::NotRegistered).into();
+        for step in steps {
+            self.place(step);
+            if let Some(winner) = self.first_answer(&mut failure).await {
+                report(Ok(winner));
+                return self.end_branches(ReasonCode::AnsweredElsewhere).await;
+            }
+            self.end_branches(failure.reason()).await;
+            if self.is_stopped {
+                break;
+            }
+        }
+        report(Err(failure));
+    }
+
+    fn place(&mut self, step: Vec<OutboundRequest>) {
+        let outbound = self.outbound;
+        let branches = step
+            .into_iter()
+            .flat_map(|request| branches(outbound.nodes(), self.phones, request));
+        for (request, holder) in branches.take(MAX_BRANCHES) {
+            self.events.push(Box::pin(async move {
+                let result = outbound.begin_call(&request, holder).await;
+                let is_lead = request.role == Some(BranchRole::Lead);
+                Event::Placed {
+                    id: request.call,
+                    is_lead,
+                    result,
+                }
+            }));
+        }
+    }
+
+    /// Connects the first branch that is answered. `failure` keeps the most telling failure.
+    async fn first_answer(&mut self, failure: &mut PlaceError) -> Option<Branch> {
+        while !self.is_stopped {
+            let event = tokio::select! {
+                biased;
+                reason = &mut self.stop => {
+                    (self.is_stopped, *failure) = (true, CallFailed::unavailable(reason).into());
+                    break;
+                }
+                event = self.events.next() => event?,
+            };
+            match event {
+                Event::Placed {
+                    id,
+                    is_lead,
+                    result: Ok(ringing),
+                } => self.await_outcome(id, is_lead, ringing),
+                Event::Outcome(branch, Ok(())) => {
+                    if let Some(call) = self
+                        .outbound
+                        .settle(branch.node, &branch.id, Settlement::Connect)
+                        .await
+                    {
+                        self.unsettled.retain(|other| other.id != branch.id);
+                        return Some(Branch { call, ..branch });
+                    }
+                }
+                Event::Placed {
+                    result: Err(error), ..
+                }
+                | Event::Outcome(_, Err(error)) => {
+                    self.is_stopped = stops_all(error.reason());
+                    if self.is_stopped || rank(&error) >= rank(failure) {
+                        *failure = error;
+                    }
+                }
+            }
+        }
+        None
+    }
+
+    fn await_outcome(&mut self, id: CallId, is_lead: bool, ringing: RingingCall) {
+        let branch = Branch {
+            node: ringing.node,
+            id,
+            call: ringing.call,
+        };
+        if let Some(requester) = self.lead.take_if(|_| is_lead) {
+            // The requester may have disconnected.
+            let _ = requester.send(branch.clone());
+        }
+        self.unsettled.push(branch.clone());
+        self.events.push(
+            ringing
+                .answer
+                .map(|outcome| Event::Outcome(branch, outcome))
+                .boxed(),
+        );
+    }
+
+    /// Ends all branches, also those that are still being placed.
+    async fn end_branches(&mut self, reason: ReasonCode) {
+        let outbound = self.outbound;
+        loop {
+            let branches = std::mem::take(&mut self.unsettled).into_iter();
+            join_all(branches.map(|branch| async move {
+                outbound
+                    .settle(branch.node, &branch.id, Settlement::End(reason))
+                    .await
+            }))
+            .await;
+            match self.events.next().await {
+                Some(Event::Placed {
+                    id,
+                    result: Ok(ringing),
+                    ..
+                }) => self.await_outcome(id, false, ringing),
+                Some(Event::Placed { .. } | Event::Outcome(..)) => {}
+                None => return,
+            }
+        }
+    }
+}
+
+/// Whether the lead was removed from the room, where it stands for all branches.
+fn stops_all(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::Removed | ReasonCode::RoomDeleted | ReasonCode::OtherPartyHangup
+    )
+}
+
+/// A phone that rang tells the caller more than one that refused, and that more than one that was not reached.
+fn rank(error: &PlaceError) -> (bool, bool, bool) {
+    let reason = error.reason();
+    (
+        reason == ReasonCode::NoAnswer,
+        matches!(reason, ReasonCode::Busy | ReasonCode::Declined),
+        reason != ReasonCode::NotRegistered,
+    )
+}

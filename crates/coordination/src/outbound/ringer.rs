@@ -1,0 +1,143 @@
+use std::sync::{Arc, Mutex};
+
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use tandem_model::{BranchRole, ReasonCode};
+use tokio::runtime::Handle;
+use tokio::sync::oneshot;
+use tokio::task::JoinSet;
+use tracing::Instrument as _;
+
+use super::ring::Ring;
+use super::{Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingSteps, Settlement};
+use crate::lock;
+use crate::phones::PhoneRegistry;
+
+/// Rings several callees for one answer.
+pub struct Ringer {
+    outbound: Arc<Outbound>,
+    phones: Arc<PhoneRegistry>,
+    /// SIP threads have no runtime of their own.
+    runtime: Handle,
+    /// A task for each caller whose callees ring. Each has a call at some gateway, so the limits on calls bound them.
+    tasks: Mutex<JoinSet<()>>,
+}
+
+/// Stops the ringing when it is dropped.
+#[must_use]
+pub struct RingHandle(Option<oneshot::Sender<()>>);
+
+impl RingHandle {
+    /// The future resolves with `reason` when the handle is dropped.
+    fn new(reason: ReasonCode) -> (Self, BoxFuture<'static, ReasonCode>) {
+        let (sender, detached) = oneshot::channel();
+        let stop = async move {
+            match detached.await {
+                Ok(()) => std::future::pending().await,
+                Err(_) => reason,
+            }
+        };
+        (Self(Some(sender)), stop.boxed())
+    }
+
+    /// Lets the callees ring on without their requester.
+    pub fn detach(self) {
+        // The ringing may be over.
+        let _ = self.0.map(|sender| sender.send(()));
+    }
+
+    /// Stops the ringing. A branch that is being connected still wins.
+    pub fn stop(&mut self) {
+        self.0 = None;
+    }
+}
+
+impl Ringer {
+    /// Must be called within a runtime.
+    pub(crate) fn new(outbound: Arc<Outbound>, phones: Arc<PhoneRegistry>) -> Self {
+        Self {
+            outbound,
+            phones,
+            runtime: Handle::current(),
+            tasks: Mutex::default(),
+        }
+    }
+
+    /// Rings callees, from any thread. `report` receives the branch that was answered first, once it is in its room.
+    pub fn ring(
+        &self,
+        steps: RingSteps,
+        report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
+    ) -> RingHandle {
+        let (handle, stop) = RingHandle::new(ReasonCode::Cancelled);
+        self.spawn_ring(steps, stop, None, report);
+        handle
+    }
+
+    /// Hangs up a connected branch whose caller is gone.
+    pub fn dismiss(&self, branch: Branch) {
+        let outbound = Arc::clone(&self.outbound);
+        let end = Settlement::End(ReasonCode::OtherPartyHangup);
+        self.spawn(async move {
+            outbound.settle(branch.node, &branch.id, end).await;
+        });
+    }
+
+    /// Runs a short task that cleans up after a ring, from any thread. Shutdown aborts it.
+    pub fn spawn_after_ring(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.spawn(task);
+    }
+
+    /// Places a call to the phones of an account. Resolves when they ring; with the answer, if the request waits for it.
+    ///
+    /// # Errors
+    /// [`PlaceError`]; status 480 if no phone is registered.
+    pub async fn call_phones(&self, mut request: OutboundRequest) -> Result<Branch, PlaceError> {
+        let (handle, stop) = RingHandle::new(ReasonCode::AskerGone);
+        let (lead_sender, lead) = oneshot::channel();
+        let (outcome_sender, outcome) = oneshot::channel();
+        let lead_sender = (!request.wait_until_answered).then_some(lead_sender);
+        if !(request.wait_until_answered && request.ends_with_asker) {
+            handle.detach();
+        }
+        request.role = Some(BranchRole::Lead);
+        // The requester may have disconnected.
+        let report = |result| drop(outcome_sender.send(result));
+        self.spawn_ring(vec![vec![request]], stop, lead_sender, report);
+        match lead.await {
+            Ok(lead) => Ok(lead),
+            Err(_) => outcome
+                .await
+                .map_err(|_| CallFailed::unavailable(ReasonCode::Draining))?,
+        }
+    }
+
+    /// Aborts all ringing.
+    pub(crate) async fn shutdown(&self) {
+        let mut tasks = std::mem::take(&mut *lock(&self.tasks));
+        tasks.shutdown().await;
+    }
+
+    fn spawn_ring(
+        &self,
+        steps: RingSteps,
+        stop: BoxFuture<'static, ReasonCode>,
+        lead: Option<oneshot::Sender<Branch>>,
+        report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
+    ) {
+        let outbound = Arc::clone(&self.outbound);
+        let phones = Arc::clone(&self.phones);
+        self.spawn(async move {
+            Ring::new(&outbound, &phones, stop, lead)
+                .run(steps, report)
+                .await;
+        });
+    }
+
+    fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
+        let mut tasks = lock(&self.tasks);
+        // A `JoinSet` keeps finished tasks until they are joined.
+        while tasks.try_join_next().is_some() {}
+        tasks.spawn_on(task.in_current_span(), &self.runtime);
+    }
+}

@@ -1,0 +1,217 @@
+//! Exchanges counts with the other nodes, and ends calls whose minutes are used up.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use futures::future::join_all;
+use tandem_model::{CallId, ReasonCode};
+use tandem_wire::internal::UsageReport;
+use tandem_wire::internal::usage_client::UsageClient;
+use tandem_wire::internal::usage_server::{self, UsageServer};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tonic::{Request, Response, Status};
+
+use super::ledger::Report;
+use super::{Budget, Denied, QuotaOwner, Usage, from_wire, now_ms, to_wire};
+use crate::nodes::HEARTBEAT_EXPIRY;
+
+/// How long a node may take to answer. After that its last known counts apply.
+const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
+/// The pause after a report, in which further changes gather.
+const REPORT_PAUSE: Duration = Duration::from_millis(5);
+/// How often talk time is counted.
+const TICK: Duration = Duration::from_secs(1);
+/// Unchanged counts are sent again after this many ticks.
+const TICKS_PER_RESEND: u32 = 3;
+/// How often a call tries again after it has competed with calls at other nodes.
+const MOST_RETRIES: u32 = 4;
+/// The longest pause before such a try, beside two round trips.
+const RETRY_PAUSE: Duration = Duration::from_millis(50);
+
+/// Owns the tasks that send, count and save.
+pub(crate) struct UsageOwner {
+    periodic: JoinSet<()>,
+    saving: JoinSet<()>,
+    stop: watch::Sender<()>,
+}
+
+impl UsageOwner {
+    /// `cut_off` ends a call whose minutes are used up. It is called each second until the call has ended.
+    pub(crate) fn start(
+        usage: &Arc<Usage>,
+        cut_off: impl Fn(&CallId, ReasonCode) + Send + 'static,
+    ) -> Self {
+        let (stop, stopped) = watch::channel(());
+        let mut periodic = JoinSet::new();
+        periodic.spawn(count_minutes(Arc::clone(usage), cut_off));
+        if usage.nodes.plane().cluster().is_some() {
+            periodic.spawn(send_changes(Arc::clone(usage)));
+        }
+        let saving = JoinSet::from_iter([Arc::clone(usage).keep_saved(stopped)]);
+        Self {
+            periodic,
+            saving,
+            stop,
+        }
+    }
+
+    pub(crate) async fn shutdown(mut self) {
+        self.periodic.shutdown().await;
+        drop(self.stop);
+        self.saving.join_all().await;
+    }
+}
+
+async fn send_changes(usage: Arc<Usage>) {
+    loop {
+        usage.changed.notified().await;
+        let unsent = usage.ledger().take_unsent(now_ms());
+        if let Some(report) = unsent {
+            usage.exchange(report).await;
+        }
+        sleep(REPORT_PAUSE).await;
+    }
+}
+
+async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode)) {
+    for tick in (0..TICKS_PER_RESEND).cycle() {
+        sleep(TICK).await;
+        for call in usage.count_talk_time() {
+            cut_off(&call, ReasonCode::MinutesPerDay);
+        }
+        if tick == 0 {
+            usage.ledger().resend();
+            usage.changed.notify_one();
+        }
+    }
+}
+
+impl Usage {
+    /// Counts a new call like [`Usage::admit`], and waits until the disk and all reachable nodes have the count.
+    ///
+    /// A node counts first and reads the others afterwards. Of two calls that compete for the last place, at least one
+    /// therefore sees the other. It steps back, and tries again after a random pause.
+    ///
+    /// # Errors
+    /// [`Denied`]. The call is not counted then.
+    pub async fn reserve(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
+        if budgets.is_empty() {
+            return Ok(());
+        }
+        self.admit(call, budgets)?;
+        let began = tokio::time::Instant::now();
+        let mut outcome = self.confirm(call, budgets).await;
+        let longest_pause = RETRY_PAUSE + 2 * began.elapsed();
+        for _ in 0..MOST_RETRIES {
+            if outcome.is_ok() {
+                break;
+            }
+            sleep(longest_pause.mul_f64(rand::random())).await;
+            if self.admit(call, budgets).is_ok() {
+                outcome = self.confirm(call, budgets).await;
+            }
+        }
+        if outcome.is_ok() && budgets.iter().any(|budget| budget.quota.calls_per_day > 0) {
+            self.saved().await;
+        }
+        outcome
+    }
+
+    /// The service with which other nodes exchange counts. Serve it only on the listener between nodes.
+    #[must_use]
+    pub fn server(self: &Arc<Self>) -> UsageServer<UsageService> {
+        UsageServer::new(UsageService(Arc::downgrade(self)))
+    }
+
+    async fn confirm(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
+        let owners: Vec<_> = budgets.iter().map(|budget| budget.owner.clone()).collect();
+        let report = self.ledger().own_report(owners, now_ms());
+        self.exchange(report).await;
+        self.change(|ledger, now| {
+            ledger
+                .check(budgets, 0, now)
+                .inspect_err(|_| ledger.cancel(call, now))
+        })
+    }
+
+    async fn exchange(&self, report: Report) {
+        let report = &to_wire::report(report);
+        let mut others: Vec<_> = self
+            .nodes
+            .plane()
+            .status()
+            .members
+            .keys()
+            .copied()
+            .collect();
+        others.retain(|node| {
+            *node != self.nodes.plane().node_id()
+                && self
+                    .nodes
+                    .pulse_of(*node)
+                    .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+        });
+        let exchanges = others.into_iter().map(|node| async move {
+            let mut client = UsageClient::new(self.nodes.plane().channel_to(node)?);
+            let reply = timeout(
+                EXCHANGE_TIMEOUT,
+                client.exchange(self.nodes.plane().to_node(report.clone())),
+            )
+            .await;
+            let reply = from_wire::report(reply.ok()?.ok()?.into_inner());
+            self.ledger().merge(reply, now_ms());
+            Some(())
+        });
+        join_all(exchanges).await;
+    }
+
+    /// Adds the talk time since the last tick. Returns the calls whose minutes are used up.
+    fn count_talk_time(&self) -> Vec<CallId> {
+        let catalog = self.nodes.plane().catalog();
+        // An operator who raises the limit of a trunk or account saves its live calls.
+        let limit = |budget: &Budget| {
+            if let QuotaOwner::Account(id) = &budget.owner
+                && let Some(account) = catalog.accounts().by_id(id.as_str())
+            {
+                return Budget::of_account(account).quota.minutes_per_day;
+            }
+            let QuotaOwner::Trunk(id) = &budget.owner else {
+                return budget.quota.minutes_per_day;
+            };
+            let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
+            match inbound.or(catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options)) {
+                Some(options) => options
+                    .as_ref()
+                    .map_or(0, |options| options.limits.quota.minutes_per_day),
+                None => budget.quota.minutes_per_day,
+            }
+        };
+        self.change(|ledger, now| {
+            ledger.advance(|call| self.nodes.plane().calls().has_live(call), now);
+            ledger.out_of_minutes(limit, now)
+        })
+    }
+}
+
+/// Serves `tandem.internal.v1.Usage`. The handle is weak, so that open connections do not keep the control plane alive.
+pub struct UsageService(Weak<Usage>);
+
+#[tonic::async_trait]
+impl usage_server::Usage for UsageService {
+    async fn exchange(
+        &self,
+        request: Request<UsageReport>,
+    ) -> Result<Response<UsageReport>, Status> {
+        let report = from_wire::report(request.into_inner());
+        let usage = self
+            .0
+            .upgrade()
+            .ok_or_else(|| Status::unavailable("this node is shutting down"))?;
+        let mut ledger = usage.ledger();
+        let own = ledger.own_report(report.counts.iter().map(|count| count.0.clone()), now_ms());
+        ledger.merge(report, now_ms());
+        Ok(Response::new(to_wire::report(own)))
+    }
+}
