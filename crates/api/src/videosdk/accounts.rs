@@ -1,23 +1,26 @@
 //! SIP accounts. Bodies are converted to the messages of the admin service, so that both APIs check the same.
 
-use serde_json::{Value, json};
-use tandem_model::AccountSpec;
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use tandem_model::{AccountSpec, Revision};
 use tandem_provisioning::Command;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::update_sip_account_request::Action;
 use tandem_wire::livekit::ListUpdate;
 use tandem_wire::well_known::Timestamp;
+use utoipa::ToSchema;
+use utoipa::openapi::schema::{Object, Type};
 
-use super::answer::time;
-use super::fields::{Fields, object};
-use super::gateway_from_wire::metadata_json;
+use super::answer::{Message, Time, time};
+use super::body::{Body, JsonObject, With};
+use super::page::Page;
 use super::request::{Outcome, RestRequest};
-use super::rule_to_wire::metadata;
-use super::service::VideoSdk;
+use super::values::{metadata_text, non_empty};
+use crate::accounts::presence::STATES;
 use crate::accounts::selection::Selection;
 use crate::auth::Grant;
-use crate::livekit::to_wire::map;
-use crate::{Answer, ApiError};
+use crate::{Answer, Api, ApiError};
 
 /// The fields whose name differs: in the admin service, and here.
 const RENAMED: [(&str, &str); 4] = [
@@ -27,145 +30,123 @@ const RENAMED: [(&str, &str); 4] = [
     ("region", "geoRegion"),
 ];
 
-impl VideoSdk {
-    pub(super) async fn create_account(&self, request: &RestRequest<'_>) -> Outcome {
+/// The handlers of `sip/accounts`. Those that call a method of the admin service leave the grant to it.
+pub(super) struct Accounts {
+    api: Api,
+}
+
+impl Accounts {
+    pub(super) fn new(api: Api) -> Self {
+        Self { api }
+    }
+
+    pub(super) async fn create(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, With<NewAccount, AccountChange>>,
+    ) -> Outcome<Account> {
         request.context.caller.check(Grant::SipAdmin)?;
+        let change: AccountChange = body.object()?.read()?;
         let created = async {
-            let fields = self
-                .api
-                .reader()
-                .account_update(update(request.body)?, None)?;
+            let fields = self.api.reader().account_update(change.into(), None)?;
             let spec = fields.applied_to(AccountSpec::default())?;
             let command = Command::CreateAccount(Box::new(spec));
             self.api
                 .write_account(&request.context, command, None)
                 .await
         };
-        written(created.await)
+        let answer = created.await.map_err(with_own_field_name)?;
+        Ok(at(answer.revision, Account::new(answer.message)))
     }
 
-    pub(super) async fn list_accounts(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Account>> {
         request.context.caller.check(Grant::SipRead)?;
-        let (page, context) = (request.query.page()?, request.context.clone());
+        let page = request.query.page()?;
+        let context = request.context.clone();
         let search = request.query.search().unwrap_or_default();
+        // Counting reads every account, which would hold up the other requests of this thread.
         let listed = self.api.on_blocking_thread(move |api| {
-            let (catalog, writer) = (api.plane.catalog(), api.writer_for(&context));
+            let catalog = api.plane.catalog();
+            let writer = api.writer_for(&context);
             let selection = Selection::new(catalog.accounts(), &[], &search);
             let found = catalog
                 .accounts()
                 .after_user("")
-                .filter(|one| selection.contains(one));
-            let page = page.select(found, |one| account(&writer.account(one)));
-            (page, Some(catalog.revision()))
+                .filter(|account| selection.contains(account));
+            let page = page.select(found, |account| Account::new(writer.account(account)));
+            Answer::at(catalog.revision(), page)
         });
         listed.await
     }
 
-    pub(super) async fn get_account(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Account> {
         let sip_account_id = request.id.to_owned();
-        let message = wire::GetSipAccountRequest { sip_account_id };
-        let answer = self.api.get_sip_account(&request.context, message).await?;
-        Ok((
-            account(&answer.message.account.unwrap_or_default()),
-            answer.revision,
-        ))
+        let get = wire::GetSipAccountRequest { sip_account_id };
+        let answer = self.api.get_sip_account(&request.context, get).await?;
+        let account = Account::new(answer.message.account.unwrap_or_default());
+        Ok(at(answer.revision, account))
     }
 
-    pub(super) async fn update_account(&self, request: &RestRequest<'_>) -> Outcome {
-        let message = wire::UpdateSipAccountRequest {
+    pub(super) async fn update(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, AccountChange>,
+    ) -> Outcome<Account> {
+        let update = wire::UpdateSipAccountRequest {
             sip_account_id: request.id.to_owned(),
-            action: Some(Action::Update(update(request.body)?)),
+            action: Some(Action::Update(body.parse()?.into())),
         };
-        written(self.api.update_sip_account(&request.context, message).await)
-    }
-
-    pub(super) async fn delete_account(&self, request: &RestRequest<'_>) -> Outcome {
-        let sip_account_id = request.id.to_owned();
-        let message = wire::DeleteSipAccountRequest { sip_account_id };
         let answer = self
             .api
-            .delete_sip_account(&request.context, message)
-            .await?;
-        Ok((
-            json!({"message": "Account deleted successfully"}),
-            answer.revision,
-        ))
+            .update_sip_account(&request.context, update)
+            .await
+            .map_err(with_own_field_name)?;
+        Ok(at(answer.revision, Account::new(answer.message)))
     }
 
-    pub(super) fn get_presence(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
+        let sip_account_id = request.id.to_owned();
+        let delete = wire::DeleteSipAccountRequest { sip_account_id };
+        let answer = self
+            .api
+            .delete_sip_account(&request.context, delete)
+            .await?;
+        let message = "Account deleted successfully";
+        Ok(at(answer.revision, Message { message }))
+    }
+
+    pub(super) async fn presence(&self, request: &RestRequest<'_>) -> Outcome<Presence> {
         request.context.caller.check(Grant::SipRead)?;
         let account = self.api.named_account(request.id)?;
-        Ok((presence(&self.api.presence(&account)), None))
+        Ok(Presence::new(self.api.presence(&account)).into())
     }
 
-    pub(super) async fn set_messages(&self, request: &RestRequest<'_>) -> Outcome {
-        let object = object(request.body)?;
-        let count = |name| {
-            let count = Fields::new(&object).number(name, u32::MAX.into())?;
-            Ok::<_, ApiError>(u32::try_from(count.unwrap_or(0)).expect("the limit was checked"))
-        };
-        let message = wire::SetMessageWaitingRequest {
+    pub(super) async fn set_messages(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, MessageCounts>,
+    ) -> Outcome<Presence> {
+        let counts = body.parse()?;
+        let set = wire::SetMessageWaitingRequest {
             sip_account_id: request.id.to_owned(),
             messages: Some(wire::MessageCounts {
-                new: count("new")?,
-                old: count("old")?,
-                new_urgent: count("newUrgent")?,
-                old_urgent: count("oldUrgent")?,
+                new: counts.new.unwrap_or_default(),
+                old: counts.old.unwrap_or_default(),
+                new_urgent: counts.new_urgent.unwrap_or_default(),
+                old_urgent: counts.old_urgent.unwrap_or_default(),
             }),
         };
-        let answer = self
-            .api
-            .set_message_waiting(&request.context, message)
-            .await?;
-        Ok((presence(&answer.message), None))
+        let answer = self.api.set_message_waiting(&request.context, set).await?;
+        Ok(Presence::new(answer.message).into())
     }
 }
 
-/// Reads the fields of a body. `null` removes a text, and a list replaces the stored one.
-fn update(body: &[u8]) -> Result<wire::SipAccountUpdate, ApiError> {
-    let object = object(body)?;
-    let fields = Fields::new(&object);
-    let text = |name| {
-        let text = fields.nullable_text(name)?;
-        Ok::<_, ApiError>(text.map(|text| text.unwrap_or_default().to_owned()))
-    };
-    let list = |texts: Vec<&str>| ListUpdate {
-        clear: texts.is_empty(),
-        set: texts.into_iter().map(Into::into).collect(),
-        ..ListUpdate::default()
-    };
-    let limit = |name| {
-        let limit = fields.number(name, u32::MAX.into())?;
-        Ok::<_, ApiError>(limit.and_then(|limit| u32::try_from(limit).ok()))
-    };
-    Ok(wire::SipAccountUpdate {
-        user: text("user")?,
-        password: text("password")?,
-        name: text("name")?,
-        number: text("number")?,
-        identity: text("identity")?,
-        metadata: fields
-            .map("metadata")?
-            .map(|map| metadata_json(&map).into()),
-        attributes: map(&fields.map("attributes")?.unwrap_or_default()),
-        allowed_addresses: fields.texts("allowedAddresses")?.map(list),
-        allowed_destinations: fields.texts("allowedDestinations")?.map(list),
-        region: text("geoRegion")?,
-        outbound_trunk_id: text("gatewayId")?,
-        media: None,
-        limits: Some(wire::SipAccountLimits {
-            calls_per_day: limit("callsPerDay")?,
-            minutes_per_day: limit("minutesPerDay")?,
-            calls_at_once: limit("callsAtOnce")?,
-            calls_per_second: limit("callsPerSecond")?,
-        }),
-        disabled: fields.flag("disabled")?,
-    })
-}
-
-fn written(result: Result<Answer<wire::SipAccountInfo>, ApiError>) -> Outcome {
-    let answer = result.map_err(with_own_field_name)?;
-    Ok((account(&answer.message), answer.revision))
+/// An answer at the revision that the admin service has named.
+fn at<T>(revision: Option<Revision>, message: T) -> Answer<T> {
+    Answer {
+        revision,
+        ..Answer::from(message)
+    }
 }
 
 fn with_own_field_name(mut error: ApiError) -> ApiError {
@@ -178,59 +159,217 @@ fn with_own_field_name(mut error: ApiError) -> ApiError {
     error
 }
 
-fn account(info: &wire::SipAccountInfo) -> Value {
-    let text = |text: &str| json!((!text.is_empty()).then_some(text));
-    let limits = info.limits.unwrap_or_default();
-    json!({
-        "id": info.sip_account_id,
-        "user": info.user,
-        "name": text(&info.name),
-        "number": text(&info.number),
-        "identity": text(&info.identity),
-        "metadata": metadata(&info.metadata),
-        "attributes": info.attributes,
-        "allowedAddresses": info.allowed_addresses,
-        "allowedDestinations": info.allowed_destinations,
-        "geoRegion": text(&info.region),
-        "gatewayId": text(&info.outbound_trunk_id),
-        "callsPerDay": limits.calls_per_day(),
-        "minutesPerDay": limits.minutes_per_day(),
-        "callsAtOnce": limits.calls_at_once(),
-        "callsPerSecond": limits.calls_per_second(),
-        "disabled": info.disabled,
-        "createdAt": info.created_at.map(iso_time),
-        "updatedAt": info.updated_at.map(iso_time),
-    })
+#[derive(ToSchema)]
+#[expect(
+    dead_code,
+    reason = "only describes the required fields, which the admin service checks"
+)]
+pub(super) struct NewAccount {
+    user: String,
+    password: String,
 }
 
-fn presence(presence: &wire::SipPresence) -> Value {
-    let messages = presence.messages.unwrap_or_default();
-    json!({
-        "id": presence.sip_account_id,
-        "user": presence.user,
-        "state": presence.state,
-        "registered": presence.registered,
-        "busy": presence.busy,
-        "contacts": presence.contacts.iter().map(contact).collect::<Value>(),
-        "messages": {
-            "new": messages.new, "old": messages.old, "newUrgent": messages.new_urgent, "oldUrgent": messages.old_urgent,
-        },
-    })
+/// The settings of an account. `null` removes a text, and a list replaces the stored one.
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct AccountChange {
+    #[schema(nullable = false, min_length = 1)]
+    user: Option<Option<String>>,
+    #[schema(nullable = false, min_length = 1)]
+    password: Option<Option<String>>,
+    name: Option<Option<String>>,
+    number: Option<Option<String>>,
+    identity: Option<Option<String>>,
+    #[schema(nullable = false)]
+    metadata: Option<BTreeMap<Box<str>, Box<str>>>,
+    #[schema(nullable = false)]
+    attributes: Option<BTreeMap<String, String>>,
+    #[schema(nullable = false)]
+    allowed_addresses: Option<Vec<String>>,
+    #[schema(nullable = false)]
+    allowed_destinations: Option<Vec<String>>,
+    geo_region: Option<Option<String>>,
+    gateway_id: Option<Option<String>>,
+    #[schema(nullable = false)]
+    calls_per_day: Option<u32>,
+    #[schema(nullable = false)]
+    minutes_per_day: Option<u32>,
+    #[schema(nullable = false)]
+    calls_at_once: Option<u32>,
+    #[schema(nullable = false)]
+    calls_per_second: Option<u32>,
+    #[schema(nullable = false)]
+    disabled: Option<bool>,
 }
 
-fn contact(contact: &wire::SipContact) -> Value {
-    json!({
-        "uri": contact.uri,
-        "source": contact.source,
-        "transport": contact.transport.to_lowercase(),
-        "userAgent": contact.user_agent,
-        "nodeId": contact.node_id,
-        "refreshedAt": contact.refreshed_at.map(iso_time),
-        "expiresAt": contact.expires_at.map(iso_time),
-    })
+impl From<AccountChange> for wire::SipAccountUpdate {
+    fn from(change: AccountChange) -> Self {
+        // The admin service removes a text that is set to the empty one.
+        let text = |text: Option<Option<String>>| text.map(Option::unwrap_or_default);
+        let list = |texts: Vec<String>| ListUpdate {
+            clear: texts.is_empty(),
+            set: texts,
+            ..ListUpdate::default()
+        };
+        Self {
+            user: text(change.user),
+            password: text(change.password),
+            name: text(change.name),
+            number: text(change.number),
+            identity: text(change.identity),
+            metadata: change.metadata.map(|map| metadata_text(&map).into()),
+            attributes: change.attributes.unwrap_or_default(),
+            allowed_addresses: change.allowed_addresses.map(list),
+            allowed_destinations: change.allowed_destinations.map(list),
+            region: text(change.geo_region),
+            outbound_trunk_id: text(change.gateway_id),
+            media: None,
+            limits: Some(wire::SipAccountLimits {
+                calls_per_day: change.calls_per_day,
+                minutes_per_day: change.minutes_per_day,
+                calls_at_once: change.calls_at_once,
+                calls_per_second: change.calls_per_second,
+            }),
+            disabled: change.disabled,
+        }
+    }
 }
 
-fn iso_time(at: Timestamp) -> Value {
+/// An account with which a phone registers.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Account {
+    id: String,
+    #[schema(min_length = 1)]
+    user: String,
+    name: Option<String>,
+    number: Option<String>,
+    identity: Option<String>,
+    metadata: JsonObject,
+    attributes: BTreeMap<String, String>,
+    allowed_addresses: Vec<String>,
+    allowed_destinations: Vec<String>,
+    geo_region: Option<String>,
+    gateway_id: Option<String>,
+    calls_per_day: u32,
+    minutes_per_day: u32,
+    calls_at_once: u32,
+    calls_per_second: u32,
+    disabled: bool,
+    #[schema(nullable = false)]
+    created_at: Option<Time>,
+    #[schema(nullable = false)]
+    updated_at: Option<Time>,
+}
+
+impl Account {
+    fn new(info: wire::SipAccountInfo) -> Self {
+        let limits = info.limits.unwrap_or_default();
+        Self {
+            id: info.sip_account_id,
+            user: info.user,
+            name: non_empty(info.name),
+            number: non_empty(info.number),
+            identity: non_empty(info.identity),
+            metadata: JsonObject::of_metadata(&info.metadata),
+            attributes: info.attributes,
+            allowed_addresses: info.allowed_addresses,
+            allowed_destinations: info.allowed_destinations,
+            geo_region: non_empty(info.region),
+            gateway_id: non_empty(info.outbound_trunk_id),
+            calls_per_day: limits.calls_per_day(),
+            minutes_per_day: limits.minutes_per_day(),
+            calls_at_once: limits.calls_at_once(),
+            calls_per_second: limits.calls_per_second(),
+            disabled: info.disabled,
+            created_at: info.created_at.map(time_of),
+            updated_at: info.updated_at.map(time_of),
+        }
+    }
+}
+
+/// The state of an account's phones.
+#[derive(Serialize, ToSchema)]
+pub(super) struct Presence {
+    id: String,
+    user: String,
+    #[schema(schema_with = state_schema)]
+    state: String,
+    registered: bool,
+    busy: bool,
+    contacts: Vec<Contact>,
+    messages: MessageCounts,
+}
+
+impl Presence {
+    fn new(presence: wire::SipPresence) -> Self {
+        let messages = presence.messages.unwrap_or_default();
+        Self {
+            id: presence.sip_account_id,
+            user: presence.user,
+            state: presence.state,
+            registered: presence.registered,
+            busy: presence.busy,
+            contacts: presence.contacts.into_iter().map(Contact::new).collect(),
+            messages: MessageCounts {
+                new: Some(messages.new),
+                old: Some(messages.old),
+                new_urgent: Some(messages.new_urgent),
+                old_urgent: Some(messages.old_urgent),
+            },
+        }
+    }
+}
+
+fn state_schema() -> Object {
+    let text = Object::builder().schema_type(Type::String);
+    text.enum_values(Some(STATES)).build()
+}
+
+/// The waiting voice messages that phones show (RFC 3842). An absent count is 0.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct MessageCounts {
+    #[schema(nullable = false)]
+    new: Option<u32>,
+    #[schema(nullable = false)]
+    old: Option<u32>,
+    #[schema(nullable = false)]
+    new_urgent: Option<u32>,
+    #[schema(nullable = false)]
+    old_urgent: Option<u32>,
+}
+
+/// A registered phone.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct Contact {
+    uri: String,
+    source: String,
+    transport: String,
+    user_agent: String,
+    node_id: u64,
+    #[schema(nullable = false)]
+    refreshed_at: Option<Time>,
+    #[schema(nullable = false)]
+    expires_at: Option<Time>,
+}
+
+impl Contact {
+    fn new(contact: wire::SipContact) -> Self {
+        Self {
+            uri: contact.uri,
+            source: contact.source,
+            transport: contact.transport.to_lowercase(),
+            user_agent: contact.user_agent,
+            node_id: contact.node_id,
+            refreshed_at: contact.refreshed_at.map(time_of),
+            expires_at: contact.expires_at.map(time_of),
+        }
+    }
+}
+
+fn time_of(at: Timestamp) -> Time {
     let unix_nanos = at.seconds.unsigned_abs() * 1_000_000_000 + u64::from(at.nanos.unsigned_abs());
     time(tandem_model::Timestamp { unix_nanos })
 }

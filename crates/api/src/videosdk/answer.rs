@@ -3,49 +3,107 @@
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{CONTENT_TYPE, ETAG, HeaderValue, RETRY_AFTER};
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 use tandem_model::Timestamp;
+use utoipa::ToSchema;
 
-use crate::call::Reply;
-use crate::{ApiError, Code};
+use crate::call::{Encoding, Reply};
+use crate::{Answer, ApiError, Code};
 
 /// The `Retry-After` of responses 429 and 503, in seconds.
 const RETRY_AFTER_S: u64 = 1;
 
+/// A confirmation.
+#[derive(Serialize, ToSchema)]
+pub(super) struct Message {
+    pub(super) message: &'static str,
+}
+
+/// The reason why a request failed.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(as = Error)]
+pub(super) struct Failure {
+    status_code: u16,
+    message: String,
+    code: String,
+    request_id: String,
+    /// The wrong field of the request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    field: Option<String>,
+    /// The id of the object with which the request conflicts.
+    #[serde(rename = "conflicts_with", skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    conflicts_with: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    revision: Option<String>,
+    /// Whether an undecided write was applied: `no` or `unknown`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    applied: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    sip_status_code: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    sip_status: Option<String>,
+}
+
+/// A time in UTC, with milliseconds.
+// All such texts have the same length, so their order is that of the times.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[schema(format = DateTime)]
+pub(crate) struct Time(String);
+
+pub(crate) fn time(at: Timestamp) -> Time {
+    let since_epoch = std::time::Duration::from_nanos(at.unix_nanos);
+    let time = chrono::DateTime::UNIX_EPOCH + since_epoch;
+    Time(time.format("%Y-%m-%dT%H:%M:%S%.3fZ").to_string())
+}
+
+/// Encodes the answer of a handler.
+pub(super) fn encode<T: Serialize>(answer: Answer<T>) -> Reply {
+    Reply {
+        encoding: Encoding::Json,
+        body: to_json(&answer.message).into(),
+        revision: answer.revision,
+        warnings: answer.warnings,
+    }
+}
+
+/// The detour over a `Value` sorts the fields by name, so their order in a struct does not show on the wire.
+fn to_json(body: &impl Serialize) -> String {
+    let value = serde_json::to_value(body).expect("the keys of all maps are strings");
+    value.to_string()
+}
+
 /// A successful response.
-pub(crate) fn success(status: u16, reply: Reply, request_id: &str) -> Response {
+pub(super) fn success(status: StatusCode, reply: Reply, request_id: &str) -> Response {
     let mut response = reply.into_response();
-    *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
+    *response.status_mut() = status;
     with_request_id(response, request_id)
 }
 
 /// An error response; the SDKs show `message`.
 pub(crate) fn failure(error: &ApiError, request_id: &str) -> Response {
     let status = status(error);
-    let code = error
-        .meta
-        .get("reason")
-        .map_or(error.code.name(), String::as_str);
-    let mut body = json!({
-        "statusCode": status.as_u16(),
-        "message": error.message,
-        "code": code,
-        "requestId": request_id,
-    });
-    for (name, key) in [
-        ("field", "field"),
-        ("conflicts_with", "conflicts_with"),
-        ("revision", "revision"),
-        ("applied", "applied"),
-        ("sipStatusCode", "sip_status_code"),
-        ("sipStatus", "sip_status"),
-    ] {
-        if let Some(value) = error.meta.get(key) {
-            body[name] = value.as_str().into();
-        }
-    }
+    let meta = |key: &str| error.meta.get(key).cloned();
+    let body = Failure {
+        status_code: status.as_u16(),
+        message: error.message.clone(),
+        code: meta("reason").unwrap_or_else(|| error.code.name().to_owned()),
+        request_id: request_id.to_owned(),
+        field: meta("field"),
+        conflicts_with: meta("conflicts_with"),
+        revision: meta("revision"),
+        applied: meta("applied"),
+        sip_status_code: meta("sip_status_code"),
+        sip_status: meta("sip_status"),
+    };
     let kind = [(CONTENT_TYPE, "application/json")];
-    let mut response = (status, kind, body.to_string()).into_response();
+    let mut response = (status, kind, to_json(&body)).into_response();
     if status == StatusCode::TOO_MANY_REQUESTS || status == StatusCode::SERVICE_UNAVAILABLE {
         let headers = response.headers_mut();
         headers.insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_S));
@@ -91,15 +149,6 @@ fn status(error: &ApiError) -> StatusCode {
     }
 }
 
-/// A time as ISO 8601 with milliseconds.
-pub(crate) fn time(at: Timestamp) -> Value {
-    let millis = i64::try_from(at.unix_nanos / 1_000_000).unwrap_or(i64::MAX);
-    let time = chrono::DateTime::from_timestamp_millis(millis);
-    time.map_or(Value::Null, |time| {
-        time.format("%Y-%m-%dT%H:%M:%S%.3fZ").to_string().into()
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -126,6 +175,6 @@ mod tests {
         let at = Timestamp {
             unix_nanos: 1_778_493_600_007_999_999,
         };
-        assert_eq!(time(at), "2026-05-11T10:00:00.007Z");
+        assert_eq!(time(at).0, "2026-05-11T10:00:00.007Z");
     }
 }

@@ -1,42 +1,36 @@
 //! VideoSDK's API over the same trunks, rules, calls and rooms: `/v2/sip/…` and `/v2/rooms`.
 //!
 //! ```text
-//! request ─► endpoint ─► token ─┬─► this node: fields ─► command ─► response
+//! request ─► endpoint ─► token ─┬─► this node: resource ─► body ─► command ─► response
 //!                               └─► the leader, under the same name
 //! ```
 //!
 //! A routing rule is a dispatch rule with the trunks of its numbers; a gateway is a trunk. Both APIs share the stored
-//! objects. Read `route::ENDPOINTS` and `serve.rs` first.
+//! objects. Read the table in `endpoints.rs` and then `serve.rs` first.
+//!
+//! The doc comments of types that derive `ToSchema` or `IntoParams` appear in `/v2/openapi.json`, so they address clients.
 
 mod accounts;
 mod answer;
 mod auth;
-mod call_from_wire;
-mod call_to_wire;
+mod body;
 mod calls;
-mod fields;
-mod gateway_from_wire;
-mod gateway_to_wire;
+mod endpoints;
 mod gateways;
-mod legacy;
 mod numbers;
-mod openapi;
 mod page;
 mod recordings;
 mod request;
 mod rooms;
-mod route;
-mod rule_from_wire;
-mod rule_to_wire;
 mod rules;
 mod serve;
-mod service;
+mod values;
 mod webhooks;
 
 pub(crate) use answer::{failure, time};
 pub use auth::VideoSdkKeys;
 pub(crate) use request::SERVICE;
-pub(crate) use service::VideoSdk;
+pub(crate) use serve::VideoSdk;
 pub(crate) use webhooks::payload::call_event;
 pub(crate) use webhooks::receivers::CatalogReceivers;
 pub(crate) use webhooks::signer::SigningKeyGenerator;

@@ -1,28 +1,23 @@
 //! Query parameters and pages.
 
-use serde_json::{Value, json};
+use std::borrow::Cow;
 
+use serde::{Deserialize, Serialize};
+use utoipa::openapi::schema::{Array, Object, Schema};
+use utoipa::openapi::{Ref, RefOr};
+use utoipa::{IntoParams, PartialSchema, ToSchema};
+
+use super::body::wrong;
 use crate::ApiError;
 
-use super::fields::wrong;
-
-/// The default number of items on a page.
-const USUAL: usize = 10;
-/// The most items on a page.
-const MOST: usize = 1_000;
+const DEFAULT_PER_PAGE: usize = 10;
+const MAX_PER_PAGE: usize = 1_000;
 
 /// The query parameters of a request; one without a value counts as absent.
-pub(crate) struct Query(Vec<(String, String)>);
-
-/// The requested page of a list.
-#[derive(Clone, Copy)]
-pub(crate) struct Page {
-    number: usize,
-    length: usize,
-}
+pub(super) struct Query(Vec<(String, String)>);
 
 impl Query {
-    pub(crate) fn read(text: &str) -> Self {
+    pub(super) fn read(text: &str) -> Self {
         let pairs = form_urlencoded::parse(text.as_bytes());
         let pairs = pairs.filter(|(_, value)| !value.is_empty());
         Self(
@@ -32,12 +27,12 @@ impl Query {
         )
     }
 
-    pub(crate) fn get(&self, name: &str) -> Option<&str> {
+    pub(super) fn get(&self, name: &str) -> Option<&str> {
         self.all(name).next()
     }
 
     /// The values of a parameter, which may be repeated or separated by commas.
-    pub(crate) fn words(&self, name: &str) -> Vec<&str> {
+    pub(super) fn words(&self, name: &str) -> Vec<&str> {
         let words = self.all(name).flat_map(|value| value.split(','));
         words.filter(|word| !word.is_empty()).collect()
     }
@@ -48,56 +43,145 @@ impl Query {
     }
 
     /// The search text in lower case.
-    pub(crate) fn search(&self) -> Option<String> {
+    pub(super) fn search(&self) -> Option<String> {
         self.get("search").map(str::to_lowercase)
     }
 
-    pub(crate) fn page(&self) -> Result<Page, ApiError> {
-        let number = |name: &str, usual: usize, most: usize| match self.get(name) {
-            None => Ok(usual),
+    pub(super) fn page(&self) -> Result<Paging, ApiError> {
+        let number = |name: &str, default: usize, max: usize| match self.get(name) {
+            None => Ok(default),
             Some(text) => text
                 .parse()
                 .ok()
-                .filter(|number| (1..=most).contains(number))
-                .ok_or_else(|| wrong(name, format!("must be a whole number from 1 to {most}"))),
+                .filter(|number| (1..=max).contains(number))
+                .ok_or_else(|| wrong(name, format!("must be a whole number from 1 to {max}"))),
         };
-        Ok(Page {
-            number: number("page", 1, u32::MAX as usize)?,
-            length: number("perPage", USUAL, MOST)?,
+        Ok(Paging {
+            page: number("page", 1, u32::MAX as usize)?,
+            per_page: number("perPage", DEFAULT_PER_PAGE, MAX_PER_PAGE)?,
         })
     }
 }
 
-impl Page {
-    /// The number of items up to the end of this page.
-    pub(crate) fn end(&self) -> usize {
-        self.number.saturating_mul(self.length)
+/// The filter of lists that can only be searched.
+#[derive(IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(super) struct Search {
+    /// A text to look for, in any case.
+    search: Option<String>,
+}
+
+impl Search {
+    pub(super) fn read(query: &Query) -> Self {
+        Self {
+            search: query.search(),
+        }
     }
 
-    /// Selects the page from these items, and converts its items to JSON.
-    pub(crate) fn select<T>(
+    pub(super) fn matches(&self, text: &str) -> bool {
+        let wanted = self.search.as_deref();
+        wanted.is_none_or(|wanted| text.to_lowercase().contains(wanted))
+    }
+}
+
+/// The requested page of a list.
+#[derive(Clone, Copy, IntoParams)]
+#[into_params(parameter_in = Query, rename_all = "camelCase")]
+pub(super) struct Paging {
+    #[param(required = false, minimum = 1, maximum = 4294967295u32)]
+    page: usize,
+    #[param(required = false, minimum = 1, maximum = 1000)]
+    per_page: usize,
+}
+
+impl Paging {
+    /// The number of items up to the end of this page.
+    pub(super) fn end(self) -> usize {
+        self.page.saturating_mul(self.per_page)
+    }
+
+    /// Counts all items, and converts only those on this page.
+    pub(super) fn select<T, Shown>(
         self,
         items: impl Iterator<Item = T>,
-        write: impl Fn(T) -> Value,
-    ) -> Value {
-        let first = (self.number - 1).saturating_mul(self.length);
+        show: impl Fn(T) -> Shown,
+    ) -> Page<Shown> {
+        let first = (self.page - 1).saturating_mul(self.per_page);
         let mut total = 0;
         let mut data = Vec::new();
         for item in items {
-            if (first..first.saturating_add(self.length)).contains(&total) {
-                data.push(write(item));
+            if (first..self.end()).contains(&total) {
+                data.push(show(item));
             }
             total += 1;
         }
-        json!({
-            "pageInfo": {
-                "currentPage": self.number,
-                "perPage": self.length,
-                "lastPage": total.div_ceil(self.length).max(1),
-                "total": total,
-            },
-            "data": data,
-        })
+        let info = PageInfo {
+            current_page: self.page,
+            per_page: self.per_page,
+            last_page: total.div_ceil(self.per_page).max(1),
+            total,
+        };
+        Page {
+            page_info: Some(info),
+            data,
+        }
+    }
+}
+
+/// A page of a list.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Page<T> {
+    /// `None` only between nodes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    page_info: Option<PageInfo>,
+    data: Vec<T>,
+}
+
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+struct PageInfo {
+    current_page: usize,
+    per_page: usize,
+    last_page: usize,
+    total: usize,
+}
+
+impl<T> Page<T> {
+    /// All items of this node, for the node that merges the lists and selects the page.
+    pub(super) fn whole(data: Vec<T>) -> Self {
+        Self {
+            page_info: None,
+            data,
+        }
+    }
+
+    pub(super) fn into_items(self) -> Vec<T> {
+        self.data
+    }
+}
+
+// Not derived, because the pages of all types would then share one name.
+impl<T: ToSchema> ToSchema for Page<T> {
+    fn name() -> Cow<'static, str> {
+        format!("{}Page", T::name()).into()
+    }
+
+    fn schemas(schemas: &mut Vec<(String, RefOr<Schema>)>) {
+        schemas.push((PageInfo::name().into(), PageInfo::schema()));
+        schemas.push((T::name().into(), T::schema()));
+        T::schemas(schemas);
+    }
+}
+
+impl<T: ToSchema> PartialSchema for Page<T> {
+    fn schema() -> RefOr<Schema> {
+        Object::builder()
+            .property("pageInfo", Ref::from_schema_name(PageInfo::name()))
+            .required("pageInfo")
+            .property("data", Array::new(Ref::from_schema_name(T::name())))
+            .required("data")
+            .into()
     }
 }
 
@@ -114,18 +198,15 @@ mod tests {
             ("page=2&perPage=24", vec![24], 2),
         ] {
             let page = Query::read(query).page().expect("a page");
-            let page = page.select(0..25, |number| json!(number));
-            assert_eq!(page["data"], json!(data), "{query}");
-            assert_eq!(page["pageInfo"]["lastPage"], last);
-            assert_eq!(page["pageInfo"]["total"], 25);
+            let page = page.select(0..25, |number| number);
+            assert_eq!(page.data, data, "{query}");
+            let info = page.page_info.expect("its position");
+            assert_eq!(info.last_page, last);
+            assert_eq!(info.total, 25);
         }
-        assert_eq!(
-            Query::read("")
-                .page()
-                .expect("a page")
-                .select(0..0, |_| json!(0))["pageInfo"]["lastPage"],
-            1
-        );
+        let first = Query::read("").page().expect("a page");
+        let empty = first.select(0..0, |number| number);
+        assert_eq!(empty.page_info.expect("its position").last_page, 1);
         for wrong in ["page=0", "page=x", "perPage=1001", "perPage=-1"] {
             assert!(Query::read(wrong).page().is_err(), "{wrong}");
         }

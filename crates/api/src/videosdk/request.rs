@@ -1,23 +1,26 @@
-use serde_json::Value;
-use tandem_model::Revision;
+//! The argument and the result of a handler.
+
+use std::sync::Arc;
+
+use tandem_control_plane::ControlPlane;
+use tandem_provisioning::Catalog;
 
 use super::page::Query;
-use crate::ApiError;
 use crate::call::{Call, Encoding};
 use crate::context::Context;
+use crate::{Answer, ApiError};
 
 /// The service name of these requests between nodes.
 pub(crate) const SERVICE: &str = "videosdk.v2";
 
-/// The JSON of a response, and its revision.
-pub(super) type Outcome = Result<(Value, Option<Revision>), ApiError>;
+/// The result of a handler.
+pub(super) type Outcome<T> = Result<Answer<T>, ApiError>;
 
-/// A parsed request.
+/// An authenticated request.
 pub(super) struct RestRequest<'a> {
     /// Method, path and query: the request's name between nodes.
     pub(super) name: &'a str,
-    /// Whether the request uses the older form of routing rules.
-    pub(super) is_legacy: bool,
+    /// The path segment in place of `{id}`; empty if the endpoint has none.
     pub(super) id: &'a str,
     pub(super) query: Query,
     pub(super) context: Context,
@@ -25,6 +28,14 @@ pub(super) struct RestRequest<'a> {
 }
 
 impl RestRequest<'_> {
+    /// The catalog against which a write is checked before it becomes a command.
+    ///
+    /// A repeated write gets the catalog from before its first attempt, which may have taken the name or deleted the object.
+    pub(super) async fn base(&self, plane: &ControlPlane) -> Result<Arc<Catalog>, ApiError> {
+        let event_id = self.context.event_id.as_ref();
+        Ok(plane.catalog_before(event_id).await?)
+    }
+
     /// The same request, for another node.
     pub(super) fn to_call(&self) -> Call {
         Call {

@@ -1,106 +1,121 @@
 //! Rooms: those of LiveKit's API, under VideoSDK's names.
 
 use rand::Rng as _;
-use serde_json::{Map, Value, json};
-use tandem_model::{RoomConfig, RoomName};
+use serde::{Deserialize, Serialize};
+use tandem_model::RoomConfig;
 use tandem_rooms::RoomInfo;
+use utoipa::{IntoParams, ToSchema};
 
-use super::answer::time;
-use super::fields::{Fields, object, wrong};
+use super::answer::{Time, time};
+use super::body::Body;
+use super::page::Page;
 use super::request::{Outcome, RestRequest};
-use super::service::VideoSdk;
 use crate::auth::Grant;
 use crate::livekit::from_wire::room_name;
 use crate::livekit::room_service::room_unreachable;
-use crate::{ApiError, Code};
+use crate::{Api, ApiError, Code};
 
 /// How long a created room waits for its first participant, in seconds. VideoSDK's rooms wait for ever; here, a call
 /// creates the room again.
 const EMPTY_TIMEOUT_S: u32 = 24 * 60 * 60;
 /// The letters of a generated id. They can be read aloud.
 const LETTERS: &[u8] = b"abcdefghijkmnpqrstuvwxyz23456789";
+/// Refused, because ignoring it would admit participants whom the client wants to keep out.
+const UNSUPPORTED: [&str; 1] = ["allowedParticipantIds"];
 /// Fields that are accepted without effect.
 const IGNORED: [&str; 4] = ["geoFence", "webhook", "autoStartConfig", "multiComposition"];
 
-impl VideoSdk {
+/// The handlers of `rooms`.
+pub(super) struct Rooms {
+    api: Api,
+}
+
+impl Rooms {
+    pub(super) fn new(api: Api) -> Self {
+        Self { api }
+    }
+
     /// Creates a room, or returns the existing one with this `customRoomId`.
-    pub(super) async fn create_room(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn create(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, NewRoom>,
+    ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
         self.api.check_own_rooms()?;
-        let body = object(request.body)?;
-        let fields = Fields::new(&body);
-        if fields.has_any(&["allowedParticipantIds"]) {
-            let text = "is not supported: give tokens for the room only to those who may join";
-            return Err(wrong("allowedParticipantIds", text));
-        }
-        let name = match fields.nullable_text("customRoomId")?.flatten() {
-            Some(id) => room_name("customRoomId", id)?,
+        let object = body.object()?;
+        object.refuse(
+            &UNSUPPORTED,
+            "is not supported: give tokens for the room only to those who may join",
+        )?;
+        let new: NewRoom = object.read()?;
+        let name = match new.custom_room_id.flatten() {
+            Some(id) => room_name("customRoomId", &id)?,
             None => room_name("roomId", &random_id())?,
         };
+        let departure_timeout_s = new.auto_close_config.and_then(|config| config.duration);
         let config = RoomConfig {
             empty_timeout_s: EMPTY_TIMEOUT_S,
-            departure_timeout_s: departure_timeout(&fields)?,
+            departure_timeout_s: departure_timeout_s.unwrap_or_default(),
             ..RoomConfig::default()
         };
         let now = tandem_telemetry::now();
-        let created = self.api.rooms.create_room(&name, &config, now).await;
-        let mut shown = room(&created.map_err(room_unreachable)?);
-        shown["warnings"] = warnings(&body).into();
-        Ok((shown, None))
+        let info = self
+            .api
+            .rooms
+            .create_room(&name, &config, now)
+            .await
+            .map_err(room_unreachable)?;
+        let room = Room {
+            warnings: Some(object.warn_without_effect(&IGNORED)),
+            ..Room::new(&info)
+        };
+        Ok(room.into())
     }
 
-    pub(super) async fn list_rooms(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Room>> {
         request.context.caller.check(Grant::RoomList)?;
         self.api.check_own_rooms()?;
         let page = request.query.page()?;
-        let names: Vec<&str> = request.query.get("query").into_iter().collect();
-        let rooms = self.api.rooms.list_rooms(&names).await;
-        Ok((page.select(rooms.iter(), room), None))
+        let filter = RoomFilter {
+            query: request.query.get("query"),
+        };
+        let rooms = self.api.rooms.list_rooms(filter.query.as_slice()).await;
+        Ok(page.select(rooms.iter(), Room::new).into())
     }
 
-    pub(super) async fn get_room(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomList)?;
         self.api.check_own_rooms()?;
-        let rooms = self.api.rooms.list_rooms(&[request.id]).await;
-        let found = rooms.first().ok_or_else(not_found)?;
-        Ok((room(found), None))
+        Ok(self.find(request.id).await?.into())
     }
 
     /// Ends a room for all participants.
-    pub(super) async fn end_room(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn end(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, RoomId>,
+    ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
         self.api.check_own_rooms()?;
-        let body = object(request.body)?;
-        let name: RoomName = room_name("roomId", Fields::new(&body).required_text("roomId")?)?;
-        let rooms = self.api.rooms.list_rooms(&[name.as_str()]).await;
-        let mut shown = room(rooms.first().ok_or_else(not_found)?);
-        let deleted = self.api.rooms.delete_room(&name).await;
+        let name = room_name("roomId", &body.parse()?.room_id)?;
+        let mut room = self.find(name.as_str()).await?;
         // It may have ended during this request.
-        let _ = deleted.map_err(room_unreachable)?;
-        shown["disabled"] = true.into();
-        Ok((shown, None))
+        let _ = self
+            .api
+            .rooms
+            .delete_room(&name)
+            .await
+            .map_err(room_unreachable)?;
+        room.disabled = true;
+        Ok(room.into())
     }
-}
 
-fn not_found() -> ApiError {
-    ApiError::new(Code::NotFound, "Room not found")
-}
-
-/// The time until an empty room ends, from `autoCloseConfig`. 0 is the node's default.
-fn departure_timeout(fields: &Fields<'_>) -> Result<u32, ApiError> {
-    let Some(config) = fields.object("autoCloseConfig")? else {
-        return Ok(0);
-    };
-    let config = Fields::nested(config, "autoCloseConfig.");
-    let seconds = config.number("duration", u32::MAX.into())?;
-    Ok(u32::try_from(seconds.unwrap_or_default()).unwrap_or(u32::MAX))
-}
-
-fn warnings(body: &Map<String, Value>) -> Vec<String> {
-    let ignored = IGNORED.iter().filter(|name| body.contains_key(**name));
-    ignored
-        .map(|name| format!("{name} has no effect"))
-        .collect()
+    async fn find(&self, name: &str) -> Result<Room, ApiError> {
+        let rooms = self.api.rooms.list_rooms(&[name]).await;
+        let room = rooms.first().map(Room::new);
+        room.ok_or_else(|| ApiError::new(Code::NotFound, "Room not found"))
+    }
 }
 
 /// An id in VideoSDK's form, such as `k3fa-9xhd-q2mz`.
@@ -113,15 +128,66 @@ fn random_id() -> String {
     [part(), part(), part()].join("-")
 }
 
-fn room(info: &RoomInfo) -> Value {
-    let name = info.name.as_str();
-    json!({
-        "id": info.sid.as_str(),
-        "roomId": name,
-        "customRoomId": name,
-        "disabled": false,
-        "participants": info.participants,
-        "createdAt": time(info.created_at),
-        "updatedAt": time(info.created_at),
-    })
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct NewRoom {
+    /// The room's id; a random one by default.
+    #[schema(min_length = 1, max_length = 256)]
+    custom_room_id: Option<Option<String>>,
+    #[schema(nullable = false)]
+    auto_close_config: Option<AutoCloseConfig>,
+}
+
+#[derive(Deserialize, ToSchema)]
+struct AutoCloseConfig {
+    /// Seconds until the room ends after its last participant has left. 0 is the node's default.
+    #[schema(nullable = false, format = Int64, maximum = 4294967295u32)]
+    duration: Option<u32>,
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+#[schema(as = RoomName)]
+pub(super) struct RoomId {
+    #[schema(min_length = 1)]
+    room_id: String,
+}
+
+#[derive(IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(super) struct RoomFilter<'a> {
+    /// The `roomId` of a room.
+    query: Option<&'a str>,
+}
+
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Room {
+    id: String,
+    room_id: String,
+    custom_room_id: String,
+    /// Whether the request has ended the room.
+    disabled: bool,
+    participants: u32,
+    created_at: Time,
+    updated_at: Time,
+    /// Only when a room is created.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    warnings: Option<Vec<String>>,
+}
+
+impl Room {
+    fn new(info: &RoomInfo) -> Self {
+        Self {
+            id: info.sid.as_str().to_owned(),
+            room_id: info.name.as_str().to_owned(),
+            custom_room_id: info.name.as_str().to_owned(),
+            disabled: false,
+            participants: info.participants,
+            created_at: time(info.created_at),
+            updated_at: time(info.created_at),
+            warnings: None,
+        }
+    }
 }

@@ -4,97 +4,227 @@ pub(super) mod payload;
 pub(super) mod receivers;
 pub(super) mod signer;
 
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 use tandem_control_plane::Vault;
-use tandem_model::{Webhook, WebhookEvent, WebhookId, WebhookSpec, WebhookUrl};
+use tandem_model::{WebhookEvent, WebhookId, WebhookSpec, WebhookUrl};
 use tandem_provisioning::{Command, Event, texts};
+use utoipa::openapi::RefOr;
+use utoipa::openapi::schema::{Array, Object, Schema, SchemaFormat, Type};
+use utoipa::{PartialSchema, ToSchema};
 
-use super::answer::time;
-use super::fields::{Fields, object, parse_each, wrong};
+use super::answer::{Message, Time, time};
+use super::body::{Body, wrong};
+use super::page::{Page, Search};
+use super::request::{Outcome, RestRequest};
+use super::values::parse_each;
 use crate::api::recorded_or_stored;
 use crate::auth::Grant;
-use crate::videosdk::request::{Outcome, RestRequest};
-use crate::videosdk::service::VideoSdk;
-use crate::{ApiError, Code};
+use crate::{Answer, Api, ApiError, Code};
 
-impl VideoSdk {
-    pub(super) async fn create_webhook(&self, request: &RestRequest<'_>) -> Outcome {
+/// The handlers of `sip/webhooks`.
+pub(super) struct Webhooks {
+    api: Api,
+}
+
+impl Webhooks {
+    pub(super) fn new(api: Api) -> Self {
+        Self { api }
+    }
+
+    /// The first webhook also creates the cluster's signing keys.
+    pub(super) async fn create(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, WebhookSettings>,
+    ) -> Outcome<Webhook> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let spec = Box::new(spec(self.api.plane.vault(), request.body)?);
+        let vault = self.api.plane.vault();
+        let spec = body.parse()?.into_spec(vault)?;
         let key = match self.api.plane.catalog().webhook_key() {
             Some(_) => None,
-            None => Some(Box::new(
-                self.api.signing_keys.key(self.api.plane.vault()).await?,
-            )),
+            None => Some(Box::new(self.api.signing_keys.key(vault).await?)),
         };
-        let command = Command::CreateWebhook(spec, key);
+        let command = Command::CreateWebhook(Box::new(spec), key);
         let receipt = self.api.execute(&request.context, command).await?;
-        let made = recorded_or_stored(&receipt, Event::webhook, None).ok_or_else(no_webhook)?;
-        Ok((webhook(&made), Some(receipt.revision)))
+        let webhook = recorded_or_stored(&receipt, Event::webhook, None).ok_or_else(no_webhook)?;
+        Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
     }
 
-    pub(super) fn list_webhooks(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Webhook>> {
         request.context.caller.check(Grant::SipAdmin)?;
         let page = request.query.page()?;
-        let search = request.query.search();
+        let search = Search::read(&request.query);
         let catalog = self.api.plane.catalog();
-        let found = catalog.webhooks().filter(|webhook| {
-            let url = webhook.spec.url.without_tokens().as_str().to_lowercase();
-            search.as_ref().is_none_or(|wanted| url.contains(wanted))
-        });
-        let page = page.select(found, |found| webhook(found));
-        Ok((page, Some(catalog.revision())))
+        // A search in the tokens would reveal them letter by letter.
+        let found = catalog
+            .webhooks()
+            .filter(|webhook| search.matches(webhook.spec.url.without_tokens().as_str()));
+        let page = page.select(found, |webhook| Webhook::new(webhook));
+        Ok(Answer::at(catalog.revision(), page))
     }
 
-    pub(super) fn get_webhook(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Webhook> {
         request.context.caller.check(Grant::SipAdmin)?;
         let catalog = self.api.plane.catalog();
-        let found = catalog.webhook(&webhook_id(request.id)?);
-        let found = found.ok_or_else(no_webhook)?;
-        Ok((webhook(found), Some(catalog.revision())))
+        let webhook = catalog
+            .webhook(&webhook_id(request.id)?)
+            .ok_or_else(no_webhook)?;
+        Ok(Answer::at(catalog.revision(), Webhook::new(webhook)))
     }
 
     /// Replaces both URL and events.
-    pub(super) async fn update_webhook(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn update(
+        &self,
+        request: &RestRequest<'_>,
+        body: Body<'_, WebhookSettings>,
+    ) -> Outcome<Webhook> {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = webhook_id(request.id)?;
-        let stored = self.base_of(request).await?.webhook(&id).cloned();
-        let stored = Some(stored.ok_or_else(no_webhook)?);
-        let command =
-            Command::ReplaceWebhook(id, Box::new(spec(self.api.plane.vault(), request.body)?));
+        let stored = request.base(&self.api.plane).await?.webhook(&id).cloned();
+        let stored = stored.ok_or_else(no_webhook)?;
+        let spec = body.parse()?.into_spec(self.api.plane.vault())?;
+        let command = Command::ReplaceWebhook(id, Box::new(spec));
         let receipt = self.api.execute(&request.context, command).await?;
-        let now = recorded_or_stored(&receipt, Event::webhook, stored).ok_or_else(no_webhook)?;
-        Ok((webhook(&now), Some(receipt.revision)))
+        let webhook =
+            recorded_or_stored(&receipt, Event::webhook, Some(stored)).ok_or_else(no_webhook)?;
+        Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
     }
 
-    pub(super) async fn delete_webhook(&self, request: &RestRequest<'_>) -> Outcome {
+    pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
         request.context.caller.check(Grant::SipAdmin)?;
         let command = Command::DeleteWebhook(webhook_id(request.id)?);
         let receipt = self.api.execute(&request.context, command).await?;
-        let message = json!({"message": "Webhook deleted successfully"});
-        Ok((message, Some(receipt.revision)))
+        let message = "Webhook deleted successfully";
+        Ok(Answer::at(receipt.revision, Message { message }))
     }
 
-    /// The public key that verifies webhook signatures; no token is needed.
-    pub(super) fn public_key(&self) -> Outcome {
+    pub(super) fn public_key(&self) -> Outcome<PublicKey> {
         let catalog = self.api.plane.catalog();
         let key = catalog.webhook_key().ok_or_else(|| {
             let text = "no signing key exists yet: it is created with the first webhook";
             ApiError::new(Code::NotFound, text)
         })?;
-        Ok((json!({"publicKey": key.public}), Some(catalog.revision())))
+        let public_key = key.public.clone();
+        Ok(Answer::at(catalog.revision(), PublicKey { public_key }))
     }
 }
 
-fn spec(vault: &Vault, body: &[u8]) -> Result<WebhookSpec, ApiError> {
-    let object = object(body)?;
-    let fields = Fields::new(&object);
-    let url = fields.required_text("url")?;
-    let url = WebhookUrl::try_new(url).map_err(|error| wrong("url", error))?;
-    let events = parse_each("events", fields.texts("events")?, WebhookEvent::try_new)?;
-    let events =
-        events.ok_or_else(|| wrong("events", "is required: send an array of event names"))?;
-    Ok(webhook_spec(vault, &url, events))
+/// The address of a webhook, and the events that it receives.
+#[derive(Deserialize, ToSchema)]
+pub(super) struct WebhookSettings {
+    url: Url,
+    #[schema(required, nullable = false)]
+    events: Option<Events>,
+}
+
+impl WebhookSettings {
+    fn into_spec(self, vault: &Vault) -> Result<WebhookSpec, ApiError> {
+        let Some(Events(events)) = self.events else {
+            return Err(wrong("events", "is required: send an array of event names"));
+        };
+        Ok(webhook_spec(vault, &self.url.0, events))
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Url(WebhookUrl);
+
+impl TryFrom<String> for Url {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        WebhookUrl::try_new(&text)
+            .map(Self)
+            .map_err(|error| error.to_string())
+    }
+}
+
+impl PartialSchema for Url {
+    fn schema() -> RefOr<Schema> {
+        Object::builder()
+            .schema_type(Type::String)
+            .format(Some(SchemaFormat::Custom("uri".to_owned())))
+            .max_length(Some(WebhookUrl::MAX_BYTES))
+            .into()
+    }
+}
+
+impl ToSchema for Url {}
+
+#[derive(Deserialize)]
+#[serde(try_from = "Vec<String>")]
+struct Events(Vec<WebhookEvent>);
+
+impl TryFrom<Vec<String>> for Events {
+    type Error = String;
+
+    fn try_from(names: Vec<String>) -> Result<Self, String> {
+        parse_each(&names, WebhookEvent::try_new).map(Self)
+    }
+}
+
+impl PartialSchema for Events {
+    fn schema() -> RefOr<Schema> {
+        Array::builder()
+            .items(EventName::schema())
+            .min_items(Some(1))
+            .unique_items(true)
+            .into()
+    }
+}
+
+impl ToSchema for Events {}
+
+#[derive(Serialize)]
+struct EventName(&'static str);
+
+impl PartialSchema for EventName {
+    fn schema() -> RefOr<Schema> {
+        let names = WebhookEvent::ALL.iter().map(|event| event.as_str());
+        let text = Object::builder().schema_type(Type::String);
+        text.enum_values(Some(names)).into()
+    }
+}
+
+impl ToSchema for EventName {}
+
+/// An HTTP endpoint that receives call events.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Webhook {
+    id: String,
+    /// The same as `id`. VideoSDK's lists use this name, and its other responses `id`.
+    webhook_id: String,
+    /// Has `***` in place of tokens.
+    #[schema(value_type = Url)]
+    url: String,
+    #[schema(value_type = Events)]
+    events: Vec<EventName>,
+    created_at: Time,
+    updated_at: Time,
+}
+
+impl Webhook {
+    fn new(webhook: &tandem_model::Webhook) -> Self {
+        let events = webhook.spec.events.iter();
+        Self {
+            id: webhook.id.to_string(),
+            webhook_id: webhook.id.to_string(),
+            url: webhook.spec.url.without_tokens().as_str().to_owned(),
+            events: events.map(|event| EventName(event.as_str())).collect(),
+            created_at: time(webhook.stamps.created_at),
+            updated_at: time(webhook.stamps.updated_at),
+        }
+    }
+}
+
+/// The key that verifies the signatures of webhook requests.
+#[derive(Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct PublicKey {
+    /// An RSA key in PEM.
+    public_key: Box<str>,
 }
 
 /// The settings of a webhook, with the tokens of its URL sealed.
@@ -119,18 +249,4 @@ fn webhook_id(text: &str) -> Result<WebhookId, ApiError> {
 
 fn no_webhook() -> ApiError {
     ApiError::new(Code::NotFound, texts::WEBHOOK_NOT_FOUND)
-}
-
-/// Lists in VideoSDK's API name the ID `webhookId`, other responses `id`; every response has both.
-fn webhook(webhook: &Webhook) -> Value {
-    let events = webhook.spec.events.iter();
-    let events: Vec<&str> = events.map(|event| event.as_str()).collect();
-    json!({
-        "id": webhook.id.as_str(),
-        "webhookId": webhook.id.as_str(),
-        "url": webhook.spec.url.without_tokens().as_str(),
-        "events": events,
-        "createdAt": time(webhook.stamps.created_at),
-        "updatedAt": time(webhook.stamps.updated_at),
-    })
 }

@@ -34,7 +34,8 @@ impl SigningKeyGenerator {
                 format!("the signing key could not be created: {text}"),
             )
         };
-        let (kept, vault) = (Arc::clone(&self.0), vault.clone());
+        let kept = Arc::clone(&self.0);
+        let vault = vault.clone();
         let made = spawn_blocking(move || {
             // Concurrent requests wait here for the same keys.
             let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);

@@ -46,9 +46,10 @@ impl Servers {
             ("content-type", "application/json"),
         ];
         headers.extend(more);
-        let body = match body.is_null() {
-            true => String::new(),
-            false => body.to_string(),
+        let body = if body.is_null() {
+            String::new()
+        } else {
+            body.to_string()
         };
         self.send(method, &format!("/v2/{path}"), &headers, body)
             .await
