@@ -1,13 +1,12 @@
 //! Failures of commands: their text, remedy and exit code.
 
-use std::io;
+use std::process::ExitCode;
+use std::{fmt, io};
 
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::document::Mistake;
-use crate::output::{Output, show};
-use crate::style::Style;
-use crate::{ClientError, Exit};
+use crate::client::ClientError;
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -82,35 +81,7 @@ impl Fault {
         }
     }
 
-    /// Writes the fault of a command such as `tandem rule get` to standard error, and returns the exit code.
-    pub fn report(&self, command: &str, output: &Output) -> Exit {
-        let exit = self.exit();
-        if matches!(exit, Exit::Ok | Exit::Difference) {
-            return exit;
-        }
-        let remedy = self
-            .remedy(command)
-            .unwrap_or_else(|| format!("see `{command} --help` for options and examples"));
-        if output.is_text() {
-            // Messages quote peers, which must not control the terminal.
-            let printable = |text: &str| {
-                text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
-            };
-            Style::Bad.report("error", printable(&self.to_string()));
-            Style::Bold.report("next", printable(&remedy));
-        } else {
-            // A closed standard error leaves nowhere to report to.
-            let _ = show(
-                output,
-                &self.to_json(&remedy),
-                &mut io::stderr(),
-                Value::to_string,
-            );
-        }
-        exit
-    }
-
-    fn remedy(&self, command: &str) -> Option<String> {
+    pub(crate) fn remedy(&self, command: &str) -> Option<String> {
         match self {
             Self::Client(error) => error.remedy(command),
             Self::Failed { remedy, .. } => Some(remedy.clone()),
@@ -121,7 +92,7 @@ impl Fault {
     }
 
     /// The codes are Twirp's, so that programs handle the errors of nodes and of the command alike.
-    fn to_json(&self, remedy: &str) -> Value {
+    pub(crate) fn to_json(&self, remedy: &str) -> Value {
         let mut error = match self {
             Self::Client(ClientError::Refused { code, meta, .. }) => {
                 json!({"code": code, "meta": meta})
@@ -142,5 +113,58 @@ impl Fault {
         error["message"] = self.to_string().into();
         error["remedy"] = remedy.into();
         json!({ "error": error })
+    }
+}
+
+pub(crate) fn decoded<'a, T: Deserialize<'a>>(answer: &'a Value) -> Result<T, Fault> {
+    T::deserialize(answer).map_err(|error| {
+        let remedy = "compare the releases of command and nodes with `tandem version`";
+        Fault::new(format!("the node's answer is unreadable: {error}"), remedy)
+    })
+}
+
+/// The outcome of a command, as an exit code.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Exit {
+    /// Success.
+    Ok,
+    /// Refused or failed; the reason is on standard error.
+    Error,
+    /// Success, and a comparison found a difference.
+    Difference,
+    /// Conflict with another object or a later revision.
+    Conflict,
+}
+
+impl From<Exit> for ExitCode {
+    fn from(exit: Exit) -> Self {
+        match exit {
+            Exit::Ok => Self::SUCCESS,
+            Exit::Error => Self::from(1),
+            Exit::Difference => Self::from(2),
+            Exit::Conflict => Self::from(3),
+        }
+    }
+}
+
+/// A mistake in a file.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+pub struct Mistake {
+    pub file: String,
+    /// From 1.
+    pub line: usize,
+    /// A path with dots; empty for the document as a whole.
+    pub field: String,
+    pub problem: String,
+    pub remedy: String,
+}
+
+impl fmt::Display for Mistake {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}:{}", self.file, self.line)?;
+        let parts = [&self.field, &self.problem, &self.remedy].into_iter();
+        parts
+            .filter(|part| !part.is_empty())
+            .try_for_each(|part| write!(formatter, ": {part}"))
     }
 }

@@ -4,210 +4,29 @@
 //! `node` joins them with the commands that need a node's configuration or disk. Results go to the given writer and
 //! warnings to standard error. A failure is a [`Fault`], which has a remedy and an exit code.
 
-mod account;
 mod age;
-mod agent;
-mod apply;
 mod args;
-mod call;
-mod cert;
 mod client;
-mod cluster;
-mod connection;
-mod context;
-mod contexts;
-mod document;
-mod draft_args;
-mod explain;
-mod export;
+mod commands;
 mod fault;
 mod files;
-mod history;
-mod import;
 mod input;
 mod output;
-mod participant;
-mod plan;
-mod policy_test;
 mod private_files;
 mod progress;
-mod recording;
-mod region;
-mod resource;
-mod room;
-mod rule;
-mod schema;
 mod style;
-mod table;
-mod test_files;
-mod token;
-mod trace;
-mod trunk;
-mod usage;
-mod version;
+mod suggest;
 mod view;
-mod webhook;
-mod what_if;
-mod yaml;
 
-use std::io::Write;
-use std::process::ExitCode;
-
-pub use args::{Common, Connection};
-pub use client::{Client, ClientError};
-pub use fault::Fault;
-pub use import::CheckObjects;
+pub use args::Common;
+pub use client::{Client, ClientError, Connection};
+pub use commands::{
+    AdminCommand, CheckObjects, RecordingCommand, TelephonyCommand, VersionArgs, save_recording,
+};
+pub use fault::{Exit, Fault, Mistake};
+pub use output::table::record;
 pub use output::{Output, show};
 pub use progress::Progress;
-pub use recording::{RecordingCommand, save_recording};
-pub use table::record;
-pub use version::VersionArgs;
-
-use output::show_item;
-
-/// The outcome of a command, as an exit code.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Exit {
-    /// Success.
-    Ok,
-    /// Refused or failed; the reason is on standard error.
-    Error,
-    /// Success, and a comparison found a difference.
-    Difference,
-    /// Conflict with another object or a later revision.
-    Conflict,
-}
-
-impl From<Exit> for ExitCode {
-    fn from(exit: Exit) -> Self {
-        match exit {
-            Exit::Ok => Self::SUCCESS,
-            Exit::Error => Self::from(1),
-            Exit::Difference => Self::from(2),
-            Exit::Conflict => Self::from(3),
-        }
-    }
-}
-
-/// Commands for trunks, rules, accounts and webhooks, and for the calls and rooms that they lead to.
-#[derive(Debug, clap::Subcommand)]
-pub enum TelephonyCommand {
-    /// Show today's calls of trunks and API keys beside their limits
-    Usage(view::View),
-    /// Show the workers of AI agents and their jobs
-    #[command(subcommand)]
-    Agent(agent::AgentCommand),
-    /// Create, list, show, change and delete trunks
-    #[command(subcommand)]
-    Trunk(trunk::TrunkCommand),
-    /// Create, list, show, change and delete dispatch rules
-    #[command(subcommand)]
-    Rule(rule::RuleCommand),
-    /// Manage the SIP accounts of phones, and show which are registered
-    #[command(subcommand)]
-    Account(account::AccountCommand),
-    /// Explain why a call was routed or rejected, or how it would be
-    Explain(explain::ExplainArgs),
-    /// Replay past calls against files, and list those that would change (exit code 2)
-    #[command(alias = "whatif")]
-    WhatIf(what_if::WhatIfArgs),
-    /// Check the routing with *.test.yaml files (exit code 2 if one fails), or require them on every change
-    Test(policy_test::TestArgs),
-    /// List, show, place, transfer and end calls
-    #[command(subcommand)]
-    Call(call::CallCommand),
-    /// List, open and close rooms
-    #[command(subcommand)]
-    Room(room::RoomCommand),
-    /// List, mute, move and remove the participants of a room
-    #[command(subcommand)]
-    Participant(participant::ParticipantCommand),
-    /// Create access tokens for clients, programs and the console
-    #[command(subcommand)]
-    Token(token::TokenCommand),
-    /// Manage receivers of webhooks, list their events, and send them again
-    #[command(subcommand)]
-    Webhook(webhook::WebhookCommand),
-}
-
-/// Commands for the catalog as a whole, its history, and the cluster.
-#[derive(Debug, clap::Subcommand)]
-pub enum AdminCommand {
-    /// List changes with their author and comment, or export them for an audit
-    History(Box<history::list::HistoryArgs>),
-    /// Show trunks, rules, accounts, routes and webhooks, now or in the past
-    Get(history::get::GetArgs),
-    /// Compare two revisions; exit with 2 if they differ
-    Diff(history::diff::DiffArgs),
-    /// Restore one object, undo one revision, or return everything to a revision
-    Rollback(history::rollback::RollbackArgs),
-    /// List the events that changed trunks, rules, accounts, routes and webhooks
-    Events(history::events::EventsArgs),
-    /// Follow changes as they are recorded
-    Watch(history::events::EventsArgs),
-    /// Save clusters under names, and switch between them
-    #[command(subcommand)]
-    Context(context::ContextCommand),
-    /// Create a cluster, show it, and change its members
-    #[command(subcommand)]
-    Cluster(args::ClusterCommand),
-    /// Set the regions that calls to a country leave from
-    #[command(subcommand)]
-    Region(args::RegionCommand),
-    /// Give the cluster the trunks, rules, accounts, routes and webhooks of some files, in one revision
-    Apply(apply::ApplyArgs),
-    /// Write all trunks, rules, accounts, routes and webhooks as files for `apply`, without secrets
-    Export(export::ExportArgs),
-    /// Read the trunks and rules of a LiveKit server or VideoSDK account into files for `apply`
-    Import(import::ImportArgs),
-}
-
-impl TelephonyCommand {
-    /// Runs the command, and writes its result to `out`.
-    ///
-    /// # Errors
-    /// [`Fault`] if the input is unusable, or if the node refuses or does not answer.
-    pub fn run(self, out: &mut dyn Write) -> Result<(), Fault> {
-        match self {
-            Self::Usage(view) => usage::run(&view, out),
-            Self::Agent(command) => agent::run(&command, out),
-            Self::Trunk(command) => trunk::run(command, out),
-            Self::Rule(command) => rule::run(command, out),
-            Self::Account(command) => account::run(&command, out),
-            Self::Explain(args) => explain::run(&args, out),
-            Self::WhatIf(args) => what_if::run(&args, out),
-            Self::Test(args) => policy_test::run(&args, out),
-            Self::Call(command) => call::run(&command, out),
-            Self::Room(command) => room::run(&command, out),
-            Self::Participant(command) => participant::run(&command, out),
-            Self::Token(command) => token::run(&command, out),
-            Self::Webhook(command) => webhook::run(&command, out),
-        }
-    }
-}
-
-impl AdminCommand {
-    /// Runs the command, and writes its result to `out`. Only `import` uses `check_objects`.
-    ///
-    /// # Errors
-    /// [`Fault`] if the input is unusable, or if the node refuses or does not answer.
-    pub fn run(self, check_objects: CheckObjects, out: &mut dyn Write) -> Result<(), Fault> {
-        match self {
-            Self::History(args) => history::list::run(&args, out),
-            Self::Get(args) => history::get::run(&args, out),
-            Self::Diff(args) => history::diff::run(&args, out),
-            Self::Rollback(args) => history::rollback::run(&args, out),
-            Self::Events(args) => history::events::run(&args, out),
-            Self::Watch(args) => history::events::watch(args, out),
-            Self::Context(command) => context::run(&command, out),
-            Self::Cluster(command) => cluster::run(command, out),
-            Self::Region(command) => region::run(&command, out),
-            Self::Apply(args) => apply::run(&args, out),
-            Self::Export(args) => export::run(&args, out),
-            Self::Import(args) => import::run(&args, check_objects, out),
-        }
-    }
-}
 
 #[cfg(test)]
 mod tests;

@@ -8,7 +8,9 @@ use clap::{CommandFactory, Parser};
 use serde_json::{Value, json};
 
 use self::fake_node::{Request, node};
-use crate::{AdminCommand, Exit, Fault, RecordingCommand, TelephonyCommand, explain, table};
+use crate::commands::explain;
+use crate::output::table;
+use crate::{AdminCommand, Exit, Fault, RecordingCommand, TelephonyCommand};
 
 /// The commands of this crate, joined as `node` joins them.
 #[derive(Debug, Parser)]

@@ -6,9 +6,11 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::Value;
 
-use crate::args::{Common, Output};
+use crate::Fault;
+use crate::args::Common;
+use crate::client::Client;
+use crate::output::{Output, show, show_item};
 use crate::style::{Style, is_interactive};
-use crate::{Client, Fault, show, show_item};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";

@@ -5,8 +5,12 @@ use tandem_wire::admin::Problem;
 use tandem_wire::document::Section;
 
 use super::{conform, find, is_test, message, references};
-use crate::document::{Document, Mistake, child, snake};
-use crate::{ClientError, Fault, schema};
+use crate::Fault;
+use crate::client::ClientError;
+use crate::fault::Mistake;
+use crate::input::document::Document;
+use crate::input::pointer::{child, field_pointer, snake};
+use crate::suggest::suggest;
 
 /// The most mistakes in a report. In generated files, one cause can have thousands.
 const MAX_MISTAKES: usize = 50;
@@ -133,7 +137,7 @@ impl Loaded {
                     mistakes.push(document.mistake(
                         &pointer,
                         "unknown section",
-                        schema::suggest(&key, &known),
+                        suggest(&key, &known),
                     ));
                 }
             }
@@ -142,12 +146,6 @@ impl Loaded {
         mistakes.sort_by_key(|mistake| mistake.line);
         mistakes
     }
-}
-
-/// The JSON pointer of the field at `path` in an object.
-pub(super) fn field_pointer(object: &str, path: &str) -> String {
-    path.split_terminator('.')
-        .fold(object.to_owned(), |pointer, name| child(&pointer, name))
 }
 
 /// A node's texts end with a colon and the remedy.

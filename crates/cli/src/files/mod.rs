@@ -1,7 +1,9 @@
 //! The files that `apply` reads and `export` writes. `docs/apply.md` describes their format.
 
+pub(crate) mod draft_args;
 mod loaded;
 pub(crate) mod references;
+pub(crate) mod test_files;
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -10,9 +12,11 @@ use serde_json::{Map, Value, json};
 use tandem_wire::admin;
 use tandem_wire::document::{self, Section};
 
-pub(crate) use self::loaded::{Loaded, load};
 use crate::Fault;
-use crate::schema::{self, Violation};
+use crate::input::schema::{self, Violation};
+use crate::suggest::suggest;
+
+pub(crate) use self::loaded::{Loaded, load};
 
 const EXTENSIONS: [&str; 3] = ["yaml", "yml", "json"];
 /// Bounds the search, because symbolic links can form a cycle.
@@ -117,7 +121,7 @@ fn suggest_terms(terms: &str, violation: &mut Violation, object: &str) {
     if message_of(terms).get_field_by_name(key).is_some() {
         violation.remedy = format!("move it below terms, as terms.{key}");
     } else if strsim::damerau_levenshtein(key, "terms") <= 1 {
-        violation.remedy = schema::suggest(key, &["terms"]);
+        violation.remedy = suggest(key, &["terms"]);
     }
 }
 

@@ -8,8 +8,8 @@ use serde_json::Value;
 use tandem_model::WebhookUrl;
 use tandem_wire::document::{EGRESS, STORED, is_secret, visit_texts};
 
-use super::loaded::field_pointer;
-use crate::schema::Violation;
+use crate::input::pointer::field_pointer;
+use crate::input::schema::Violation;
 
 const FALLBACK: &str = "|stored";
 const SYNTAX: &str = "write ${env:NAME} or ${file:PATH}, or $${ for a literal ${";

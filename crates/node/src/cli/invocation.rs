@@ -15,7 +15,7 @@ pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {
     let output = Output::find_in(&arguments);
     match parse(&arguments) {
         Ok((command, name)) => {
-            run(command).map_or_else(|fault| fault.report(&name, &output), |()| Exit::Ok)
+            run(command).map_or_else(|fault| output.report(&fault, &name), |()| Exit::Ok)
         }
         Err(error) => report_usage(&error, &output),
     }
@@ -57,5 +57,6 @@ fn report_usage(error: &clap::Error, output: &Output) -> Exit {
     }
     let text = error.to_string();
     let (message, remedy) = text.split_once("\n\n").unwrap_or((&text, "add --help"));
-    Fault::new(message.trim_start_matches("error: "), remedy.trim()).report("tandem", output)
+    let fault = Fault::new(message.trim_start_matches("error: "), remedy.trim());
+    output.report(&fault, "tandem")
 }

@@ -1,0 +1,88 @@
+//! Chooses the node and the API key: options first, then a named context, the environment, and the current context.
+
+use clap::Args;
+
+use super::ClientError;
+use super::contexts::{Context, Contexts, variable};
+
+/// The address of `tandem dev`.
+const DEFAULT_URL: &str = "http://127.0.0.1:7880";
+
+/// The node to connect to, and the API key.
+#[derive(Clone, Default, Debug, Args)]
+pub struct Connection {
+    /// Named cluster; see `tandem context` [env: TANDEM_CONTEXT]
+    #[arg(long, value_name = "NAME", help_heading = "Connection")]
+    context: Option<String>,
+    /// URL of a node [env: LIVEKIT_URL] [default: 127.0.0.1:7880]
+    #[arg(long, help_heading = "Connection")]
+    url: Option<String>,
+    /// API key [env: LIVEKIT_API_KEY]
+    #[arg(long, value_name = "KEY", help_heading = "Connection")]
+    api_key: Option<String>,
+    /// Secret of the API key [env: LIVEKIT_API_SECRET]
+    #[arg(long, value_name = "SECRET", help_heading = "Connection")]
+    api_secret: Option<String>,
+}
+
+impl Connection {
+    /// A connection that depends on neither the environment nor a context.
+    pub fn new(
+        url: impl Into<String>,
+        api_key: impl Into<String>,
+        api_secret: impl Into<String>,
+    ) -> Self {
+        Self {
+            context: None,
+            url: Some(url.into()),
+            api_key: Some(api_key.into()),
+            api_secret: Some(api_secret.into()),
+        }
+    }
+
+    /// The same API key at another node.
+    pub(crate) fn at(&self, url: &str) -> Self {
+        Self {
+            url: Some(url.to_owned()),
+            ..self.clone()
+        }
+    }
+
+    /// Fails if the context is unknown, or if there is no API key.
+    pub(crate) fn resolve(&self) -> Result<Context, ClientError> {
+        let is_complete = self.url.is_some() && self.api_key.is_some() && self.api_secret.is_some();
+        let context = match self.context.clone().or_else(|| variable("TANDEM_CONTEXT")) {
+            _ if is_complete => None,
+            Some(name) => Some(Contexts::load()?.get(&name)?.clone()),
+            // A context never mixes with the variables: a token for one cluster must not go to another.
+            None if overriding_variable().is_some() => None,
+            None => Contexts::load()?.into_current(),
+        };
+        self.complete_from(context)
+    }
+
+    /// Takes the missing options from a context, or without one from the environment.
+    pub(crate) fn complete_from(&self, context: Option<Context>) -> Result<Context, ClientError> {
+        let defaults = context.unwrap_or_else(|| Context {
+            url: variable("LIVEKIT_URL").unwrap_or_else(|| DEFAULT_URL.to_owned()),
+            api_key: variable("LIVEKIT_API_KEY").unwrap_or_default(),
+            api_secret: variable("LIVEKIT_API_SECRET").unwrap_or_default(),
+        });
+        let context = Context {
+            url: self.url.clone().unwrap_or(defaults.url),
+            api_key: self.api_key.clone().unwrap_or(defaults.api_key),
+            api_secret: self.api_secret.clone().unwrap_or(defaults.api_secret),
+        };
+        if context.api_key.is_empty() || context.api_secret.is_empty() {
+            return Err(ClientError::NoApiKey);
+        }
+        Ok(context)
+    }
+}
+
+/// A variable that is set and takes the place of the current context.
+pub(crate) fn overriding_variable() -> Option<&'static str> {
+    ["TANDEM_CONTEXT", "LIVEKIT_URL", "LIVEKIT_API_KEY"]
+        .into_iter()
+        .find(|name| variable(name).is_some())
+}

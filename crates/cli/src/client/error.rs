@@ -1,0 +1,207 @@
+//! Failures of requests, and their remedies.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+
+use super::contexts::ContextError;
+
+/// Why a request failed.
+#[derive(Debug, thiserror::Error)]
+pub enum ClientError {
+    /// The URL or the API key is unusable.
+    #[error("{0}")]
+    Connection(String),
+    /// No option, variable or context has an API key with its secret.
+    #[error("no API key: LIVEKIT_API_KEY or LIVEKIT_API_SECRET is not set")]
+    NoApiKey,
+    /// The named cluster is unusable.
+    #[error(transparent)]
+    Context(#[from] ContextError),
+    /// The node did not answer.
+    #[error("{url} does not answer: {reason}")]
+    Unreachable {
+        /// The URL of the request.
+        url: String,
+        /// The cause.
+        reason: String,
+    },
+    /// The node refused the request.
+    #[error("{message} ({code})")]
+    Refused {
+        /// The Twirp code.
+        code: String,
+        /// The node's message.
+        message: String,
+        /// Whether the request conflicts with another object or a later revision.
+        is_conflict: bool,
+        /// Details for programs, such as `field`, `reason` and `remedy`.
+        meta: BTreeMap<String, String>,
+    },
+    /// The downloaded data cannot be written.
+    #[error("the downloaded data cannot be written: {0}")]
+    Write(std::io::Error),
+    /// The response is not in Twirp's format.
+    #[error("{url} answered {status}, but it is not a node's API; the answer begins with: {start}")]
+    NotTwirp {
+        /// The URL of the request.
+        url: String,
+        /// The HTTP status.
+        status: u16,
+        /// The first 200 characters of the response.
+        start: String,
+    },
+}
+
+impl ClientError {
+    /// Whether a read may succeed later, as after the restart of a node or its proxy.
+    pub(crate) fn is_transient(&self) -> bool {
+        matches!(
+            self,
+            Self::Unreachable { .. }
+                | Self::NotTwirp {
+                    status: 502..=504,
+                    ..
+                }
+        ) || matches!(self, Self::Refused { code, .. } if code == "unavailable" || code == "deadline_exceeded")
+    }
+
+    /// The next step for the user of a command such as `tandem rule get`.
+    pub(crate) fn remedy(&self, command: &str) -> Option<String> {
+        let text = match self {
+            Self::Connection(_) => return None,
+            Self::NoApiKey => {
+                "set both, use --api-key and --api-secret, or run `tandem context add` (`tandem dev` has devkey and secret)"
+            }
+            Self::Context(error) => &error.remedy,
+            Self::Unreachable { .. } | Self::NotTwirp { .. } => {
+                "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port"
+            }
+            Self::Write(_) => "check the free space on the disk",
+            Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
+            Self::Refused { meta, .. } if meta.contains_key("sip_status_code") => {
+                "find the call with `tandem call list`; `tandem call trace ID` shows the peer's answer"
+            }
+            Self::Refused {
+                is_conflict: true, ..
+            } => "look at the conflicting object or change, adjust it or yours, and try again",
+            // LiveKit's text, which names no remedy.
+            Self::Refused { message, .. } if message == "missing rule" => {
+                "choose the room with --direct, --individual or --callee, or set `rule` in the file"
+            }
+            Self::Refused { code, .. } => return remedy_for_code(code, command),
+        };
+        Some(text.to_owned())
+    }
+
+    /// Whether the request conflicts with another object or a later revision.
+    #[must_use]
+    pub fn is_conflict(&self) -> bool {
+        matches!(
+            self,
+            Self::Refused {
+                is_conflict: true,
+                ..
+            }
+        )
+    }
+}
+
+/// The remedy for a refusal that brings none.
+fn remedy_for_code(code: &str, command: &str) -> Option<String> {
+    let text = match code {
+        "not_found" => {
+            let words: Vec<_> = command.split(' ').skip(1).collect();
+            let list = match words[..] {
+                ["trunk", kind @ ("in" | "out"), ..] => format!("trunk {kind} list"),
+                ["call", "create"] => "trunk out list".to_owned(),
+                ["participant", ..] => "participant list ROOM".to_owned(),
+                ["webhook", ..] => "webhook receivers".to_owned(),
+                ["cluster", ..] => "cluster status".to_owned(),
+                ["region", ..] => "region route list".to_owned(),
+                [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),
+                _ => return None,
+            };
+            return Some(format!("look up the name or id with `tandem {list}`"));
+        }
+        "unauthenticated" => {
+            "use an API key and secret from the node's configuration, and check this machine's clock"
+        }
+        "unavailable" | "resource_exhausted" => {
+            "try again shortly; `tandem cluster status` shows the state of the nodes"
+        }
+        "deadline_exceeded" => "check whether the request took effect before you repeat it",
+        "bad_route" | "unimplemented" => {
+            "compare the releases of command and nodes with `tandem version`"
+        }
+        "internal" => "look for the cause in the node's log",
+        _ => return None,
+    };
+    Some(text.to_owned())
+}
+
+/// Converts an error response.
+pub(super) fn refusal(url: String, status: u16, answer: &[u8]) -> ClientError {
+    let start: String = String::from_utf8_lossy(answer).chars().take(200).collect();
+    match serde_json::from_slice(answer) {
+        Ok(value) if value_text(&value, "code").is_some() => refused(&value),
+        // Like LiveKit's server, a node refuses an invalid token in plain text.
+        Ok(_) | Err(_) if status == 401 => {
+            refused(&json!({"code": "unauthenticated", "msg": start.trim()}))
+        }
+        Ok(_) | Err(_) => ClientError::NotTwirp { url, status, start },
+    }
+}
+
+fn refused(answer: &Value) -> ClientError {
+    let code = value_text(answer, "code").unwrap_or_default();
+    let message = value_text(answer, "msg").unwrap_or_default();
+    let reason = answer
+        .get("meta")
+        .and_then(|meta| value_text(meta, "reason"));
+    let is_conflict = reason == Some("conflict")
+        || matches!(code, "already_exists" | "aborted")
+        // LiveKit's server reports these conflicts under a general code.
+        || message.starts_with("Conflicting inbound SIP Trunks")
+        || message.starts_with("Dispatch rule for the same trunk");
+    ClientError::Refused {
+        code: code.to_owned(),
+        message: message.to_owned(),
+        is_conflict,
+        meta: serde_json::from_value(answer["meta"].clone()).unwrap_or_default(),
+    }
+}
+
+fn value_text<'a>(value: &'a Value, key: &str) -> Option<&'a str> {
+    value.get(key).and_then(Value::as_str)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn conflict_detection() {
+        let cases = [
+            (
+                json!({"code": "invalid_argument", "msg": "missing trunk"}),
+                false,
+            ),
+            (
+                json!({"code": "invalid_argument", "msg": "x", "meta": {"reason": "conflict"}}),
+                true,
+            ),
+            (
+                json!({"code": "aborted", "msg": "the catalog is at revision 3, not 2"}),
+                true,
+            ),
+            (
+                json!({"code": "invalid_argument", "msg": "Conflicting inbound SIP Trunks: \"<new>\" and"}),
+                true,
+            ),
+        ];
+        for (answer, expected) in cases {
+            assert_eq!(refused(&answer).is_conflict(), expected, "{answer}");
+        }
+    }
+}

@@ -1,0 +1,325 @@
+//! A Twirp client for one node, and the choice of that node.
+
+pub(crate) mod connection;
+pub(crate) mod contexts;
+mod error;
+pub(crate) mod token;
+
+use std::io::Write;
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::{Method, Request, Uri};
+use http_body_util::{BodyExt, Full, Limited};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client as HttpClient;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use serde_json::Value;
+use tokio::runtime::{Builder, Runtime};
+use tokio::time::timeout;
+
+use self::error::refusal;
+use self::token::sign;
+use crate::style::Style;
+
+pub use self::connection::Connection;
+pub use self::error::ClientError;
+
+/// The history shows it with each change.
+const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
+/// Timeout of most requests.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
+/// Timeout of requests that wait until a call is answered: the longest that a node grants.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
+/// The node's own timeout is shorter by this margin, so that its error still arrives.
+const ANSWER_MARGIN: Duration = Duration::from_secs(5);
+/// Maximum size of a response: a million objects in JSON fit.
+const MAX_ANSWER_BYTES: usize = 1 << 30;
+/// Maximum size of an error response to a download.
+const MAX_REFUSAL_BYTES: usize = 1 << 20;
+
+/// An API client for one node.
+pub struct Client {
+    base: String,
+    authorization: String,
+    /// Further headers of each Twirp request.
+    headers: Vec<(&'static str, String)>,
+    http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    runtime: Runtime,
+}
+
+impl Client {
+    /// Creates a client; nothing is sent yet.
+    ///
+    /// # Errors
+    /// [`ClientError::Connection`] if the URL or the key is unusable.
+    pub fn new(connection: &Connection) -> Result<Self, ClientError> {
+        Self::for_room(connection, "")
+    }
+
+    /// Like [`Self::new`], with a token for one room, as the methods that manage a room require.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
+        Self::for_rooms(connection, room, "")
+    }
+
+    /// Like [`Self::for_room`], with a token that may also move participants to `destination`.
+    pub(crate) fn for_rooms(
+        connection: &Connection,
+        room: &str,
+        destination: &str,
+    ) -> Result<Self, ClientError> {
+        let connection = connection.resolve()?;
+        let token = sign(&connection, room, destination);
+        let token = token.map_err(|error| ClientError::Connection(error.to_string()))?;
+        Self::with_authorization(&connection.url, format!("Bearer {token}"))
+    }
+
+    /// Like [`Self::new`], with the whole value of the Authorization header.
+    pub(crate) fn with_authorization(
+        url: &str,
+        authorization: String,
+    ) -> Result<Self, ClientError> {
+        let base = base_url(url)?;
+        let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
+        let (builder, provider) = (
+            HttpsConnectorBuilder::new(),
+            rustls::crypto::ring::default_provider(),
+        );
+        let builder = if base.starts_with("https:") {
+            // Trusts the authorities of this machine; SSL_CERT_FILE names others.
+            builder
+                .with_provider_and_native_roots(provider)
+                .map_err(|error| unusable(&error))?
+        } else {
+            // Plain HTTP must also work on machines without authorities.
+            let config = rustls::ClientConfig::builder_with_provider(provider.into())
+                .with_safe_default_protocol_versions();
+            let config = config.map_err(|error| unusable(&error))?;
+            builder.with_tls_config(
+                config
+                    .with_root_certificates(rustls::RootCertStore::empty())
+                    .with_no_client_auth(),
+            )
+        };
+        let connector = builder.https_or_http().enable_http1().build();
+        Ok(Self {
+            base,
+            headers: vec![("user-agent", USER_AGENT.to_owned())],
+            authorization,
+            http: HttpClient::builder(TokioExecutor::new()).build(connector),
+            runtime: Builder::new_current_thread()
+                .enable_all()
+                .build()
+                .map_err(|error| unusable(&error))?,
+        })
+    }
+
+    /// Adds a header to each Twirp request.
+    #[must_use]
+    pub fn with_header(mut self, name: &'static str, value: impl Into<String>) -> Self {
+        self.headers.push((name, value.into()));
+        self
+    }
+
+    /// Calls a method of the admin service, such as `ListCalls`.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn admin(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
+        self.call(&format!("tandem.admin.v1.Admin/{method}"), body)
+    }
+
+    /// Calls a method such as `livekit.SIP/ListSIPInboundTrunk`.
+    ///
+    /// # Errors
+    /// [`ClientError`] if the node refuses or does not answer.
+    pub fn call(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
+        self.call_within(REQUEST_TIMEOUT, method, body)
+    }
+
+    /// Like [`Self::call`], for methods that wait until a call is answered.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn call_until_answered(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
+        self.call_within(ANSWER_TIMEOUT, method, body)
+    }
+
+    /// The host in the node's URL.
+    pub(crate) fn host(&self) -> Option<String> {
+        Some(self.base.parse::<Uri>().ok()?.host()?.to_owned())
+    }
+
+    fn call_within(
+        &self,
+        limit: Duration,
+        method: &str,
+        body: &Value,
+    ) -> Result<Value, ClientError> {
+        let url = format!("{}/twirp/{method}", self.base);
+        let exchange = async { timeout(limit, self.exchange(&url, limit, body)).await };
+        let (status, answer) = match self.runtime.block_on(exchange) {
+            Ok(outcome) => outcome.map_err(|reason| ClientError::Unreachable {
+                url: url.clone(),
+                reason,
+            })?,
+            Err(_) => {
+                let reason = format!("no answer in {} s", limit.as_secs());
+                return Err(ClientError::Unreachable { url, reason });
+            }
+        };
+        match serde_json::from_slice(&answer) {
+            Ok(value) if status == 200 => Ok(value),
+            Ok(_) | Err(_) => Err(refusal(url, status, &answer)),
+        }
+    }
+
+    /// Writes the response for a path such as `/v1/backup`, chunk by chunk. Only the data itself shows whether it is
+    /// complete.
+    ///
+    /// # Errors
+    /// [`ClientError`] if the node refuses, does not answer or stalls, or if the data cannot be written.
+    pub fn download(&self, path: &str, to: &mut dyn Write) -> Result<(), ClientError> {
+        let url = format!("{}{path}", self.base);
+        self.runtime.block_on(async {
+            let silent = |reason| ClientError::Unreachable {
+                url: url.clone(),
+                reason,
+            };
+            let request = Request::builder()
+                .uri(&url)
+                .header("authorization", &self.authorization)
+                .body(Full::default())
+                .map_err(|error| silent(error.to_string()))?;
+            let sending = async {
+                let response = self.http.request(request).await;
+                response.map_err(|error| root_cause(&error))
+            };
+            let response = within(sending).await.map_err(silent)?;
+            let status = response.status().as_u16();
+            let mut body = response.into_body();
+            if status != 200 {
+                let answer = Limited::new(body, MAX_REFUSAL_BYTES).collect();
+                let answer = within(async { answer.await.map_err(|error| error.to_string()) });
+                let answer = answer.await.map_err(silent)?.to_bytes();
+                return Err(refusal(url.clone(), status, &answer));
+            }
+            loop {
+                let next = async {
+                    body.frame()
+                        .await
+                        .transpose()
+                        .map_err(|error| root_cause(&error))
+                };
+                let Some(frame) = within(next).await.map_err(silent)? else {
+                    return Ok(());
+                };
+                if let Ok(part) = frame.into_data() {
+                    to.write_all(&part).map_err(ClientError::Write)?;
+                }
+            }
+        })
+    }
+
+    async fn exchange(
+        &self,
+        url: &str,
+        limit: Duration,
+        body: &Value,
+    ) -> Result<(u16, Bytes), String> {
+        let granted = limit.saturating_sub(ANSWER_MARGIN).as_millis();
+        let request = self
+            .headers
+            .iter()
+            .fold(Request::builder(), |request, (name, value)| {
+                request.header(*name, value)
+            })
+            .header("x-twirp-timeout-ms", granted.to_string())
+            .method(Method::POST)
+            .uri(url)
+            .header("content-type", "application/json")
+            .header("authorization", &self.authorization)
+            .body(Full::from(body.to_string()))
+            .map_err(|error| error.to_string())?;
+        let response = self.http.request(request).await;
+        let response = response.map_err(|error| root_cause(&error))?;
+        for warning in response.headers().get_all("tandem-warning") {
+            let text = String::from_utf8_lossy(warning.as_bytes());
+            Style::Warn.report("warning", text);
+        }
+        let status = response.status().as_u16();
+        let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES);
+        let answer = answer.collect().await.map_err(|error| error.to_string())?;
+        Ok((status, answer.to_bytes()))
+    }
+}
+
+/// Limits the wait for a response, or for one chunk of it, to [`REQUEST_TIMEOUT`].
+async fn within<T>(answer: impl Future<Output = Result<T, String>>) -> Result<T, String> {
+    let late = |_| Err(format!("no answer in {} s", REQUEST_TIMEOUT.as_secs()));
+    timeout(REQUEST_TIMEOUT, answer).await.unwrap_or_else(late)
+}
+
+/// Converts any URL that LiveKit's clients accept to an HTTP URL.
+pub(crate) fn base_url(url: &str) -> Result<String, ClientError> {
+    let url = match url.split_once("://") {
+        None => format!("http://{}", url.trim_end_matches('/')),
+        Some(("ws" | "http", rest)) => format!("http://{}", rest.trim_end_matches('/')),
+        Some(("wss" | "https", rest)) => format!("https://{}", rest.trim_end_matches('/')),
+        Some((scheme, _)) => {
+            let text =
+                format!("{url}: {scheme} is not supported: use a URL with http, https, ws or wss");
+            return Err(ClientError::Connection(text));
+        }
+    };
+    let has_host = url
+        .parse::<Uri>()
+        .is_ok_and(|uri| uri.host().is_some_and(|host| !host.is_empty()));
+    if !has_host {
+        let text = format!("{url} is not a URL: write one such as http://127.0.0.1:7880");
+        return Err(ClientError::Connection(text));
+    }
+    Ok(url)
+}
+
+/// Returns the innermost cause, which is the most specific: "connection refused", not "client error".
+fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
+    let mut cause = error;
+    while let Some(inner) = cause.source() {
+        cause = inner;
+    }
+    cause.to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn url_forms() {
+        let cases = [
+            ("ws://127.0.0.1:7880", Some("http://127.0.0.1:7880")),
+            ("http://127.0.0.1:7880/", Some("http://127.0.0.1:7880")),
+            ("localhost:7880", Some("http://localhost:7880")),
+            ("http://[::1]:7880", Some("http://[::1]:7880")),
+            ("wss://example.com", Some("https://example.com")),
+            ("sip://example.com", None),
+            ("http://", None),
+            ("", None),
+        ];
+        for (given, expected) in cases {
+            assert_eq!(base_url(given).ok().as_deref(), expected, "{given}");
+        }
+    }
+
+    #[test]
+    fn missing_api_key() {
+        let connection = Connection::new("http://127.0.0.1:1", "", "");
+        let error = Client::new(&connection).err().expect("there is no key");
+        assert!(error.to_string().contains("LIVEKIT_API_KEY"));
+    }
+}

@@ -1,0 +1,174 @@
+//! `tandem apply`: gives the cluster the objects of some files, in one revision.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::Args;
+use serde_json::json;
+use tandem_wire::admin::ApplyResponse;
+
+use crate::Fault;
+use crate::args::Common;
+use crate::client::{Client, ClientError};
+use crate::fault::decoded;
+use crate::files::test_files::TestFiles;
+use crate::files::{self, Loaded};
+use crate::output::{plan, show};
+use crate::progress::Progress;
+use crate::style::Style;
+
+/// Arguments of `apply`.
+#[derive(Debug, Args)]
+pub struct ApplyArgs {
+    /// YAML or JSON file, folder of such files, or - for standard input; `tandem export` shows the format
+    #[arg(short = 'f', long = "file", alias = "filename", value_name = "PATH", required = true, num_args = 1..)]
+    files: Vec<PathBuf>,
+    /// Show the plan, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Exit with 2 if the dry run finds changes
+    #[arg(long, requires = "dry_run")]
+    exit_code: bool,
+    /// Reason for the change, for `tandem history`
+    #[arg(short = 'm', long, value_name = "TEXT")]
+    comment: Option<String>,
+    /// Exit with 3 unless the cluster is at this revision; "any" never does [default: the revision at the start]
+    #[arg(long, value_name = "REVISION", value_parser = expectation)]
+    expect: Option<Expectation>,
+    /// Also delete the objects that the files do not have; needs --yes or --max-deletions
+    #[arg(long)]
+    prune: bool,
+    /// Confirm the deletions of --prune, unless the files have no objects at all
+    #[arg(short = 'y', long)]
+    yes: bool,
+    /// Confirm up to this many deletions
+    #[arg(long, value_name = "COUNT", requires = "prune")]
+    max_deletions: Option<u32>,
+    /// Replace the policy tests that the cluster requires by the *.test.yaml files, in the same revision
+    #[arg(long)]
+    require_tests: bool,
+    #[command(flatten)]
+    common: Common,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Expectation {
+    Any,
+    Revision(u64),
+}
+
+fn expectation(text: &str) -> Result<Expectation, &'static str> {
+    match text {
+        "any" => Ok(Expectation::Any),
+        _ => text
+            .parse()
+            .map(Expectation::Revision)
+            .map_err(|_| "write the revision of a plan, or any"),
+    }
+}
+
+pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::new(&args.common.connection)?;
+    // Before the files are read, so that of two commands that overlap in time only one succeeds.
+    let expected = expected_revision(args, &client);
+    let loaded = files::load(&args.files)?;
+    // No objects at all are more likely the output of a failed generator than a wish to delete everything.
+    let confirmed = (args.yes && loaded.len() > 0).then_some(u32::MAX);
+    let mut request = json!({
+        "dry_run": args.dry_run,
+        "comment": args.comment,
+        "expected_revision": expected?,
+        "max_deletions": args.max_deletions.or(confirmed),
+    });
+    request["draft"] = loaded.draft(args.prune);
+    let mut tests = TestFiles::default();
+    if args.require_tests {
+        let mut found = files::find(&args.files)?;
+        found.retain(|file| files::is_test(file));
+        tests = TestFiles::load(&found)?;
+        request["required_tests"] = json!({"tests": tests.tests()?});
+    }
+    let label = format!("comparing {} objects", loaded.len());
+    let answer = Progress::during(label, || client.admin("Apply", &request));
+    let answer = answer.map_err(|error| tests.locate(explained(error, &loaded)))?;
+    let response: ApplyResponse = decoded(&answer)?;
+    show(&args.common.output, &answer, out, |_| {
+        for warning in response
+            .warnings
+            .iter()
+            .filter_map(|one| loaded.mistake(one))
+        {
+            Style::Warn.report("warning", warning);
+        }
+        plan::render(&response.changes) + &conclusion(&response)
+    })?;
+    match args.exit_code && !response.changes.is_empty() {
+        true => Err(Fault::Difference),
+        false => Ok(()),
+    }
+}
+
+fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, Fault> {
+    match args.expect {
+        Some(Expectation::Revision(revision)) => Ok(Some(revision)),
+        None if !args.dry_run => {
+            // The leader answers a dry run, whereas the node that was asked may lag behind.
+            let answer = client.admin("Apply", &json!({"dry_run": true}))?;
+            Ok(Some(decoded::<ApplyResponse>(&answer)?.revision))
+        }
+        Some(Expectation::Any) | None => Ok(None),
+    }
+}
+
+fn explained(error: ClientError, loaded: &Loaded) -> Fault {
+    if let ClientError::Refused { code, meta, .. } = &error {
+        if let Some(count) = meta.get("deletions") {
+            return Fault::new(
+                format!(
+                    "--prune would delete {count} of the cluster's objects, so nothing was applied"
+                ),
+                format!("review them with --dry-run, then confirm with --max-deletions {count}"),
+            );
+        }
+        if let Some(revision) = meta.get("revision").filter(|_| code == "aborted") {
+            return Fault::conflict(
+                format!(
+                    "conflict: the cluster is at revision {revision}, not the expected one, so nothing was applied"
+                ),
+                "see the other change with `tandem history`, review the plan with --dry-run, and apply again",
+            );
+        }
+    }
+    if matches!(error, ClientError::NotTwirp { status: 413, .. }) {
+        let remedy = "apply the files in parts, or raise http.max_body_bytes of all nodes";
+        return Fault::new("the files are too large for one request", remedy);
+    }
+    if matches!(error, ClientError::Unreachable { .. }) {
+        let remedy =
+            "repeat the command at a running node: a change is applied completely or not at all";
+        return Fault::new(error.to_string(), remedy);
+    }
+    loaded.locate(error)
+}
+
+fn conclusion(response: &ApplyResponse) -> String {
+    let ApplyResponse {
+        changes,
+        unchanged,
+        revision,
+        ..
+    } = response;
+    if changes.is_empty() {
+        return format!("No changes: the files match revision {revision}.\n");
+    }
+    if response.recorded {
+        let [added, changed, deleted] = plan::counts(changes);
+        return format!(
+            "Applied as revision {revision}: {added} added, {changed} changed, {deleted} deleted, {unchanged} unchanged.\n"
+        );
+    }
+    format!(
+        "Plan: {}, {unchanged} unchanged.\nTo apply exactly this plan, replace --dry-run by --expect {revision}.\n",
+        plan::summary(changes)
+    )
+}

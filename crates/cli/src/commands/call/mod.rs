@@ -1,0 +1,170 @@
+//! Calls at all nodes.
+
+mod create;
+mod list;
+mod trace;
+
+use std::io::Write;
+
+use clap::builder::NonEmptyStringValueParser;
+use clap::{Args, Subcommand};
+use serde_json::json;
+use tandem_model::{Hold, WaitPolicy};
+
+use super::explain;
+use crate::Fault;
+use crate::args::Common;
+use crate::client::Client;
+use crate::input::from_options;
+use crate::output::table::record;
+use crate::output::{show, show_item};
+use crate::progress::Progress;
+use crate::view::View;
+
+/// Commands for calls.
+#[derive(Debug, Subcommand)]
+pub enum CallCommand {
+    /// List the calls of all nodes, latest first, or follow them
+    #[command(alias = "ls")]
+    List(Box<list::ListArgs>),
+    /// Show the record of a call: facts, verdict, revision
+    #[command(alias = "get")]
+    Show {
+        /// Id of the call
+        id: String,
+        #[command(flatten)]
+        view: View,
+    },
+    /// Place a call from options, a file, or both
+    Create(Box<create::CreateArgs>),
+    /// Transfer a call to another SIP or telephone URI
+    Transfer(TransferArgs),
+    /// Put a call on hold: its peer hears music, and nobody hears the peer
+    Hold {
+        /// Id of the call
+        id: String,
+        /// Name of a sound of the nodes' configuration
+        #[arg(long, value_name = "SOUND", default_value = WaitPolicy::BUILT_IN_SOUND, value_parser = NonEmptyStringValueParser::new())]
+        music: String,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Take a call back from hold
+    Unhold {
+        /// Id of the call
+        id: String,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// End calls, answered or not
+    #[command(visible_alias = "end")]
+    Hangup {
+        /// Ids of the calls
+        #[arg(value_name = "ID", required = true)]
+        ids: Vec<String>,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Show the SIP messages and media events of a call, live or ended, at any node
+    Trace(trace::TraceArgs),
+}
+
+/// Arguments of `call transfer`.
+#[derive(Debug, Args)]
+pub struct TransferArgs {
+    /// Room of the participant
+    #[arg(long)]
+    room: String,
+    /// Identity of the participant
+    #[arg(long)]
+    identity: String,
+    /// Transfer target: a sip:, sips: or tel: URI
+    #[arg(long)]
+    to: String,
+    /// How long the target may ring, such as 30s
+    #[arg(long)]
+    ringing_timeout: Option<String>,
+    /// Play a ringing tone to the transferred party
+    #[arg(long)]
+    play_dialtone: bool,
+    /// Connection and output options.
+    #[command(flatten)]
+    common: Common,
+}
+
+pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    match command {
+        CallCommand::List(args) => list::run(args, out),
+        CallCommand::Show { id, view } => view.show(
+            "tandem.admin.v1.Admin/GetCall",
+            &json!({ "call_id": id }),
+            out,
+            |_, call| explain::render(call),
+        ),
+        CallCommand::Create(args) => create::run(args, out),
+        CallCommand::Transfer(args) => transfer(args, out),
+        CallCommand::Hold { id, music, common } => set_hold(id, Some(music), common, out),
+        CallCommand::Unhold { id, common } => set_hold(id, None, common, out),
+        CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
+        CallCommand::Trace(args) => trace::run(args, out),
+    }
+}
+
+fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::for_room(&args.common.connection, &args.room)?;
+    let options = json!({
+        "room_name": args.room, "participant_identity": args.identity, "transfer_to": args.to,
+        "play_dialtone": args.play_dialtone, "ringing_timeout": args.ringing_timeout,
+    });
+    let request = from_options(&options, "livekit.TransferSIPParticipantRequest")?.into();
+    let answer = Progress::during("transferring", || {
+        client.call_until_answered("livekit.SIP/TransferSIPParticipant", &request)
+    })?;
+    show(&args.common.output, &answer, out, record)
+}
+
+/// `music` is `None` to end the hold.
+fn set_hold(
+    id: &str,
+    music: Option<&str>,
+    common: &Common,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let call = Client::new(&common.connection)?.admin("GetCall", &json!({ "call_id": id }))?;
+    let room = call["room_name"].as_str().unwrap_or_default();
+    // The room may have another call with the same identity by now.
+    if call["state"] == "ended" || room.is_empty() {
+        return Err(Fault::Input(format!(
+            "the call {id} is in no room: see tandem call list --state live"
+        )));
+    }
+    let request = json!({
+        "room": room,
+        "identity": call["participant_identity"],
+        "attributes": {Hold::APPLICATION_ATTRIBUTE: music.unwrap_or_default()},
+    });
+    let client = Client::for_room(&common.connection, room)?;
+    let participant = client.call("livekit.RoomService/UpdateParticipant", &request)?;
+    let done = if music.is_some() {
+        "on hold:"
+    } else {
+        "back from hold:"
+    };
+    show_item(&common.output, &participant, out, |_| {
+        format!("{done} {id}\n")
+    })
+}
+
+fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::new(&common.connection)?;
+    ids.iter().try_for_each(|id| {
+        let mut answer = client.admin("HangUpCall", &json!({ "call_id": id }))?;
+        answer["call_id"] = id.as_str().into();
+        let done = if answer["was_live"] == true {
+            "ended"
+        } else {
+            "already ended:"
+        };
+        show_item(&common.output, &answer, out, |_| format!("{done} {id}\n"))
+    })
+}

@@ -1,0 +1,81 @@
+//! The trace of a call: as a ladder diagram, as complete messages, or as a pcap file.
+
+mod ladder;
+mod message;
+
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use serde_json::{Value, json};
+use tandem_sip_trace::pcap::{self, Packet};
+
+use self::message::{Trace, TracedMessage};
+use crate::Fault;
+use crate::args::Common;
+use crate::client::Client;
+use crate::output::show;
+
+/// Arguments of `call trace`.
+#[derive(Debug, Args)]
+pub struct TraceArgs {
+    /// Id of the call, its SIP Call-ID, or the identity of its participant
+    #[arg(value_name = "CALL")]
+    pub call: String,
+    /// Room of the participant, if others have the same identity elsewhere
+    #[arg(long, default_value = "")]
+    pub room: String,
+    /// Print the complete messages
+    #[arg(long)]
+    pub messages: bool,
+    /// Write the messages to a pcap file for Wireshark
+    #[arg(long, value_name = "FILE")]
+    pub pcap: Option<PathBuf>,
+    /// Connection and output options.
+    #[command(flatten)]
+    pub common: Common,
+}
+
+pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = Client::new(&args.common.connection)?;
+    let request = json!({ "call": args.call, "room_name": args.room });
+    let mut answer = client.call("tandem.admin.v1.Admin/TraceCall", &request)?;
+    let trace = Trace::read(&answer)?;
+    if let Some(file) = &args.pcap {
+        write_pcap(&trace, file)?;
+    }
+    add_texts(&mut answer, &trace);
+    let render = if args.messages {
+        ladder::full_text
+    } else {
+        ladder::draw
+    };
+    show(&args.common.output, &answer, out, |_| render(&trace))
+}
+
+fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {
+    let packets = trace.messages.iter().map(|entry| {
+        let (source, destination) = entry.endpoints();
+        Packet {
+            at: entry.at,
+            transport: entry.transport,
+            source,
+            destination,
+            octets: &entry.octets,
+        }
+    });
+    std::fs::write(file, pcap::file(packets)).map_err(|error| {
+        let text = format!("cannot write {}: {error}", file.display());
+        Fault::Input(text)
+    })
+}
+
+/// Adds each message as text, for people who read the JSON output.
+fn add_texts(answer: &mut Value, trace: &Trace) {
+    let entries = answer.get_mut("entries").and_then(Value::as_array_mut);
+    let messages = entries.into_iter().flatten();
+    let messages = messages.filter_map(|entry| entry.get_mut("message"));
+    for (message, TracedMessage { octets, .. }) in messages.zip(&trace.messages) {
+        message["text"] = String::from_utf8_lossy(octets).into();
+    }
+}

@@ -1,0 +1,126 @@
+//! Commands for named clusters.
+
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use serde_json::{Value, json};
+
+use crate::Fault;
+use crate::args::Common;
+use crate::client::base_url;
+use crate::client::connection::overriding_variable;
+use crate::client::contexts::{ContextError, Contexts};
+use crate::output::table::Column;
+use crate::output::{Output, show};
+use crate::style::Style;
+
+const COLUMNS: &[Column] = &[
+    ("NAME", "name"),
+    ("CURRENT", "current"),
+    ("URL", "url"),
+    ("API KEY", "api_key"),
+];
+
+/// Commands for named clusters.
+#[derive(Debug, Subcommand)]
+pub enum ContextCommand {
+    /// Save a URL and an API key under a name, from options or the environment; the first becomes current
+    #[command(visible_alias = "set", alias = "create")]
+    Add {
+        /// Name of the context
+        name: String,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// List the contexts, without their secrets
+    List(Output),
+    /// Send commands to this cluster from now on
+    Use(NameArgs),
+    /// Print the name of the current context
+    Current(Output),
+    /// Forget a context
+    #[command(alias = "remove")]
+    Delete(NameArgs),
+}
+
+/// Names one context.
+#[derive(Debug, Args)]
+pub struct NameArgs {
+    /// Name of the context
+    name: String,
+    #[command(flatten)]
+    output: Output,
+}
+
+impl From<ContextError> for Fault {
+    fn from(error: ContextError) -> Self {
+        Self::Client(error.into())
+    }
+}
+
+pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    let mut contexts = Contexts::load()?;
+    let (name, output, done) = match command {
+        ContextCommand::List(output) => return list(&contexts, output, out),
+        ContextCommand::Current(output) => {
+            let none = || {
+                Fault::new(
+                    "no context is current",
+                    "run `tandem context add NAME` or `tandem context use NAME`",
+                )
+            };
+            let name = contexts.current.ok_or_else(none)?;
+            warn_if_overridden();
+            return show(output, &json!({ "name": name }), out, |_| {
+                format!("{name}\n")
+            });
+        }
+        ContextCommand::Add { name, common } => {
+            let context = common
+                .connection
+                .complete_from(contexts.by_name.remove(name))?;
+            base_url(&context.url)?;
+            if contexts.by_name.is_empty() {
+                contexts.current = Some(name.clone());
+            }
+            contexts.by_name.insert(name.clone(), context);
+            (name, &common.output, "saved")
+        }
+        ContextCommand::Use(NameArgs { name, output }) => {
+            contexts.get(name)?;
+            contexts.current = Some(name.clone());
+            warn_if_overridden();
+            (name, output, "switched to")
+        }
+        ContextCommand::Delete(NameArgs { name, output }) => {
+            contexts.get(name)?;
+            contexts.by_name.remove(name);
+            contexts.current.take_if(|current| current == name);
+            (name, output, "deleted")
+        }
+    };
+    contexts.save()?;
+    show(output, &json!({ "name": name }), out, |_| {
+        format!("{done} context {name}\n")
+    })
+}
+
+fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(), Fault> {
+    let items = contexts.by_name.iter().map(|(name, context)| {
+        let is_current = contexts.current.as_ref() == Some(name);
+        json!({"name": name, "current": is_current, "url": context.url, "api_key": context.api_key})
+    });
+    let items: Vec<Value> = items.collect();
+    show(output, &json!({ "items": items }), out, |_| {
+        output.table(COLUMNS, &[], &items)
+    })
+}
+
+fn warn_if_overridden() {
+    if let Some(name) = overriding_variable() {
+        Style::Warn.report(
+            "warning",
+            format!("{name} overrides the current context: unset it, or use --context"),
+        );
+    }
+}

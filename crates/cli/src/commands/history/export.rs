@@ -1,0 +1,142 @@
+//! `tandem history export` and `tandem history verify`.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, BufReader, BufWriter, Write};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use clap::Subcommand;
+use serde_json::json;
+
+use super::chain::{Chain, ChainError};
+use super::pages::HISTORY;
+use crate::Fault;
+use crate::args::Common;
+use crate::client::Connection;
+use crate::output::table::items;
+use crate::output::{Output, show};
+use crate::progress::Progress;
+use crate::style::Style;
+
+#[derive(Debug, Subcommand)]
+pub(super) enum ExportCommand {
+    /// Write all revisions as a hash chain, for audits
+    Export {
+        /// The file to write; - for standard output
+        #[arg(default_value = "-")]
+        file: PathBuf,
+        #[command(flatten)]
+        common: Common,
+    },
+    /// Check that an exported history is complete and unchanged; needs no node
+    Verify {
+        /// The file to check; - for standard input
+        file: PathBuf,
+        /// The head of this or an earlier export, which also reveals a file whose hashes were recomputed
+        #[arg(long, value_name = "HASH")]
+        head: Option<String>,
+        #[command(flatten)]
+        output: Output,
+    },
+}
+
+pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Fault> {
+    match command {
+        ExportCommand::Export { file, common } if file.as_os_str() == "-" => {
+            Style::Dim.report("head", export(&common.connection, out)?.head);
+            Ok(())
+        }
+        ExportCommand::Export { file, common } => {
+            let chain = Progress::during("exporting", || export_to(&common.connection, file))?;
+            let Chain { revision, head } = &chain;
+            show(&common.output, &chain.to_json(), out, |_| {
+                format!(
+                    "Exported the history up to revision {revision}. Keep its head in another place:\n{head}\n"
+                )
+            })
+        }
+        ExportCommand::Verify { file, head, output } => verify(file, head.as_deref(), output, out),
+    }
+}
+
+fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, Fault> {
+    let mut out = BufWriter::new(out);
+    let mut chain = Chain::begin(&mut out)?;
+    let request = json!({"oldest_first": true, "all_changes": true});
+    HISTORY.each(connection, request, 0, |page| {
+        let mut entries = items(&page["entries"]).iter();
+        Ok(entries.try_for_each(|entry| chain.append(entry, &mut out))?)
+    })?;
+    chain.end(&mut out)?;
+    Ok(chain)
+}
+
+/// Replaces the file only with a complete export. Only its owner may read it, because it has phone numbers.
+fn export_to(connection: &Connection, path: &Path) -> Result<Chain, Fault> {
+    let partial = path.with_added_extension("partial");
+    let unwritable = |error: io::Error| {
+        Fault::new(
+            format!("cannot write {}: {error}", path.display()),
+            "choose a file in a folder that you may write to",
+        )
+    };
+    let mut options = OpenOptions::new();
+    options.write(true).create(true).truncate(true).mode(0o600);
+    let mut file = options.open(&partial).map_err(unwritable)?;
+    let exported = export(connection, &mut file).and_then(|chain| {
+        file.sync_all()?;
+        fs::rename(&partial, path).map_err(unwritable)?;
+        Ok(chain)
+    });
+    if exported.is_err() {
+        // The first error is the one to report.
+        let _ = fs::remove_file(&partial);
+    }
+    exported
+}
+
+fn verify(
+    path: &Path,
+    known: Option<&str>,
+    output: &Output,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let mut confirmed = None;
+    let visit = |chain: &Chain| {
+        if known.is_some_and(|known| known.eq_ignore_ascii_case(&chain.head)) {
+            confirmed = Some(chain.revision);
+        }
+    };
+    let verified = Progress::during("verifying", || match path.as_os_str() == "-" {
+        true => Chain::verify(io::stdin().lock(), visit),
+        false => Chain::verify(BufReader::new(File::open(path)?), visit),
+    });
+    let name = path.display();
+    let distrust = "do not trust this file; compare it with a new `tandem history export`";
+    let chain = verified.map_err(|error| {
+        let is_unreadable = matches!(error, ChainError::Read(_));
+        let remedy = if is_unreadable {
+            "check the path"
+        } else {
+            distrust
+        };
+        Fault::new(format!("{name}: {error}"), remedy)
+    })?;
+    if let (Some(known), None) = (known, confirmed) {
+        return Err(Fault::new(
+            format!("{name}: no revision has the hash {known}"),
+            distrust,
+        ));
+    }
+    let mut result = chain.to_json();
+    result["confirmed_revision"] = confirmed.into();
+    show(output, &result, out, |_| {
+        let Chain { revision, head } = chain;
+        let confirmed =
+            confirmed.map(|last| format!("--head confirms the revisions up to {last}.\n"));
+        format!(
+            "{name} is intact and ends at revision {revision}. Its head is\n{head}\n{}",
+            confirmed.unwrap_or_default()
+        )
+    })
+}

@@ -1,0 +1,192 @@
+//! The commands that trunks and dispatch rules share.
+
+mod request;
+
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::history::get::object_at;
+use crate::Fault;
+use crate::args::WriteArgs;
+use crate::client::Client;
+use crate::output::table::{items, record};
+use crate::output::{Output, show, show_item};
+use crate::view::View;
+
+/// A kind of object in LiveKit's SIP service.
+pub(crate) struct Resource {
+    /// The name in messages.
+    pub(crate) noun: &'static str,
+    /// The name in the admin service.
+    pub(crate) kind: &'static str,
+    /// The words after `tandem`.
+    pub(crate) command: &'static str,
+    /// The stem of the names of methods and messages, such as `SIPDispatchRule`.
+    pub(crate) stem: &'static str,
+    pub(crate) delete_method: &'static str,
+    /// The key of the object in a create request.
+    pub(crate) wrapper: &'static str,
+    pub(crate) id_key: &'static str,
+    /// The key of the ids in a list request.
+    pub(crate) ids_key: &'static str,
+    pub(crate) id_prefix: &'static str,
+    pub(crate) table: fn(&Output, &[Value]) -> String,
+}
+
+/// Commands for one kind of object, with its options for fields and for filters.
+#[derive(Debug, Subcommand)]
+pub enum ResourceCommand<Options: Args, Filter: Args> {
+    /// Create one from options, a file, or both
+    Create {
+        /// YAML or JSON in the format of `lk`; - reads standard input
+        file: Option<String>,
+        #[command(flatten)]
+        options: Box<Options>,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+    /// List all, or a selection
+    #[command(alias = "ls")]
+    List {
+        /// Only those with these ids
+        #[arg(long, value_delimiter = ',')]
+        id: Vec<String>,
+        #[command(flatten)]
+        filter: Filter,
+        #[command(flatten)]
+        view: View,
+    },
+    /// Show one
+    #[command(alias = "show")]
+    Get {
+        /// The id
+        id: String,
+        /// The state at this revision, time or age
+        #[arg(long, value_name = "REVISION|TIME", conflicts_with = "watch")]
+        at: Option<String>,
+        #[command(flatten)]
+        view: View,
+    },
+    /// Change fields by options, or replace the whole object by a file, as `lk` does
+    Update {
+        #[command(flatten)]
+        target: UpdateTarget,
+        #[command(flatten)]
+        options: Box<Options>,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+    /// Delete one or several
+    Delete {
+        /// The ids
+        #[arg(value_name = "ID", required = true)]
+        ids: Vec<String>,
+        #[command(flatten)]
+        write: WriteArgs,
+    },
+}
+
+/// The object and the file of an update.
+#[derive(Debug, Args)]
+pub struct UpdateTarget {
+    /// The id, and YAML or JSON with the whole object; - reads standard input
+    #[arg(value_names = ["ID", "FILE"], num_args = 0..=2)]
+    arguments: Vec<String>,
+    /// The id, unless it is the first argument or in the file
+    #[arg(long)]
+    id: Option<String>,
+    /// Change only the fields in the file, and keep the others
+    #[arg(long)]
+    patch: bool,
+    /// The default; accepted for the scripts of earlier releases
+    #[arg(long, hide = true, conflicts_with = "patch")]
+    replace: bool,
+}
+
+impl Resource {
+    pub(crate) fn run(
+        &self,
+        command: ResourceCommand<impl Args + Serialize, impl Args + Serialize>,
+        out: &mut dyn Write,
+    ) -> Result<(), Fault> {
+        let (verb, request, write) = match command {
+            ResourceCommand::Create {
+                file,
+                options,
+                write,
+            } => (
+                "Create",
+                self.create_request(file.as_deref(), &options)?,
+                write,
+            ),
+            ResourceCommand::Update {
+                target,
+                options,
+                write,
+            } => {
+                let request = self.update_request(&target, &options)?;
+                ("Update", self.with_stored_limits(request, &write)?, write)
+            }
+            ResourceCommand::List { id, filter, view } => {
+                let mut request = json!(filter);
+                request[self.ids_key] = id.into();
+                return view.show(&self.method("List"), &request, out, |output, list| {
+                    (self.table)(output, items(&list["items"]))
+                });
+            }
+            ResourceCommand::Get { id, at, view } => {
+                let fetch = || match &at {
+                    Some(at) => object_at(&view.common.connection, self.kind, &id, at),
+                    None => self.get(&view.client()?, &id),
+                };
+                return view.show_with(fetch, out, |_, object| record(object));
+            }
+            ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
+        };
+        let object = write.client()?.call(&self.method(verb), &request)?;
+        show(&write.common.output, &object, out, record)
+    }
+
+    /// The API replaces all limits of a trunk together, but an option for one of them must not lift the others.
+    fn with_stored_limits(&self, mut request: Value, write: &WriteArgs) -> Result<Value, Fault> {
+        let id = request[self.id_key].as_str().unwrap_or_default().to_owned();
+        if let Some(Value::Object(limits)) = request.pointer_mut("/update/limits") {
+            let stored = self.get(&write.client()?, &id)?;
+            for (name, value) in stored["limits"].as_object().into_iter().flatten() {
+                limits.entry(name).or_insert_with(|| value.clone());
+            }
+        }
+        Ok(request)
+    }
+
+    fn method(&self, verb: &str) -> String {
+        format!("livekit.SIP/{verb}{}", self.stem)
+    }
+
+    /// The API has no method for a single rule, so this lists by id.
+    fn get(&self, client: &Client, id: &str) -> Result<Value, Fault> {
+        let list = client.call(&self.method("List"), &json!({ self.ids_key: [id] }))?;
+        let found = items(&list["items"])
+            .iter()
+            .find(|object| object[self.id_key] == id);
+        found.cloned().ok_or_else(|| {
+            Fault::not_found(
+                format!("no {} has the id {id}", self.noun),
+                &format!("{} list", self.command),
+            )
+        })
+    }
+
+    fn delete(&self, ids: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+        let client = write.client()?;
+        ids.iter().try_for_each(|id| {
+            let object = client.call(self.delete_method, &json!({ self.id_key: id }))?;
+            show_item(&write.common.output, &object, out, |_| {
+                format!("deleted {id}\n")
+            })
+        })
+    }
+}

@@ -1,0 +1,121 @@
+//! Builds the messages of requests from files and options.
+//!
+//! Options are structs that serialize to the fields of their message, so that one schema checks them and files.
+
+pub(crate) mod document;
+pub(crate) mod pointer;
+pub(crate) mod schema;
+
+use std::path::Path;
+
+use serde::{Serialize, Serializer};
+use serde_json::{Map, Value, json};
+
+use self::document::Document;
+use crate::Fault;
+
+pub(crate) type Fields = Map<String, Value>;
+
+/// Reads one object from a file, from standard input for `-`, or from the argument itself if that is JSON, as `lk` does.
+pub(crate) fn read(source: &str) -> Result<Document, Fault> {
+    let documents = if source.trim_start().starts_with('{') {
+        Document::parse("argument", source)?
+    } else {
+        Document::read(Path::new(source))?
+    };
+    match <[Document; 1]>::try_from(documents) {
+        Ok([document]) if document.value.is_object() => Ok(document),
+        Ok(_) | Err(_) => Err(Fault::new(
+            "the file must contain one object",
+            "write its fields in YAML or JSON; for several objects, use `tandem apply`",
+        )),
+    }
+}
+
+/// The fields of a document that is a `message`.
+pub(crate) fn from_file(mut document: Document, message: &str) -> Result<Fields, Fault> {
+    let mistakes = document.conform("", message);
+    if !mistakes.is_empty() {
+        return Err(Fault::Mistakes(mistakes));
+    }
+    Ok(into_fields(document.value))
+}
+
+/// The fields of a `message` that options set.
+pub(crate) fn from_options(options: &impl Serialize, message: &str) -> Result<Fields, Fault> {
+    let mut value = json!(options);
+    match schema::conform(&mut value, "", message).pop() {
+        Some(violation) => {
+            let field = violation.pointer.trim_start_matches('/');
+            Err(Fault::new(
+                format!("{field}: {}", violation.problem),
+                violation.remedy,
+            ))
+        }
+        None => Ok(into_fields(value)),
+    }
+}
+
+pub(crate) fn into_fields(value: Value) -> Fields {
+    if let Value::Object(fields) = value {
+        fields
+    } else {
+        Fields::new()
+    }
+}
+
+/// Turns a list into the `ListUpdate` that replaces the stored one. Other values stay as they are.
+pub(crate) fn to_list_update(value: &mut Value) {
+    if let Value::Array(items) = value {
+        *value = if items.is_empty() {
+            json!({ "clear": true })
+        } else {
+            json!({ "set": items })
+        };
+    }
+}
+
+/// Serializes a repeated option. Each use has values separated by commas, or a JSON array such as `[]`.
+pub(crate) fn list<S: Serializer>(uses: &[String], serializer: S) -> Result<S::Ok, S::Error> {
+    let values = uses.iter().flat_map(|text| {
+        serde_json::from_str::<Vec<Value>>(text).unwrap_or_else(|_| {
+            text.split(',')
+                .map(str::trim)
+                .filter(|value| !value.is_empty())
+                .map(Value::from)
+                .collect()
+        })
+    });
+    (!uses.is_empty())
+        .then(|| values.collect::<Value>())
+        .serialize(serializer)
+}
+
+/// Parses `NAME=VALUE` or `NAME: VALUE`.
+pub(crate) fn pair(text: &str) -> Result<(String, String), &'static str> {
+    let (name, value) = text.split_once(['=', ':']).ok_or("write NAME=VALUE")?;
+    Ok((name.trim().to_owned(), value.trim().to_owned()))
+}
+
+/// Serializes a repeated [`pair`].
+pub(crate) fn map<S: Serializer>(
+    pairs: &[(String, String)],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    (!pairs.is_empty())
+        .then(|| pairs.iter().cloned().collect::<Value>())
+        .serialize(serializer)
+}
+
+/// Serializes a switch, which leaves the value of a file alone unless it is given.
+pub(crate) fn switch<S: Serializer>(is_on: &bool, serializer: S) -> Result<S::Ok, S::Error> {
+    is_on.then_some(true).serialize(serializer)
+}
+
+/// The dispatches of the agents with these names.
+pub(crate) fn agents(names: &[String]) -> Value {
+    names
+        .iter()
+        .map(|name| json!({ "agentName": name }))
+        .collect()
+}

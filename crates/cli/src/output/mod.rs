@@ -1,0 +1,140 @@
+//! The formats of results.
+
+pub(crate) mod plan;
+pub(crate) mod table;
+pub(crate) mod yaml;
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+
+use clap::{Args, ValueEnum};
+use serde_json::Value;
+
+use self::table::Column;
+use crate::Fault;
+use crate::fault::Exit;
+use crate::style::Style;
+
+/// The format of results and errors.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, ValueEnum)]
+pub(crate) enum Format {
+    #[default]
+    Table,
+    Wide,
+    Json,
+    Yaml,
+}
+
+/// Output options.
+#[derive(Clone, Default, Debug, Args)]
+pub struct Output {
+    /// Format of results and errors; wide adds columns and shortens nothing
+    #[arg(
+        short = 'o',
+        long = "output",
+        value_name = "FORMAT",
+        help_heading = "Output"
+    )]
+    output_format: Option<Format>,
+    /// Short for --output json
+    #[arg(short = 'j', long, help_heading = "Output")]
+    json: bool,
+}
+
+impl Output {
+    /// Finds the format in arguments that may be invalid otherwise.
+    pub fn find_in(arguments: &[OsString]) -> Self {
+        let mut output = Self::default();
+        let mut words = arguments.iter().filter_map(|word| word.to_str());
+        while let Some(word) = words.next() {
+            output.json |= matches!(word, "--json" | "-j");
+            let name = match word
+                .strip_prefix("--output")
+                .or_else(|| word.strip_prefix("-o"))
+            {
+                Some("") => words.next().unwrap_or_default(),
+                Some(attached) => attached.trim_start_matches('='),
+                None => continue,
+            };
+            output.output_format = Format::from_str(name, false).ok();
+        }
+        output
+    }
+
+    pub(crate) fn format(&self) -> Format {
+        let short = self.json.then_some(Format::Json);
+        self.output_format.or(short).unwrap_or_default()
+    }
+
+    /// Whether the output is for people.
+    pub fn is_text(&self) -> bool {
+        matches!(self.format(), Format::Table | Format::Wide)
+    }
+
+    /// Writes the fault of a command such as `tandem rule get` to standard error, and returns the exit code.
+    pub fn report(&self, fault: &Fault, command: &str) -> Exit {
+        let exit = fault.exit();
+        if matches!(exit, Exit::Ok | Exit::Difference) {
+            return exit;
+        }
+        let remedy = fault
+            .remedy(command)
+            .unwrap_or_else(|| format!("see `{command} --help` for options and examples"));
+        if self.is_text() {
+            // Messages quote peers, which must not control the terminal.
+            let printable = |text: &str| {
+                text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
+            };
+            Style::Bad.report("error", printable(&fault.to_string()));
+            Style::Bold.report("next", printable(&remedy));
+        } else {
+            // A closed standard error leaves nowhere to report to.
+            let _ = show(
+                self,
+                &fault.to_json(&remedy),
+                &mut io::stderr(),
+                Value::to_string,
+            );
+        }
+        exit
+    }
+
+    /// Renders a table. The wide format adds the columns in `wide`, and has whole cells and exact times.
+    pub(crate) fn table(&self, columns: &[Column], wide: &[Column], items: &[Value]) -> String {
+        table::Table::new(self.format(), columns, wide).render(items)
+    }
+}
+
+/// Writes a result in the requested format; `render` makes the text for people.
+///
+/// # Errors
+/// [`Fault::Write`] if `out` takes no more.
+pub fn show(
+    output: &Output,
+    answer: &Value,
+    out: &mut dyn Write,
+    render: impl FnOnce(&Value) -> String,
+) -> Result<(), Fault> {
+    let text = match output.format() {
+        Format::Json => format!("{answer:#}\n"),
+        Format::Yaml => yaml::to_string(answer),
+        Format::Table | Format::Wide => render(answer),
+    };
+    Ok(out.write_all(text.as_bytes())?)
+}
+
+/// Like [`show`], for one of several results: a line of JSON, or a YAML document.
+pub(crate) fn show_item(
+    output: &Output,
+    item: &Value,
+    out: &mut dyn Write,
+    render: impl FnOnce(&Value) -> String,
+) -> Result<(), Fault> {
+    let text = match output.format() {
+        Format::Json => format!("{item}\n"),
+        Format::Yaml => format!("---\n{}", yaml::to_string(item)),
+        Format::Table | Format::Wide => render(item),
+    };
+    out.write_all(text.as_bytes())?;
+    Ok(out.flush()?)
+}

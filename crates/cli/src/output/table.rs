@@ -1,0 +1,185 @@
+//! Plain-text tables with aligned columns.
+
+use std::fmt::Write;
+
+use serde_json::Value;
+use unicode_width::UnicodeWidthStr;
+
+use super::Format;
+use crate::age::{age, with_age};
+use crate::style::Style;
+
+/// Maximum width of a cell in characters; longer text is cut and ends in `…`.
+const MAX_CELL: usize = 48;
+/// Space between two columns.
+const GAP: &str = "  ";
+
+/// A column: its title, and the path of its value with dots. A path that ends in `_at` names a time.
+pub(crate) type Column = (&'static str, &'static str);
+
+/// A table that can be continued. Empty columns stay, so that scripts always see the same ones.
+pub(crate) struct Table {
+    columns: Vec<Column>,
+    is_wide: bool,
+    /// The widest cell of each column so far.
+    widths: Vec<usize>,
+    has_titles: bool,
+}
+
+impl Table {
+    /// Only the wide format has the columns in `wide`.
+    pub(crate) fn new(format: Format, columns: &[Column], wide: &[Column]) -> Self {
+        let is_wide = format == Format::Wide;
+        let columns = [columns, if is_wide { wide } else { &[] }].concat();
+        Self {
+            widths: vec![0; columns.len()],
+            columns,
+            is_wide,
+            has_titles: false,
+        }
+    }
+
+    /// Reserves room in the first columns, for rows that are not known yet.
+    pub(crate) fn with_widths(mut self, widths: &[usize]) -> Self {
+        for (width, reserved) in self.widths.iter_mut().zip(widths) {
+            *width = *reserved;
+        }
+        self
+    }
+
+    /// Renders the next rows. The titles precede them at first, and again whenever a column has grown.
+    pub(crate) fn render(&mut self, items: &[Value]) -> String {
+        let titles: Vec<_> = self
+            .columns
+            .iter()
+            .map(|(title, _)| (*title).to_owned())
+            .collect();
+        let cells = |item| {
+            self.columns
+                .iter()
+                .map(|(_, path)| self.cell(item, path))
+                .collect()
+        };
+        let rows: Vec<Vec<String>> = items.iter().map(cells).collect();
+        let before = self.widths.clone();
+        for row in rows.iter().chain([&titles]) {
+            for (cell, width) in row.iter().zip(&mut self.widths) {
+                *width = cell.width().max(*width);
+            }
+        }
+        let had_titles = std::mem::replace(&mut self.has_titles, true);
+        let titles =
+            (!had_titles || self.widths != before).then(|| Style::Bold.paint(self.line(&titles)));
+        let lines = titles
+            .into_iter()
+            .chain(rows.iter().map(|row| self.line(row)));
+        lines.map(|line| line + "\n").collect()
+    }
+
+    fn line(&self, cells: &[String]) -> String {
+        let mut line = String::new();
+        for ((cell, width), (title, _)) in cells.iter().zip(&self.widths).zip(&self.columns) {
+            match Style::of_state(cell).filter(|_| matches!(*title, "STATE" | "STATUS")) {
+                Some(style) => line.push_str(&style.paint(cell)),
+                None => line.push_str(cell),
+            }
+            line.extend(std::iter::repeat_n(' ', width - cell.width()));
+            line.push_str(GAP);
+        }
+        line.trim_end().to_owned()
+    }
+
+    fn cell(&self, item: &Value, path: &str) -> String {
+        let text = plain(value_at(item, path));
+        if self.is_wide {
+            text
+        } else if path.ends_with("_at") {
+            age(&text)
+        } else if text.chars().count() > MAX_CELL {
+            text.chars().take(MAX_CELL - 1).chain(['…']).collect()
+        } else {
+            text
+        }
+    }
+}
+
+/// Renders rows under titles, in the default format.
+pub(crate) fn rows(columns: &[Column], items: &[Value]) -> String {
+    Table::new(Format::Table, columns, &[]).render(items)
+}
+
+/// The items of a list; none if the value is absent.
+pub(crate) fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+/// Renders one object with a field per line. Empty fields are omitted; nested ones have a path with dots.
+pub fn record(value: &Value) -> String {
+    let mut fields = Vec::new();
+    flatten("", value, &mut fields);
+    let width = fields
+        .iter()
+        .map(|(path, _)| path.chars().count())
+        .max()
+        .unwrap_or(0);
+    let mut text = String::new();
+    for (path, value) in fields {
+        let path = Style::Bold.paint(format!("{path:width$}").replace(char::is_control, " "));
+        writeln!(text, "{path}{GAP}{value}").expect("a String takes every text");
+    }
+    text
+}
+
+fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
+    match value {
+        Value::Object(object) => {
+            for (key, value) in object {
+                let path = if path.is_empty() {
+                    key.clone()
+                } else {
+                    format!("{path}.{key}")
+                };
+                flatten(&path, value, fields);
+            }
+        }
+        Value::Array(items) if items.iter().any(Value::is_object) => {
+            for (number, item) in items.iter().enumerate() {
+                flatten(&format!("{path}[{number}]"), item, fields);
+            }
+        }
+        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) | Value::Array(_) => {
+            let text = plain(value);
+            let text = if path.ends_with("_at") {
+                with_age(text)
+            } else {
+                text
+            };
+            if !text.is_empty() {
+                fields.push((path.to_owned(), text));
+            }
+        }
+    }
+}
+
+fn value_at<'a>(item: &'a Value, path: &str) -> &'a Value {
+    path.split('.')
+        .fold(item, |value, key| value.get(key).unwrap_or(&Value::Null))
+}
+
+/// Formats a value without JSON syntax. Control characters are replaced, so that a name cannot manipulate the terminal.
+pub(crate) fn plain(value: &Value) -> String {
+    let text = match value {
+        Value::Null | Value::Bool(false) => String::new(),
+        Value::Bool(true) => "yes".to_owned(),
+        Value::Number(number) => number.to_string(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => items.iter().map(plain).collect::<Vec<_>>().join(", "),
+        Value::Object(object) => {
+            let pairs = object
+                .iter()
+                .map(|(key, value)| format!("{key}={}", plain(value)));
+            pairs.collect::<Vec<_>>().join(", ")
+        }
+    };
+    text.replace(char::is_control, " ")
+}
