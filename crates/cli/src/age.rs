@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use chrono::{DateTime, NaiveDate, NaiveTime, SecondsFormat, TimeDelta, Utc};
-use serde_json::Value;
+use tandem_wire::well_known::Timestamp;
 
 /// Units with their seconds, largest first.
 const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1)];
@@ -47,8 +47,19 @@ pub(crate) fn span(span: TimeDelta) -> String {
     format!("{future}{}{unit}", seconds / length)
 }
 
-/// Parses a duration such as `45s`, `1.5h` or `1h30m`.
+/// Parses a duration such as `500ms`, `45s`, `1.5h` or `1h30m`.
 pub(crate) fn parse_duration(text: &str) -> Result<Duration, String> {
+    // humantime would read a mistyped `5M` as five months. It also accepts `0`, which is a revision in `--since`.
+    let is_ambiguous = text.contains('M') || text == "0";
+    humantime::parse_duration(text)
+        .ok()
+        .filter(|_| !is_ambiguous)
+        .or_else(|| parse_float_duration(text))
+        .ok_or_else(|| "write a duration such as 45s, 10m, 1h30m or 7d".to_owned())
+}
+
+/// Parses the counts that humantime refuses, as in `.5h`, `+5s` and `0.001h`.
+fn parse_float_duration(text: &str) -> Option<Duration> {
     let part = |part: &str| {
         UNITS.into_iter().find_map(|(unit, length)| {
             let count: f64 = part.strip_suffix(unit)?.parse().ok()?;
@@ -58,11 +69,10 @@ pub(crate) fn parse_duration(text: &str) -> Result<Duration, String> {
     text.split_inclusive(char::is_alphabetic)
         .try_fold(Duration::ZERO, |sum, text| sum.checked_add(part(text)?))
         .filter(|_| !text.is_empty())
-        .ok_or_else(|| "write a duration such as 45s, 10m, 1h30m or 7d".to_owned())
 }
 
-/// Converts an age, a date in UTC or a time in RFC 3339 to the API's form of a time.
-pub(crate) fn parse_time(text: &str) -> Result<String, String> {
+/// Parses an age, a date in UTC or a time in RFC 3339.
+pub(crate) fn parse_time(text: &str) -> Result<DateTime<Utc>, String> {
     let date = || {
         Some(
             text.parse::<NaiveDate>()
@@ -72,23 +82,30 @@ pub(crate) fn parse_time(text: &str) -> Result<String, String> {
         )
     };
     let ago = || now().checked_sub_signed(TimeDelta::from_std(parse_duration(text).ok()?).ok()?);
-    let time = text.parse().ok().or_else(date).or_else(ago);
-    time.map(rfc3339).ok_or_else(|| {
+    text.parse().ok().or_else(date).or_else(ago).ok_or_else(|| {
         "write an age such as 10m, or a time such as 2026-03-01T14:00:00Z".to_owned()
     })
 }
 
-/// Converts Unix seconds, as a number or a string, to RFC 3339; anything else to null.
-pub(crate) fn from_unix_seconds(seconds: &Value) -> Value {
-    let seconds = seconds.as_i64().or_else(|| seconds.as_str()?.parse().ok());
-    seconds
-        .and_then(|seconds| DateTime::from_timestamp(seconds, 0))
-        .map(rfc3339)
-        .into()
+/// Converts Unix seconds to RFC 3339; `None` if they are out of range.
+pub(crate) fn from_unix_seconds(seconds: impl TryInto<i64>) -> Option<String> {
+    DateTime::from_timestamp(seconds.try_into().ok()?, 0).map(rfc3339)
 }
 
 pub(crate) fn rfc3339(time: DateTime<Utc>) -> String {
     time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
+}
+
+pub(crate) fn to_timestamp(time: DateTime<Utc>) -> Timestamp {
+    Timestamp {
+        seconds: time.timestamp(),
+        nanos: time.timestamp_subsec_nanos().cast_signed(),
+    }
+}
+
+/// `None` if the timestamp is out of range.
+pub(crate) fn from_timestamp(time: Timestamp) -> Option<DateTime<Utc>> {
+    DateTime::from_timestamp(time.seconds, time.nanos.try_into().ok()?)
 }
 
 #[cfg(test)]
@@ -111,11 +128,24 @@ mod tests {
 
     #[test]
     fn durations_and_times() {
-        assert_eq!(parse_duration("1h30m"), Ok(Duration::from_secs(5_400)));
-        for text in ["2026-03-01", "2026-03-01T01:00:00+01:00"] {
-            assert_eq!(parse_time(text).unwrap(), "2026-03-01T00:00:00Z");
+        for (text, millis) in [
+            ("1h30m", 5_400_000),
+            ("5ms", 5),
+            ("1.5h", 5_400_000),
+            (".5s", 500),
+            ("+5s", 5_000),
+            ("0.001h", 3_600),
+        ] {
+            assert_eq!(
+                parse_duration(text),
+                Ok(Duration::from_millis(millis)),
+                "{text}"
+            );
         }
-        for wrong in ["", "5", "m", "-3s", "3x", "5ms", "9999999999999d"] {
+        for text in ["2026-03-01", "2026-03-01T01:00:00+01:00"] {
+            assert_eq!(rfc3339(parse_time(text).unwrap()), "2026-03-01T00:00:00Z");
+        }
+        for wrong in ["", "5", "m", "-3s", "3x", "0", "5M", "9999999999999d"] {
             assert!(parse_time(wrong).is_err(), "{wrong}");
         }
     }

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 use std::{fmt, io};
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::client::ClientError;
@@ -116,13 +116,6 @@ impl Fault {
     }
 }
 
-pub(crate) fn decoded<'a, T: Deserialize<'a>>(answer: &'a Value) -> Result<T, Fault> {
-    T::deserialize(answer).map_err(|error| {
-        let remedy = "compare the releases of command and nodes with `tandem version`";
-        Fault::new(format!("the node's answer is unreadable: {error}"), remedy)
-    })
-}
-
 /// The outcome of a command, as an exit code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exit {
@@ -150,12 +143,15 @@ impl From<Exit> for ExitCode {
 /// A mistake in a file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Mistake {
+    /// The name of the file.
     pub file: String,
     /// From 1.
     pub line: usize,
     /// A path with dots; empty for the document as a whole.
     pub field: String,
+    /// What is wrong.
     pub problem: String,
+    /// The user's next step.
     pub remedy: String,
 }
 

@@ -3,6 +3,9 @@
 //! [`TelephonyCommand`], [`RecordingCommand`] and [`AdminCommand`] define the arguments and run the commands. The crate
 //! `node` joins them with the commands that need a node's configuration or disk. Results go to the given writer and
 //! warnings to standard error. A failure is a [`Fault`], which has a remedy and an exit code.
+//!
+//! A command in `commands` builds its request from options and `files`, sends it with the `client`, and prints the
+//! response through `output`. `commands/region.rs` is a short example. Commands contain no logic of the platform.
 
 mod age;
 mod args;

@@ -18,6 +18,7 @@ pub struct Progress {
 }
 
 impl Progress {
+    /// Shows a spinner until the result is dropped.
     pub fn start(label: impl Into<String>) -> Self {
         let spinner = is_interactive(&io::stderr()).then(|| {
             let label = label.into();

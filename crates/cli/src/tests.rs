@@ -5,11 +5,16 @@ use std::net::TcpListener;
 use std::path::PathBuf;
 
 use clap::{CommandFactory, Parser};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
+use tandem_wire::admin::{ExplainRequest, ListCallsRequest};
+use tandem_wire::livekit::ListSipInboundTrunkRequest;
 
 use self::fake_node::{Request, node};
+use crate::client::{Received, to_json};
 use crate::commands::explain;
-use crate::output::table;
+use crate::output::table::{self, Cell, Column};
 use crate::{AdminCommand, Exit, Fault, RecordingCommand, TelephonyCommand};
 
 /// The commands of this crate, joined as `node` joins them.
@@ -53,6 +58,11 @@ fn run_ok(arguments: &[&str], answer: Value) -> (Request, String) {
     let (outcome, printed) = run(&url, arguments);
     outcome.expect("the command succeeds");
     (served.join().expect("the node answered"), printed)
+}
+
+/// The JSON of a message with these fields. The generated types also write the others, with their defaults.
+fn with_defaults<T: DeserializeOwned + Serialize>(fields: Value) -> Value {
+    to_json(&serde_json::from_value::<T>(fields).expect("fields of the message"))
 }
 
 /// Writes a temporary file for one test.
@@ -266,7 +276,9 @@ fn list_as_table_or_json() {
     assert_eq!(request.path, "/twirp/livekit.SIP/ListSIPInboundTrunk");
     assert_eq!(
         request.body,
-        json!({"trunk_ids": ["ST_1"], "numbers": ["+1"]})
+        with_defaults::<ListSipInboundTrunkRequest>(
+            json!({"trunk_ids": ["ST_1"], "numbers": ["+1"]})
+        )
     );
     assert_eq!(
         printed,
@@ -295,6 +307,15 @@ fn rule_table_hides_pin() {
     assert_eq!(lines[1], ["SDR_1", "a", "direct", "r", "yes"]);
     assert_eq!(lines[2], ["SDR_2", "b", "callee", "p"]);
     assert!(!shown.contains("1234"));
+}
+
+#[test]
+fn values_of_a_newer_node_are_shown() {
+    let answer = json!({"items": [{"sip_trunk_id": "ST_1", "transport": "SIP_TRANSPORT_QUIC", "novelty": 1}]});
+    let (_, table) = run_ok(&["trunk", "out", "list"], answer.clone());
+    assert!(table.contains("SIP_TRANSPORT_QUIC"), "{table}");
+    let (_, printed) = run_ok(&["trunk", "out", "list", "--json"], answer.clone());
+    assert_eq!(printed, format!("{answer:#}\n"));
 }
 
 #[test]
@@ -449,7 +470,9 @@ fn explain_request() {
     assert_eq!(request.path, "/twirp/tandem.admin.v1.Admin/Explain");
     assert_eq!(
         request.body,
-        json!({"from": "+1", "to": "+2", "source": "203.0.113.7", "headers": {"X-A": "b:c"}, "authenticated": false})
+        with_defaults::<ExplainRequest>(
+            json!({"from": "+1", "to": "+2", "source": "203.0.113.7", "headers": {"X-A": "b:c"}, "authenticated": false})
+        )
     );
     for line in [
         "rule_id   SDR_1",
@@ -469,7 +492,7 @@ fn explain_request() {
         .is_err()
     );
     assert_eq!(
-        explain::render(&json!({"verdict": "refuse"})),
+        explain::render(&Received::decode(json!({"verdict": "refuse"})).expect("a response")),
         "verdict  refuse\n"
     );
 }
@@ -479,7 +502,10 @@ fn call_list_and_show() {
     let answer = json!({"calls": [{"call_id": "SCL_1", "state": "active", "from": "+1", "final_status": 200}]});
     let (request, printed) = run_ok(&["call", "list", "--which", "live", "--limit", "5"], answer);
     assert_eq!(request.path, "/twirp/tandem.admin.v1.Admin/ListCalls");
-    assert_eq!(request.body, json!({"which": "live", "limit": 5}));
+    assert_eq!(
+        request.body,
+        with_defaults::<ListCallsRequest>(json!({"which": "live", "limit": 5}))
+    );
     assert!(printed.contains("SCL_1  active  +1"), "{printed}");
     let answer = json!({"call_id": "SCL_1", "verdict": "enter", "revision": "7"});
     let (request, printed) = run_ok(&["call", "show", "SCL_1"], answer);
@@ -490,7 +516,11 @@ fn call_list_and_show() {
 #[test]
 fn table_replaces_control_characters() {
     let items = [json!({"name": "a\u{1b}[2J\nb", "long": "x".repeat(100)})];
-    let shown = table::rows(&[("NAME", "name"), ("LONG", "long")], &items);
+    let columns: &[Column<Value>] = &[
+        ("NAME", |item| Cell::text(&item["name"])),
+        ("LONG", |item| Cell::text(&item["long"])),
+    ];
+    let shown = table::rows(columns, &items);
     assert_eq!(shown.lines().count(), 2);
     assert!(!shown.contains('\u{1b}') && shown.contains('…'));
     assert!(!table::record(&items[0]).contains('\u{1b}'));

@@ -4,11 +4,13 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use clap::Args;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, Method, Received};
 use crate::output::{Output, show, show_item};
 use crate::style::{Style, is_interactive};
 
@@ -34,14 +36,31 @@ pub struct View {
     pub(crate) common: Common,
 }
 
+/// A result that the JSON and YAML formats can print.
+pub(crate) trait AsJson {
+    fn as_json(&self) -> &Value;
+}
+
+impl AsJson for Value {
+    fn as_json(&self) -> &Value {
+        self
+    }
+}
+
+impl<T> AsJson for Received<T> {
+    fn as_json(&self) -> &Value {
+        self.json()
+    }
+}
+
 impl View {
-    /// Shows the response of a method such as `livekit.RoomService/ListRooms`.
-    pub(crate) fn show(
+    /// Shows the response to one request.
+    pub(crate) fn show<Req: Serialize, Res: DeserializeOwned + Default>(
         &self,
-        method: &str,
-        request: &Value,
+        method: &Method<Req, Res>,
+        request: &Req,
         out: &mut dyn Write,
-        render: impl Fn(&Output, &Value) -> String,
+        render: impl Fn(&Output, &Received<Res>) -> String,
     ) -> Result<(), Fault> {
         self.show_with(|| Ok(self.client()?.call(method, request)?), out, render)
     }
@@ -52,43 +71,43 @@ impl View {
     }
 
     /// Shows the result of `fetch`. While watching, a terminal is redrawn, and other readers get each new result.
-    pub(crate) fn show_with(
+    pub(crate) fn show_with<T: AsJson>(
         &self,
-        fetch: impl Fn() -> Result<Value, Fault>,
+        fetch: impl Fn() -> Result<T, Fault>,
         out: &mut dyn Write,
-        render: impl Fn(&Output, &Value) -> String,
+        render: impl Fn(&Output, &T) -> String,
     ) -> Result<(), Fault> {
         self.show_and_return(fetch, out, render).map(drop)
     }
 
     /// Like [`Self::show_with`], and returns the result if it is not watched.
-    pub(crate) fn show_and_return(
+    pub(crate) fn show_and_return<T: AsJson>(
         &self,
-        fetch: impl Fn() -> Result<Value, Fault>,
+        fetch: impl Fn() -> Result<T, Fault>,
         out: &mut dyn Write,
-        render: impl Fn(&Output, &Value) -> String,
-    ) -> Result<Value, Fault> {
+        render: impl Fn(&Output, &T) -> String,
+    ) -> Result<T, Fault> {
         let output = &self.common.output;
         let mut answer = fetch()?;
         if !self.watch {
-            warn_if_partial(&answer);
-            show(output, &answer, out, |answer| render(output, answer))?;
+            warn_if_partial(answer.as_json());
+            show(output, answer.as_json(), out, |_| render(output, &answer))?;
             return Ok(answer);
         }
         let redraws = output.is_text() && is_interactive(&io::stdout());
         let mut shown = None;
         loop {
-            let state = Some(without_volatile(&answer));
+            let state = Some(without_volatile(answer.as_json()));
             if redraws || shown != state {
-                let (before, after) = if redraws {
-                    (CLEAR_SCREEN, "")
-                } else {
-                    ("", "\n")
-                };
-                show_item(output, &answer, out, |answer| {
-                    format!("{before}{}{after}", render(output, answer))
+                show_item(output, answer.as_json(), out, |_| {
+                    let text = render(output, &answer);
+                    if redraws {
+                        format!("{CLEAR_SCREEN}{text}")
+                    } else {
+                        text + "\n"
+                    }
                 })?;
-                warn_if_partial(&answer);
+                warn_if_partial(answer.as_json());
             }
             shown = state;
             answer = poll(&fetch)?;
@@ -112,6 +131,7 @@ pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, Fault>) -> Result<T, Fault> 
     }
 }
 
+/// Reads the JSON, because the field has this name in every response that is gathered from several nodes.
 pub(crate) fn warn_if_partial(answer: &Value) {
     if let Some(count @ 1..) = answer["unreachable_nodes"].as_u64() {
         Style::Warn.report(

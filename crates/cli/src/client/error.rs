@@ -6,6 +6,8 @@ use serde_json::{Value, json};
 
 use super::contexts::ContextError;
 
+const COMPARE_RELEASES: &str = "compare the releases of command and nodes with `tandem version`";
+
 /// Why a request failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
@@ -41,6 +43,9 @@ pub enum ClientError {
     /// The downloaded data cannot be written.
     #[error("the downloaded data cannot be written: {0}")]
     Write(std::io::Error),
+    /// The response is JSON, but not the method's message.
+    #[error("the node's answer is unreadable: {0}")]
+    Unreadable(serde_json::Error),
     /// The response is not in Twirp's format.
     #[error("{url} answered {status}, but it is not a node's API; the answer begins with: {start}")]
     NotTwirp {
@@ -77,6 +82,7 @@ impl ClientError {
             Self::Unreachable { .. } | Self::NotTwirp { .. } => {
                 "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port"
             }
+            Self::Unreadable(_) => COMPARE_RELEASES,
             Self::Write(_) => "check the free space on the disk",
             Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
             Self::Refused { meta, .. } if meta.contains_key("sip_status_code") => {
@@ -131,9 +137,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
             "try again shortly; `tandem cluster status` shows the state of the nodes"
         }
         "deadline_exceeded" => "check whether the request took effect before you repeat it",
-        "bad_route" | "unimplemented" => {
-            "compare the releases of command and nodes with `tandem version`"
-        }
+        "bad_route" | "unimplemented" => COMPARE_RELEASES,
         "internal" => "look for the cause in the node's log",
         _ => return None,
     };

@@ -3,18 +3,22 @@
 pub(crate) mod connection;
 pub(crate) mod contexts;
 mod error;
+pub(crate) mod methods;
+mod received;
 pub(crate) mod token;
 
 use std::io::Write;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::{Method, Request, Uri};
+use http::{Request, Uri};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
@@ -25,6 +29,8 @@ use crate::style::Style;
 
 pub use self::connection::Connection;
 pub use self::error::ClientError;
+pub(crate) use self::methods::Method;
+pub(crate) use self::received::{Received, field, set_field, to_json};
 
 /// The history shows it with each change.
 const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
@@ -59,10 +65,7 @@ impl Client {
     }
 
     /// Like [`Self::new`], with a token for one room, as the methods that manage a room require.
-    ///
-    /// # Errors
-    /// As [`Self::new`].
-    pub fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
+    pub(crate) fn for_room(connection: &Connection, room: &str) -> Result<Self, ClientError> {
         Self::for_rooms(connection, room, "")
     }
 
@@ -73,8 +76,8 @@ impl Client {
         destination: &str,
     ) -> Result<Self, ClientError> {
         let connection = connection.resolve()?;
-        let token = sign(&connection, room, destination);
-        let token = token.map_err(|error| ClientError::Connection(error.to_string()))?;
+        let token = sign(&connection, room, destination)
+            .map_err(|error| ClientError::Connection(error.to_string()))?;
         Self::with_authorization(&connection.url, format!("Bearer {token}"))
     }
 
@@ -85,10 +88,8 @@ impl Client {
     ) -> Result<Self, ClientError> {
         let base = base_url(url)?;
         let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
-        let (builder, provider) = (
-            HttpsConnectorBuilder::new(),
-            rustls::crypto::ring::default_provider(),
-        );
+        let builder = HttpsConnectorBuilder::new();
+        let provider = rustls::crypto::ring::default_provider();
         let builder = if base.starts_with("https:") {
             // Trusts the authorities of this machine; SSL_CERT_FILE names others.
             builder
@@ -97,8 +98,8 @@ impl Client {
         } else {
             // Plain HTTP must also work on machines without authorities.
             let config = rustls::ClientConfig::builder_with_provider(provider.into())
-                .with_safe_default_protocol_versions();
-            let config = config.map_err(|error| unusable(&error))?;
+                .with_safe_default_protocol_versions()
+                .map_err(|error| unusable(&error))?;
             builder.with_tls_config(
                 config
                     .with_root_certificates(rustls::RootCertStore::empty())
@@ -120,33 +121,37 @@ impl Client {
 
     /// Adds a header to each Twirp request.
     #[must_use]
-    pub fn with_header(mut self, name: &'static str, value: impl Into<String>) -> Self {
+    pub(crate) fn with_header(mut self, name: &'static str, value: impl Into<String>) -> Self {
         self.headers.push((name, value.into()));
         self
     }
 
-    /// Calls a method of the admin service, such as `ListCalls`.
-    ///
-    /// # Errors
-    /// As [`Self::call`].
-    pub fn admin(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
-        self.call(&format!("tandem.admin.v1.Admin/{method}"), body)
+    /// Sends a request, and waits for the response.
+    pub(crate) fn call<Req: Serialize, Res: DeserializeOwned + Default>(
+        &self,
+        method: &Method<Req, Res>,
+        request: &Req,
+    ) -> Result<Received<Res>, ClientError> {
+        self.call_with_json(method, &to_json(request))
     }
 
-    /// Calls a method such as `livekit.SIP/ListSIPInboundTrunk`.
-    ///
-    /// # Errors
-    /// [`ClientError`] if the node refuses or does not answer.
-    pub fn call(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
-        self.call_within(REQUEST_TIMEOUT, method, body)
+    /// Like [`Self::call`], for a request with the fields of a user's files and options.
+    pub(crate) fn call_with_json<Req, Res: DeserializeOwned + Default>(
+        &self,
+        method: &Method<Req, Res>,
+        request: &Value,
+    ) -> Result<Received<Res>, ClientError> {
+        let limit = if method.waits_for_peer() {
+            ANSWER_TIMEOUT
+        } else {
+            REQUEST_TIMEOUT
+        };
+        Received::decode(self.call_within(limit, &method.path(), request)?)
     }
 
-    /// Like [`Self::call`], for methods that wait until a call is answered.
-    ///
-    /// # Errors
-    /// As [`Self::call`].
-    pub fn call_until_answered(&self, method: &str, body: &Value) -> Result<Value, ClientError> {
-        self.call_within(ANSWER_TIMEOUT, method, body)
+    /// Calls a method by a name such as `livekit.SIP/ListSIPInboundTrunk`, for commands that handle objects as documents.
+    pub(crate) fn call_untyped(&self, method: &str, request: &Value) -> Result<Value, ClientError> {
+        self.call_within(REQUEST_TIMEOUT, method, request)
     }
 
     /// The host in the node's URL.
@@ -196,16 +201,22 @@ impl Client {
                 .body(Full::default())
                 .map_err(|error| silent(error.to_string()))?;
             let sending = async {
-                let response = self.http.request(request).await;
-                response.map_err(|error| root_cause(&error))
+                self.http
+                    .request(request)
+                    .await
+                    .map_err(|error| root_cause(&error))
             };
             let response = within(sending).await.map_err(silent)?;
             let status = response.status().as_u16();
             let mut body = response.into_body();
             if status != 200 {
-                let answer = Limited::new(body, MAX_REFUSAL_BYTES).collect();
-                let answer = within(async { answer.await.map_err(|error| error.to_string()) });
-                let answer = answer.await.map_err(silent)?.to_bytes();
+                let reading = async {
+                    Limited::new(body, MAX_REFUSAL_BYTES)
+                        .collect()
+                        .await
+                        .map_err(|error| error.to_string())
+                };
+                let answer = within(reading).await.map_err(silent)?.to_bytes();
                 return Err(refusal(url.clone(), status, &answer));
             }
             loop {
@@ -239,21 +250,26 @@ impl Client {
                 request.header(*name, value)
             })
             .header("x-twirp-timeout-ms", granted.to_string())
-            .method(Method::POST)
+            .method(http::Method::POST)
             .uri(url)
             .header("content-type", "application/json")
             .header("authorization", &self.authorization)
             .body(Full::from(body.to_string()))
             .map_err(|error| error.to_string())?;
-        let response = self.http.request(request).await;
-        let response = response.map_err(|error| root_cause(&error))?;
+        let response = self
+            .http
+            .request(request)
+            .await
+            .map_err(|error| root_cause(&error))?;
         for warning in response.headers().get_all("tandem-warning") {
             let text = String::from_utf8_lossy(warning.as_bytes());
             Style::Warn.report("warning", text);
         }
         let status = response.status().as_u16();
-        let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES);
-        let answer = answer.collect().await.map_err(|error| error.to_string())?;
+        let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES)
+            .collect()
+            .await
+            .map_err(|error| error.to_string())?;
         Ok((status, answer.to_bytes()))
     }
 }

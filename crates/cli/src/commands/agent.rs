@@ -2,29 +2,33 @@
 
 use std::io::Write;
 
-use serde_json::json;
+use tandem_wire::admin::{AgentWorker, ListAgentsRequest};
+use tandem_wire::livekit::{Job, JobState};
 
 use crate::Fault;
-use crate::output::table::{Column, items};
+use crate::client::{Received, field, methods};
+use crate::output::table::{Cell, Column};
 use crate::view::View;
 
-const WORKERS: &[Column] = &[
-    ("ID", "id"),
-    ("AGENT", "agent_name"),
-    ("DEPLOYMENT", "deployment"),
-    ("TYPE", "type"),
-    ("FULL", "full"),
-    ("LOAD %", "load_percent"),
-    ("JOBS", "jobs"),
+const WORKERS: &[Column<Received<AgentWorker>>] = &[
+    ("ID", |worker| Cell::text(&worker.id)),
+    ("AGENT", |worker| Cell::text(&worker.agent_name)),
+    ("DEPLOYMENT", |worker| Cell::text(&worker.deployment)),
+    ("TYPE", |worker| Cell::text(field!(worker.r#type).name())),
+    ("FULL", |worker| Cell::text(&worker.full)),
+    ("LOAD %", |worker| Cell::text(&worker.load_percent)),
+    ("JOBS", |worker| Cell::text(&worker.jobs)),
 ];
 
-const JOBS: &[Column] = &[
-    ("ID", "id"),
-    ("AGENT", "agent_name"),
-    ("ROOM", "room.name"),
-    ("STATUS", "state.status"),
-    ("WORKER", "state.worker_id"),
-    ("FAULT", "state.error"),
+const JOBS: &[Column<Received<Job>>] = &[
+    ("ID", |job| Cell::text(&job.id)),
+    ("AGENT", |job| Cell::text(&job.agent_name)),
+    ("ROOM", |job| {
+        Cell::text(&job.room.as_ref().map(|room| &room.name))
+    }),
+    ("STATUS", |job| job_status(job)),
+    ("WORKER", |job| Cell::text(&job_state(job).worker_id)),
+    ("FAULT", |job| Cell::text(&job_state(job).error)),
 ];
 
 /// Commands for AI agents.
@@ -37,12 +41,39 @@ pub enum AgentCommand {
 }
 
 pub(crate) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (view, key, columns) = match command {
-        AgentCommand::List(view) => (view, "workers", WORKERS),
-        AgentCommand::Jobs(view) => (view, "jobs", JOBS),
-    };
-    let fetch = || Ok(json!({ key: view.client()?.admin("ListAgents", &json!({}))?[key] }));
-    view.show_with(fetch, out, |output, list| {
-        output.table(columns, &[], items(&list[key]))
-    })
+    match command {
+        AgentCommand::List(view) => view.show_with(
+            || workers(view),
+            out,
+            |output, workers| output.table(WORKERS, &[], workers),
+        ),
+        AgentCommand::Jobs(view) => view.show_with(
+            || jobs(view),
+            out,
+            |output, jobs| output.table(JOBS, &[], jobs),
+        ),
+    }
+}
+
+fn workers(view: &View) -> Result<Received<Vec<Received<AgentWorker>>>, Fault> {
+    let all = view
+        .client()?
+        .call(&methods::LIST_AGENTS, &ListAgentsRequest {})?;
+    Ok(Received::list("workers", field!(all.workers).into_items()))
+}
+
+fn jobs(view: &View) -> Result<Received<Vec<Received<Job>>>, Fault> {
+    let all = view
+        .client()?
+        .call(&methods::LIST_AGENTS, &ListAgentsRequest {})?;
+    Ok(Received::list("jobs", field!(all.jobs).into_items()))
+}
+
+fn job_state(job: &Received<Job>) -> Received<JobState> {
+    field!(job.state).or_default()
+}
+
+fn job_status(job: &Received<Job>) -> Cell {
+    let state = job_state(job);
+    Cell::text(field!(state.status).name())
 }

@@ -5,12 +5,11 @@ use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::json;
-use tandem_wire::admin::ApplyResponse;
+use tandem_wire::admin::{ApplyRequest, ApplyResponse};
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::{Client, ClientError};
-use crate::fault::decoded;
+use crate::client::{Client, ClientError, methods, to_json};
 use crate::files::test_files::TestFiles;
 use crate::files::{self, Loaded};
 use crate::output::{plan, show};
@@ -74,13 +73,15 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let loaded = files::load(&args.files)?;
     // No objects at all are more likely the output of a failed generator than a wish to delete everything.
     let confirmed = (args.yes && loaded.len() > 0).then_some(u32::MAX);
-    let mut request = json!({
-        "dry_run": args.dry_run,
-        "comment": args.comment,
-        "expected_revision": expected?,
-        "max_deletions": args.max_deletions.or(confirmed),
+    let mut request = to_json(&ApplyRequest {
+        dry_run: args.dry_run,
+        comment: args.comment.clone().unwrap_or_default(),
+        expected_revision: expected?,
+        max_deletions: args.max_deletions.or(confirmed).unwrap_or(0),
+        draft: None,
+        required_tests: None,
     });
-    request["draft"] = loaded.draft(args.prune);
+    loaded.add_draft(&mut request, args.prune);
     let mut tests = TestFiles::default();
     if args.require_tests {
         let mut found = files::find(&args.files)?;
@@ -89,10 +90,9 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
         request["required_tests"] = json!({"tests": tests.tests()?});
     }
     let label = format!("comparing {} objects", loaded.len());
-    let answer = Progress::during(label, || client.admin("Apply", &request));
-    let answer = answer.map_err(|error| tests.locate(explained(error, &loaded)))?;
-    let response: ApplyResponse = decoded(&answer)?;
-    show(&args.common.output, &answer, out, |_| {
+    let response = Progress::during(label, || client.call_with_json(&methods::APPLY, &request))
+        .map_err(|error| tests.locate(explained(error, &loaded)))?;
+    show(&args.common.output, response.json(), out, |_| {
         for warning in response
             .warnings
             .iter()
@@ -102,9 +102,10 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
         }
         plan::render(&response.changes) + &conclusion(&response)
     })?;
-    match args.exit_code && !response.changes.is_empty() {
-        true => Err(Fault::Difference),
-        false => Ok(()),
+    if args.exit_code && !response.changes.is_empty() {
+        Err(Fault::Difference)
+    } else {
+        Ok(())
     }
 }
 
@@ -113,8 +114,11 @@ fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, F
         Some(Expectation::Revision(revision)) => Ok(Some(revision)),
         None if !args.dry_run => {
             // The leader answers a dry run, whereas the node that was asked may lag behind.
-            let answer = client.admin("Apply", &json!({"dry_run": true}))?;
-            Ok(Some(decoded::<ApplyResponse>(&answer)?.revision))
+            let request = ApplyRequest {
+                dry_run: true,
+                ..ApplyRequest::default()
+            };
+            Ok(Some(client.call(&methods::APPLY, &request)?.revision))
         }
         Some(Expectation::Any) | None => Ok(None),
     }

@@ -3,22 +3,23 @@
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::json;
 
 use crate::Fault;
 use crate::args::Common;
 use crate::client::base_url;
 use crate::client::connection::overriding_variable;
 use crate::client::contexts::{ContextError, Contexts};
-use crate::output::table::Column;
+use crate::output::table::{Cell, Column};
 use crate::output::{Output, show};
 use crate::style::Style;
 
-const COLUMNS: &[Column] = &[
-    ("NAME", "name"),
-    ("CURRENT", "current"),
-    ("URL", "url"),
-    ("API KEY", "api_key"),
+const COLUMNS: &[Column<ListedContext>] = &[
+    ("NAME", |context| Cell::text(&context.name)),
+    ("CURRENT", |context| Cell::text(&context.current)),
+    ("URL", |context| Cell::text(&context.url)),
+    ("API KEY", |context| Cell::text(&context.api_key)),
 ];
 
 /// Commands for named clusters.
@@ -105,12 +106,26 @@ pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), F
     })
 }
 
+/// A context without its secret.
+#[derive(Serialize)]
+struct ListedContext {
+    name: String,
+    current: bool,
+    url: String,
+    api_key: String,
+}
+
 fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(), Fault> {
-    let items = contexts.by_name.iter().map(|(name, context)| {
-        let is_current = contexts.current.as_ref() == Some(name);
-        json!({"name": name, "current": is_current, "url": context.url, "api_key": context.api_key})
-    });
-    let items: Vec<Value> = items.collect();
+    let items: Vec<_> = contexts
+        .by_name
+        .iter()
+        .map(|(name, context)| ListedContext {
+            name: name.clone(),
+            current: contexts.current.as_ref() == Some(name),
+            url: context.url.clone(),
+            api_key: context.api_key.clone(),
+        })
+        .collect();
     show(output, &json!({ "items": items }), out, |_| {
         output.table(COLUMNS, &[], &items)
     })

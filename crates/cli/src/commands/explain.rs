@@ -1,17 +1,28 @@
 //! `tandem explain`.
 
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::IpAddr;
 
-use serde_json::{Map, Value, json};
+use tandem_wire::admin::{Call, Candidate, ExplainRequest, ExplainResponse};
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, Received, methods, to_json};
 use crate::files::draft_args::DraftArgs;
 use crate::output::show;
-use crate::output::table::{items, plain, record, rows};
+use crate::output::table::{Cell, Column, plain, record, rows};
 use crate::style::Style;
+
+const CANDIDATES: &[Column<Candidate>] = &[
+    ("CONSIDERED", |candidate| Cell::text(&candidate.kind)),
+    ("ID", |candidate| Cell::text(&candidate.id)),
+    ("OUTCOME", |candidate| Cell::text(&candidate.outcome)),
+    ("NAME", |candidate| Cell::text(&candidate.name)),
+];
+
+/// The fields that follow the facts, in a form of their own.
+const SHOWN_APART: [&str; 4] = ["cause", "remedy", "considered", "candidates_left_out"];
 
 /// The options that describe the call of a dry run.
 const DRY_RUN: [&str; 9] = [
@@ -63,45 +74,60 @@ pub struct ExplainArgs {
 }
 
 pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let mut request = json!({
-        "call_id": args.call,
-        "from": args.from,
-        "account": args.account,
-        "to": args.to,
-        "source": args.source,
-        "headers": headers(&args.header)?,
-        "pin": args.pin,
-        "authenticated": args.authenticated,
-        "revision": args.revision,
-    });
-    if let Some(fields) = request.as_object_mut() {
-        fields.retain(|_, value| !value.is_null());
-    }
+    let request = ExplainRequest {
+        call_id: args.call.clone().unwrap_or_default(),
+        from: args.from.clone().unwrap_or_default(),
+        account: args.account.clone().unwrap_or_default(),
+        to: args.to.clone().unwrap_or_default(),
+        source: args.source.map(|ip| ip.to_string()).unwrap_or_default(),
+        headers: headers(&args.header)?,
+        pin: args.pin.clone(),
+        authenticated: args.authenticated,
+        revision: args.revision,
+        draft: None,
+    };
     let client = Client::new(&args.common.connection)?;
-    let answer = args.draft.call(&client, "Explain", request)?;
-    show(&args.common.output, &answer, out, render)
+    let response = args
+        .draft
+        .call(&client, &methods::EXPLAIN, to_json(&request))?;
+    show(&args.common.output, response.json(), out, |_| {
+        render(&response)
+    })
 }
 
-fn headers(given: &[String]) -> Result<Map<String, Value>, Fault> {
-    let mut headers = Map::new();
+fn headers(given: &[String]) -> Result<BTreeMap<String, String>, Fault> {
+    let mut headers = BTreeMap::new();
     for header in given {
         let Some((name, value)) = header.split_once(':') else {
             let text = format!("{header:?} is not a header: write \"Name: value\"");
             return Err(Fault::Input(text));
         };
-        headers.insert(name.trim().to_owned(), value.trim().into());
+        headers.insert(name.trim().to_owned(), value.trim().to_owned());
     }
     Ok(headers)
 }
 
 /// Renders the facts, cause and remedy, then the trunks and rules that were considered.
-pub(crate) fn render(answer: &Value) -> String {
-    let mut facts = answer.clone();
-    let [cause, remedy, considered, left_out] =
-        ["cause", "remedy", "considered", "candidates_left_out"]
-            .map(|key| facts.get_mut(key).map(Value::take).unwrap_or_default());
-    let mut text = record(&facts);
-    for (title, sentences) in [("Cause", plain(&cause)), ("Remedy", plain(&remedy))] {
+pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
+    let mut text = record(&response.json_without(&SHOWN_APART));
+    text += &reasons(&response.cause, &response.remedy, &response.considered);
+    if response.candidates_left_out > 0 {
+        text += &format!(
+            "… and {} more trunks and rules\n",
+            response.candidates_left_out
+        );
+    }
+    text
+}
+
+/// Renders the record of a call like an explanation.
+pub(super) fn render_call(call: &Received<Call>) -> String {
+    record(&call.json_without(&SHOWN_APART)) + &reasons(&call.cause, &call.remedy, &call.considered)
+}
+
+fn reasons(cause: &str, remedy: &str, considered: &[Candidate]) -> String {
+    let mut text = String::new();
+    for (title, sentences) in [("Cause", plain(cause)), ("Remedy", plain(remedy))] {
         if !sentences.is_empty() {
             text += &format!(
                 "\n{}\n  {}\n",
@@ -110,29 +136,20 @@ pub(crate) fn render(answer: &Value) -> String {
             );
         }
     }
-    if !items(&considered).is_empty() {
-        text += &format!("\n{}", candidates(items(&considered)));
-    }
-    if let Some(count @ 1..) = left_out.as_u64() {
-        text += &format!("… and {count} more trunks and rules\n");
+    if !considered.is_empty() {
+        text += &format!("\n{}", candidates(considered));
     }
     text
 }
 
 /// A table with the failed predicates under each row, because cells would cut them.
-fn candidates(considered: &[Value]) -> String {
-    let columns = [
-        ("CONSIDERED", "kind"),
-        ("ID", "id"),
-        ("OUTCOME", "outcome"),
-        ("NAME", "name"),
-    ];
-    let table = rows(&columns, considered);
+fn candidates(considered: &[Candidate]) -> String {
+    let table = rows(CANDIDATES, considered);
     let mut lines = table.split_inclusive('\n');
     let mut text = lines.next().unwrap_or_default().to_owned();
     for (row, candidate) in lines.zip(considered) {
         text += row;
-        for detail in plain(&candidate["detail"]).split_terminator("; ") {
+        for detail in plain(&candidate.detail).split_terminator("; ") {
             text += &format!("  - {detail}\n");
         }
     }

@@ -6,12 +6,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::{Value, json};
-use tandem_wire::admin::ExportResponse;
+use tandem_wire::admin::ExportRequest;
 use tandem_wire::document::Section;
 
 use crate::args::Common;
-use crate::client::Client;
-use crate::fault::decoded;
+use crate::client::{Client, methods};
 use crate::output::{Format, Output, show, yaml};
 use crate::progress::Progress;
 use crate::{Fault, files};
@@ -38,8 +37,9 @@ pub(crate) struct ExportTarget {
 
 pub(crate) fn run(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&args.common.connection)?;
-    let answer = Progress::during("exporting", || client.admin("Export", &json!({})))?;
-    let response: ExportResponse = decoded(&answer)?;
+    let response = Progress::during("exporting", || {
+        client.call(&methods::EXPORT, &ExportRequest {})
+    })?;
     args.target
         .write(files::document(&response.objects), &args.common.output, out)
 }
@@ -69,7 +69,8 @@ impl ExportTarget {
             ));
         }
         fs::create_dir_all(dir).map_err(|error| unwritable(dir, &error))?;
-        let (mut written, mut lines) = (Vec::new(), String::new());
+        let mut written = Vec::new();
+        let mut lines = String::new();
         for (Section { list, .. }, path) in Section::ALL.into_iter().zip(paths) {
             let objects = files::take(&mut document, list).unwrap_or_else(|| json!([]));
             let count = objects.as_array().map_or(0, Vec::len);

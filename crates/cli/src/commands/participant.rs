@@ -3,30 +3,43 @@
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
+use serde_json::Value;
+use tandem_wire::livekit::{
+    ListParticipantsRequest, MoveParticipantRequest, MuteRoomTrackRequest, ParticipantInfo,
+    RoomParticipantIdentity, TrackInfo, TrackType, UpdateParticipantRequest,
+};
 
 use super::room;
 use crate::Fault;
 use crate::age::from_unix_seconds;
 use crate::args::Common;
+use crate::client::{Client, ClientError, Received, field, methods};
 use crate::input::pair;
 use crate::output::show;
-use crate::output::table::{Column, items, plain, record};
+use crate::output::table::{Cell, Column, record};
 use crate::view::View;
 
-const COLUMNS: &[Column] = &[
-    ("IDENTITY", "identity"),
-    ("NAME", "name"),
-    ("KIND", "kind"),
-    ("STATE", "state"),
-    ("TRACKS", "tracks"),
-    ("CALL", "call_id"),
-    ("JOINED", "joined_at"),
+const COLUMNS: &[Column<Received<ParticipantInfo>>] = &[
+    ("IDENTITY", |info| Cell::text(&info.identity)),
+    ("NAME", |info| Cell::text(&info.name)),
+    ("KIND", |info| {
+        Cell::text(&field!(info.kind).name().to_lowercase())
+    }),
+    ("STATE", |info| {
+        Cell::text(&field!(info.state).name().to_lowercase())
+    }),
+    ("TRACKS", |info| Cell::text(&track_labels(info))),
+    ("CALL", |info| {
+        Cell::text(&info.attributes.get("sip.callID"))
+    }),
+    ("JOINED", |info| {
+        Cell::time(&from_unix_seconds(info.joined_at))
+    }),
 ];
-const WIDE: &[Column] = &[
-    ("ID", "sid"),
-    ("METADATA", "metadata"),
-    ("ATTRIBUTES", "attributes"),
+const WIDE: &[Column<Received<ParticipantInfo>>] = &[
+    ("ID", |info| Cell::text(&info.sid)),
+    ("METADATA", |info| Cell::text(&info.metadata)),
+    ("ATTRIBUTES", |info| Cell::text(&info.attributes)),
 ];
 
 /// Commands for participants.
@@ -104,27 +117,56 @@ pub struct Target {
 }
 
 impl Participant {
-    fn call(&self, common: &Common, method: &str, mut request: Value) -> Result<Value, Fault> {
-        request["room"] = self.room.as_str().into();
-        request["identity"] = self.identity.as_str().into();
-        room::call(common, method, &request)
+    fn client(&self, common: &Common) -> Result<Client, ClientError> {
+        Client::for_room(&common.connection, &self.room)
+    }
+
+    fn to_wire(&self) -> RoomParticipantIdentity {
+        RoomParticipantIdentity {
+            room: self.room.clone(),
+            identity: self.identity.clone(),
+            ..RoomParticipantIdentity::default()
+        }
+    }
+
+    fn get(&self, common: &Common) -> Result<Received<ParticipantInfo>, Fault> {
+        Ok(self
+            .client(common)?
+            .call(&methods::GET_PARTICIPANT, &self.to_wire())?)
     }
 }
 
 impl Target {
-    fn call(&self, method: &str, request: Value) -> Result<Value, Fault> {
-        self.participant.call(&self.common, method, request)
+    fn client(&self) -> Result<Client, ClientError> {
+        self.participant.client(&self.common)
     }
 
+    /// Shows a response. For people, `done` says what happened.
+    fn show(&self, done: &str, response: &Value, out: &mut dyn Write) -> Result<(), Fault> {
+        show(&self.common.output, response, out, |_| {
+            format!("{done} {}\n", self.participant.identity)
+        })
+    }
+
+    /// Mutes or unmutes each audio track, and returns these tracks.
     fn set_muted(&self, muted: bool) -> Result<Value, Fault> {
-        let info = self.call("GetParticipant", json!({}))?;
+        let info = self.participant.get(&self.common)?;
         let mut tracks = Vec::new();
-        for track in items(&info["tracks"])
-            .iter()
-            .filter(|track| track["type"] == "AUDIO")
-        {
-            let request = json!({"track_sid": track["sid"], "muted": muted});
-            tracks.push(self.call("MutePublishedTrack", request)?["track"].take());
+        for track in field!(info.tracks).into_items() {
+            // By name, because an unknown type would decode as audio.
+            if field!(track.r#type).name() != TrackType::Audio.as_str_name() {
+                continue;
+            }
+            let request = MuteRoomTrackRequest {
+                room: self.participant.room.clone(),
+                identity: self.participant.identity.clone(),
+                track_sid: track.sid.clone(),
+                muted,
+            };
+            let response = self
+                .client()?
+                .call(&methods::MUTE_PUBLISHED_TRACK, &request)?;
+            tracks.push(field!(response.track));
         }
         if tracks.is_empty() {
             let problem = format!("{} publishes no audio", self.participant.identity);
@@ -133,49 +175,65 @@ impl Target {
                 "try again when `tandem participant list` shows its track",
             ));
         }
-        Ok(json!({ "tracks": tracks }))
+        Ok(Received::list("tracks", tracks).into_json())
+    }
+
+    fn move_to(&self, destination: &str, out: &mut dyn Write) -> Result<(), Fault> {
+        let Participant { identity, room } = &self.participant;
+        let request = MoveParticipantRequest {
+            room: room.clone(),
+            identity: identity.clone(),
+            destination_room: destination.to_owned(),
+        };
+        let response = Client::for_rooms(&self.common.connection, room, destination)?
+            .call(&methods::MOVE_PARTICIPANT, &request)?;
+        self.show("moved", response.json(), out)
     }
 }
 
 pub(crate) fn run(command: &ParticipantCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (target, done, answer) = match command {
-        ParticipantCommand::List { name, room, view } => {
-            return list(
-                name.as_deref().or(room.as_deref()).unwrap_or_default(),
-                view,
-                out,
-            );
-        }
-        ParticipantCommand::Get { participant, view } => {
-            let fetch = || participant.call(&view.common, "GetParticipant", json!({}));
-            return view.show_with(fetch, out, |_, info| record(info));
-        }
+    match command {
+        ParticipantCommand::List { name, room, view } => list(
+            name.as_deref().or(room.as_deref()).unwrap_or_default(),
+            view,
+            out,
+        ),
+        ParticipantCommand::Get { participant, view } => view.show_with(
+            || participant.get(&view.common),
+            out,
+            |_, info| record(info.json()),
+        ),
         ParticipantCommand::Update {
             name,
             metadata,
             attribute,
             target,
         } => {
-            let attributes: Value = attribute.iter().cloned().collect();
-            let request = json!({"name": name, "metadata": metadata, "attributes": attributes});
-            (target, "updated", target.call("UpdateParticipant", request))
+            let request = UpdateParticipantRequest {
+                room: target.participant.room.clone(),
+                identity: target.participant.identity.clone(),
+                name: name.clone().unwrap_or_default(),
+                metadata: metadata.clone().unwrap_or_default(),
+                attributes: attribute.iter().cloned().collect(),
+                permission: None,
+            };
+            let info = target
+                .client()?
+                .call(&methods::UPDATE_PARTICIPANT, &request)?;
+            target.show("updated", info.json(), out)
         }
-        ParticipantCommand::Mute(target) => (target, "muted", target.set_muted(true)),
-        ParticipantCommand::Unmute(target) => (target, "unmuted", target.set_muted(false)),
-        ParticipantCommand::Move { to, target } => (
-            target,
-            "moved",
-            target.call("MoveParticipant", json!({ "destination_room": to })),
-        ),
-        ParticipantCommand::Remove(target) => (
-            target,
-            "removed",
-            target.call("RemoveParticipant", json!({})),
-        ),
-    };
-    show(&target.common.output, &answer?, out, |_| {
-        format!("{done} {}\n", target.participant.identity)
-    })
+        ParticipantCommand::Mute(target) => target.show("muted", &target.set_muted(true)?, out),
+        ParticipantCommand::Unmute(target) => {
+            target.show("unmuted", &target.set_muted(false)?, out)
+        }
+        ParticipantCommand::Move { to, target } => target.move_to(to, out),
+        ParticipantCommand::Remove(target) => {
+            let response = target
+                .client()?
+                .call(&methods::REMOVE_PARTICIPANT, &target.participant.to_wire())?;
+            target.show("removed", response.json(), out)
+        }
+    }
 }
 
 fn list(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
@@ -183,34 +241,22 @@ fn list(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     if !view.watch {
         room::get(view, name)?;
     }
-    let fetch = || room::call(&view.common, "ListParticipants", &json!({ "room": name }));
+    let request = ListParticipantsRequest {
+        room: name.to_owned(),
+    };
+    let fetch = || {
+        let client = Client::for_room(&view.common.connection, name)?;
+        Ok(client.call(&methods::LIST_PARTICIPANTS, &request)?)
+    };
     view.show_with(fetch, out, |output, list| {
-        output.table(
-            COLUMNS,
-            WIDE,
-            &items(&list["participants"])
-                .iter()
-                .map(row)
-                .collect::<Vec<_>>(),
-        )
+        output.table(COLUMNS, WIDE, &field!(list.participants).into_items())
     })
 }
 
-fn row(info: &Value) -> Value {
-    let word = |value: &Value| plain(value).to_lowercase();
-    let track = |track: &Value| {
-        word(&track["type"])
-            + if track["muted"] == true {
-                " (muted)"
-            } else {
-                ""
-            }
+fn track_labels(info: &Received<ParticipantInfo>) -> Vec<String> {
+    let label = |track: &Received<TrackInfo>| {
+        let suffix = if track.muted { " (muted)" } else { "" };
+        field!(track.r#type).name().to_lowercase() + suffix
     };
-    let mut row = info.clone();
-    row["kind"] = word(&info["kind"]).into();
-    row["state"] = word(&info["state"]).into();
-    row["tracks"] = items(&info["tracks"]).iter().map(track).collect();
-    row["call_id"] = info["attributes"]["sip.callID"].clone();
-    row["joined_at"] = from_unix_seconds(&info["joined_at"]);
-    row
+    field!(info.tracks).into_items().iter().map(label).collect()
 }

@@ -4,15 +4,18 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
+use tandem_wire::admin::{PolicyTests, RunPolicyTestsResponse};
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, Received, methods};
 use crate::files::draft_args::DraftArgs;
 use crate::files::test_files::TestFiles;
 use crate::output::show;
-use crate::output::table::{items, plain};
+use crate::output::table::plain;
 use crate::style::Style;
+
+const NO_TESTS: &str = "The cluster requires no tests.\n";
 
 /// Policy tests, and the objects to run them on.
 #[derive(Clone, Debug, clap::Args)]
@@ -36,31 +39,58 @@ pub struct TestArgs {
 }
 
 pub(crate) fn run(args: &TestArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let (client, output) = (Client::new(&args.common.connection)?, &args.common.output);
+    let client = Client::new(&args.common.connection)?;
+    let output = &args.common.output;
     if args.require_none {
-        let answer = client.admin("RequirePolicyTests", &json!({}))?;
-        return show(output, &answer, out, render);
+        let response = client.call(&methods::REQUIRE_POLICY_TESTS, &PolicyTests::default())?;
+        return show(output, response.json(), out, |_| NO_TESTS.to_owned());
     }
-    let files = match args.required {
-        true => TestFiles::default(),
-        false => TestFiles::load(&paths(args))?,
+    // For a request without tests, the node runs the required ones.
+    let files = if args.required {
+        TestFiles::default()
+    } else {
+        TestFiles::load(&paths(args))?
     };
     let request = json!({"tests": files.tests()?});
-    let report = args.draft.call(&client, "RunPolicyTests", request.clone());
-    let mut report = report.map_err(|fault| files.locate(fault))?;
-    let results = report["results"].as_array_mut().into_iter().flatten();
-    for (result, (document, pointer)) in results.zip(files.places()) {
-        result["location"] = format!("{}:{}", document.name, document.line(&pointer)).into();
-    }
-    let has_passed = items(&report["results"])
-        .iter()
-        .all(|result| result["passed"] == true);
+    let report = args
+        .draft
+        .call(&client, &methods::RUN_POLICY_TESTS, request.clone())
+        .map_err(|fault| files.locate(fault))?;
+    let has_passed = report.results.iter().all(|result| result.passed);
     if args.require && has_passed {
-        client.admin("RequirePolicyTests", &request)?;
+        client.call_with_json(&methods::REQUIRE_POLICY_TESTS, &request)?;
     }
-    report["required"] = (args.required || (args.require && has_passed)).into();
-    show(output, &report, out, render)?;
-    has_passed.then_some(()).ok_or(Fault::Difference)
+    let is_required = args.required || (args.require && has_passed);
+    let locations: Vec<_> = files
+        .places()
+        .map(|(document, pointer)| format!("{}:{}", document.name, document.line(&pointer)))
+        .collect();
+    show(
+        output,
+        &annotated(&report, &locations, is_required),
+        out,
+        |_| render(&report, &locations, is_required),
+    )?;
+    if has_passed {
+        Ok(())
+    } else {
+        Err(Fault::Difference)
+    }
+}
+
+/// The node's report, with the facts that only the command knows.
+fn annotated(
+    report: &Received<RunPolicyTestsResponse>,
+    locations: &[String],
+    is_required: bool,
+) -> Value {
+    let mut json = report.json().clone();
+    let results = json["results"].as_array_mut().into_iter().flatten();
+    for (result, location) in results.zip(locations) {
+        result["location"] = location.as_str().into();
+    }
+    json["required"] = is_required.into();
+    json
 }
 
 fn paths(args: &TestArgs) -> Vec<PathBuf> {
@@ -76,29 +106,34 @@ fn paths(args: &TestArgs) -> Vec<PathBuf> {
         .unwrap_or_else(|| vec![".".into()])
 }
 
-fn render(report: &Value) -> String {
-    let results = items(&report["results"]);
+/// `locations` has the file and line of each test; it is empty for the tests that the cluster has stored.
+fn render(report: &RunPolicyTestsResponse, locations: &[String], is_required: bool) -> String {
+    let RunPolicyTestsResponse { results, revision } = report;
     if results.is_empty() {
-        return "The cluster requires no tests.\n".to_owned();
+        return NO_TESTS.to_owned();
     }
     let mut text = String::new();
     let mut failed = 0;
-    for result in results {
-        let name = plain(&result["test"]["name"]);
-        if result["passed"] == true {
+    for (index, result) in results.iter().enumerate() {
+        let name = plain(&result.test.as_ref().map(|test| &test.name));
+        if result.passed {
             text += &format!("{}  {name}\n", Style::Good.paint("PASS"));
             continue;
         }
         failed += 1;
         text += &format!("{}  {name}\n", Style::Bad.paint("FAIL"));
-        let details = ["location", "failures", "cause"].map(|key| plain(&result[key]));
+        let details = [
+            plain(&locations.get(index)),
+            plain(&result.failures),
+            plain(&result.cause),
+        ];
         for detail in details.iter().filter(|detail| !detail.is_empty()) {
             text += &format!("      {detail}\n");
         }
     }
-    let (passed, revision) = (results.len() - failed, plain(&report["revision"]));
+    let passed = results.len() - failed;
     text += &format!("\n{passed} passed, {failed} failed, at revision {revision}.\n");
-    if report["required"] == true {
+    if is_required {
         text += "The cluster refuses every change that fails one of these tests.\n";
     }
     text

@@ -4,25 +4,31 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use chrono::{DateTime, SecondsFormat};
-use serde_json::{Value, json};
+use chrono::{DateTime, SecondsFormat, TimeDelta};
+use serde::Serialize;
+use tandem_wire::livekit::{
+    DeleteEgressRequest, EgressInfo, EgressStatus, EncodedFileOutput, ListEgressRequest,
+    PauseEgressRequest, RoomCompositeEgressRequest, StopEgressRequest, TokenPagination,
+};
 
 use crate::args::Common;
-use crate::client::{Client, Connection};
-use crate::output::table::Column;
+use crate::client::{Client, Connection, Method, Received, field, methods};
+use crate::output::table::{Cell, Column, plain};
 use crate::output::{Output, show};
 use crate::progress::Progress;
 use crate::view::View;
 use crate::{Fault, private_files};
 
-const COLUMNS: &[Column] = &[
-    ("ID", "egress_id"),
-    ("ROOM", "room_name"),
-    ("CALL", "sip_call_id"),
-    ("STARTED", "started_at"),
-    ("SECONDS", "file.duration"),
-    ("STATUS", "status"),
-    ("FILE", "file.filename"),
+const COLUMNS: &[Column<Received<EgressInfo>>] = &[
+    ("ID", |info| Cell::text(&info.egress_id)),
+    ("ROOM", |info| Cell::text(&info.room_name)),
+    ("CALL", |info| Cell::text(&info.sip_call_id)),
+    ("STARTED", |info| Cell::time(&started_at(info))),
+    ("SECONDS", |info| Cell::text(&seconds(info))),
+    ("STATUS", |info| Cell::text(&status(info))),
+    ("FILE", |info| {
+        Cell::text(&info.file.as_ref().map(|file| &file.filename))
+    }),
 ];
 
 /// Commands for recordings.
@@ -89,94 +95,116 @@ impl RecordingCommand {
     /// # Errors
     /// [`Fault`] if the node refuses or does not answer.
     pub fn run(&self, out: &mut dyn Write) -> Result<(), Fault> {
-        let (common, method, body) = match self {
+        match self {
             Self::List {
                 room,
                 active,
                 before,
                 view,
             } => {
-                let [room, before] = [room, before].map(|text| text.as_deref().unwrap_or_default());
-                let request =
-                    json!({"room_name": room, "active": active, "page_token": {"token": before}});
-                return view.show("livekit.Egress/ListEgress", &request, out, render);
+                let request = ListEgressRequest {
+                    room_name: room.clone().unwrap_or_default(),
+                    active: *active,
+                    page_token: Some(TokenPagination {
+                        token: before.clone().unwrap_or_default(),
+                    }),
+                    ..ListEgressRequest::default()
+                };
+                view.show(&methods::LIST_EGRESS, &request, out, |output, list| {
+                    render(output, &field!(list.items).into_items())
+                })
             }
             Self::Start { room, file, common } => {
-                let files = json!([{"filepath": file.as_deref().unwrap_or_default()}]);
-                (
-                    common,
-                    "StartRoomComposite",
-                    json!({"room_name": room, "audio_only": true, "file_outputs": files}),
-                )
+                let request = RoomCompositeEgressRequest {
+                    room_name: room.clone(),
+                    audio_only: true,
+                    file_outputs: vec![EncodedFileOutput {
+                        filepath: file.clone().unwrap_or_default(),
+                        ..EncodedFileOutput::default()
+                    }],
+                    ..RoomCompositeEgressRequest::default()
+                };
+                change(common, &methods::START_ROOM_COMPOSITE_EGRESS, &request, out)
             }
-            Self::Stop(args) => (&args.common, "Stop", json!({"egress_id": args.id})),
-            Self::Pause(args) => (&args.common, "Pause", json!({"egress_id": args.id})),
-            Self::Resume(args) => (
-                &args.common,
-                "Pause",
-                json!({"egress_id": args.id, "resume": true}),
-            ),
-            Self::Delete(args) => (&args.common, "Delete", json!({"egress_id": args.id})),
+            Self::Stop(args) => {
+                let request = StopEgressRequest {
+                    egress_id: args.id.clone(),
+                };
+                change(&args.common, &methods::STOP_EGRESS, &request, out)
+            }
+            Self::Pause(args) | Self::Resume(args) => {
+                let request = PauseEgressRequest {
+                    egress_id: args.id.clone(),
+                    resume: matches!(self, Self::Resume(_)),
+                };
+                change(&args.common, &methods::PAUSE_EGRESS, &request, out)
+            }
+            Self::Delete(args) => {
+                let request = DeleteEgressRequest {
+                    egress_id: args.id.clone(),
+                };
+                change(&args.common, &methods::DELETE_EGRESS, &request, out)
+            }
             Self::Download {
                 id,
                 file,
                 connection,
             } => {
                 let client = Client::new(connection)?;
-                return save_recording(file, |to| {
+                save_recording(file, |to| {
                     Ok(client.download(&format!("/v1/recordings/{id}"), to)?)
-                });
+                })
             }
-        };
-        let answer = Client::new(&common.connection)?
-            .call(&format!("livekit.Egress/{method}Egress"), &body)?;
-        show(&common.output, &answer, out, |answer| {
-            render(&common.output, answer)
-        })
+        }
     }
 }
 
-fn render(output: &Output, answer: &Value) -> String {
-    let items = answer["items"]
-        .as_array()
-        .map_or(std::slice::from_ref(answer), Vec::as_slice);
-    // Below the table, which would cut the texts.
-    let remarks = items.iter().flat_map(|info| {
-        ["error", "details"].into_iter().filter_map(|field| {
-            let text = info[field].as_str().filter(|text| !text.is_empty())?;
-            Some(format!(
-                "{}: {}\n",
-                info["egress_id"].as_str()?,
-                text.replace(char::is_control, " ")
-            ))
-        })
-    });
-    output.table(
-        COLUMNS,
-        &[],
-        &items.iter().map(for_people).collect::<Vec<_>>(),
-    ) + &remarks.collect::<String>()
+/// Sends a request, and shows the recording as it is afterwards.
+fn change<Req: Serialize>(
+    common: &Common,
+    method: &Method<Req, EgressInfo>,
+    request: &Req,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let info = Client::new(&common.connection)?.call(method, request)?;
+    show(&common.output, info.json(), out, |_| {
+        render(&common.output, std::slice::from_ref(&info))
+    })
 }
 
-fn for_people(info: &Value) -> Value {
-    let nanos = |value: &Value| {
-        value
-            .as_str()
-            .and_then(|text| text.parse::<i64>().ok())
-            .unwrap_or_default()
-    };
-    let status = match info["status"].as_str().unwrap_or_default() {
-        _ if info["paused"] == true => "paused",
-        "EGRESS_ENDING" => "uploading",
-        status => status.trim_start_matches("EGRESS_"),
-    };
-    let mut row = info.clone();
-    row["status"] = status.to_lowercase().into();
-    row["started_at"] = DateTime::from_timestamp_nanos(nanos(&info["started_at"]))
-        .to_rfc3339_opts(SecondsFormat::Secs, true)
-        .into();
-    row["file"]["duration"] = (nanos(&info["file"]["duration"]) / 1_000_000_000).into();
-    row
+fn render(output: &Output, recordings: &[Received<EgressInfo>]) -> String {
+    let mut text = output.table(COLUMNS, &[], recordings);
+    // Below the table, which would cut the texts.
+    for info in recordings {
+        for remark in [&info.error, &info.details] {
+            if !remark.is_empty() {
+                text += &format!("{}: {}\n", info.egress_id, plain(remark));
+            }
+        }
+    }
+    text
+}
+
+fn started_at(info: &EgressInfo) -> String {
+    DateTime::from_timestamp_nanos(info.started_at).to_rfc3339_opts(SecondsFormat::Secs, true)
+}
+
+fn seconds(info: &EgressInfo) -> i64 {
+    let nanos = info.file.as_ref().map_or(0, |file| file.duration);
+    TimeDelta::nanoseconds(nanos).num_seconds()
+}
+
+fn status(info: &Received<EgressInfo>) -> String {
+    if info.paused {
+        "paused".to_owned()
+    } else if info.status() == EgressStatus::EgressEnding {
+        "uploading".to_owned()
+    } else {
+        field!(info.status)
+            .name()
+            .trim_start_matches("EGRESS_")
+            .to_lowercase()
+    }
 }
 
 /// Writes a new file that only its owner can read, and removes it if that fails.
@@ -188,8 +216,7 @@ pub fn save_recording(
     write: impl FnOnce(&mut File) -> Result<(), Fault>,
 ) -> Result<(), Fault> {
     private_files::restrict_new_files();
-    let created = File::create_new(path);
-    let mut file = created.map_err(|error| {
+    let mut file = File::create_new(path).map_err(|error| {
         Fault::Input(format!("{}: {error}: choose another name", path.display()))
     })?;
     let _progress = Progress::start("saving the recording");

@@ -3,30 +3,41 @@
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
+use tandem_wire::admin::{
+    CountryRoute, DeleteCountryRouteRequest, ExplainPlacementRequest, ListCountryRoutesRequest,
+    PlacementStep, SetCountryRouteRequest,
+};
 
 use crate::Fault;
 use crate::args::{Common, WriteArgs};
-use crate::client::Client;
-use crate::output::table::{Column, items, record, rows};
+use crate::client::{Client, methods};
+use crate::output::table::{Cell, Column, record, rows};
 use crate::output::{show, show_item};
 use crate::view::View;
 
-const ROUTES: &[Column] = &[
-    ("COUNTRY", "country"),
-    ("REGIONS", "regions"),
-    ("POLICY", "policy"),
-    ("UPDATED", "updated_at"),
+const ROUTES: &[Column<CountryRoute>] = &[
+    ("COUNTRY", |route| Cell::text(&route.country)),
+    ("REGIONS", |route| Cell::text(&route.regions)),
+    ("POLICY", |route| Cell::text(&route.policy)),
+    ("UPDATED", |route| Cell::time(&route.updated_at)),
 ];
 
-const CONSIDERED: &[Column] = &[
-    ("REGION", "region"),
-    ("WHY", "why"),
-    ("NODE", "node_id"),
-    ("OUTCOME", "outcome"),
-    ("CALLS", "load.calls"),
-    ("MOST", "load.most_calls"),
-    ("CPU ‰", "load.cpu_permille"),
+const ROUTES_WIDE: &[Column<CountryRoute>] = &[("CREATED", |route| Cell::time(&route.created_at))];
+
+const CONSIDERED: &[Column<PlacementStep>] = &[
+    ("REGION", |step| Cell::text(&step.region)),
+    ("WHY", |step| Cell::text(&step.why)),
+    ("NODE", |step| Cell::text(&step.node_id)),
+    ("OUTCOME", |step| Cell::text(&step.outcome)),
+    ("CALLS", |step| {
+        Cell::text(&step.load.as_ref().map(|load| load.calls))
+    }),
+    ("MOST", |step| {
+        Cell::text(&step.load.as_ref().map(|load| load.most_calls))
+    }),
+    ("CPU ‰", |step| {
+        Cell::text(&step.load.as_ref().map(|load| load.cpu_permille))
+    }),
 ];
 
 /// Commands for regions and country routes.
@@ -98,29 +109,14 @@ pub struct RouteDeleteArgs {
 pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         RegionCommand::Route(RouteCommand::Set(args)) => set(args, out),
-        RegionCommand::Route(RouteCommand::List(view)) => {
-            let method = "tandem.admin.v1.Admin/ListCountryRoutes";
-            view.show(method, &json!({}), out, |output, list| {
-                output.table(ROUTES, &[("CREATED", "created_at")], items(&list["items"]))
-            })
-        }
-        RegionCommand::Route(RouteCommand::Delete(args)) => {
-            let client = args.write.client()?;
-            args.countries.iter().try_for_each(|country| {
-                let route = client.admin("DeleteCountryRoute", &json!({ "country": country }))?;
-                show_item(&args.write.common.output, &route, out, |_| {
-                    format!("deleted the route for {country}\n")
-                })
-            })
-        }
-        RegionCommand::Explain(args) => {
-            let request = json!({
-                "country": args.country, "region": args.region, "call_id": args.call,
-            });
-            let answer =
-                Client::new(&args.common.connection)?.admin("ExplainPlacement", &request)?;
-            show(&args.common.output, &answer, out, render_placement)
-        }
+        RegionCommand::Route(RouteCommand::List(view)) => view.show(
+            &methods::LIST_COUNTRY_ROUTES,
+            &ListCountryRoutesRequest {},
+            out,
+            |output, list| output.table(ROUTES, ROUTES_WIDE, &list.items),
+        ),
+        RegionCommand::Route(RouteCommand::Delete(args)) => delete(args, out),
+        RegionCommand::Explain(args) => explain(args, out),
     }
 }
 
@@ -130,23 +126,44 @@ fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     } else {
         "fall_back"
     };
-    let request = json!({ "country": args.country, "regions": args.regions, "policy": policy });
-    let route = args.write.client()?.admin("SetCountryRoute", &request)?;
-    show(&args.write.common.output, &route, out, |route| {
-        rows(ROUTES, std::slice::from_ref(route))
+    let request = SetCountryRouteRequest {
+        country: args.country.clone(),
+        regions: args.regions.clone(),
+        policy: policy.to_owned(),
+    };
+    let route = args
+        .write
+        .client()?
+        .call(&methods::SET_COUNTRY_ROUTE, &request)?;
+    show(&args.write.common.output, route.json(), out, |_| {
+        rows(ROUTES, std::slice::from_ref(&*route))
     })
 }
 
-/// Renders the chosen gateway or the reason for none, then a table of the gateways that were considered.
-fn render_placement(answer: &Value) -> String {
-    let mut outcome = answer.clone();
-    let considered = outcome
-        .as_object_mut()
-        .and_then(|outcome| outcome.remove("considered"));
-    let mut text = record(&outcome);
-    if let Some(Value::Array(considered)) = considered {
-        text.push('\n');
-        text.push_str(&rows(CONSIDERED, &considered));
-    }
-    text
+fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = args.write.client()?;
+    args.countries.iter().try_for_each(|country| {
+        let request = DeleteCountryRouteRequest {
+            country: country.clone(),
+        };
+        let route = client.call(&methods::DELETE_COUNTRY_ROUTE, &request)?;
+        show_item(&args.write.common.output, route.json(), out, |_| {
+            format!("deleted the route for {country}\n")
+        })
+    })
+}
+
+/// Shows the chosen gateway or the reason for none, then a table of the gateways that were considered.
+fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let request = ExplainPlacementRequest {
+        country: args.country.clone(),
+        region: args.region.clone(),
+        call_id: args.call.clone(),
+    };
+    let placement =
+        Client::new(&args.common.connection)?.call(&methods::EXPLAIN_PLACEMENT, &request)?;
+    show(&args.common.output, placement.json(), out, |_| {
+        let outcome = record(&placement.json_without(&["considered"]));
+        format!("{outcome}\n{}", rows(CONSIDERED, &placement.considered))
+    })
 }

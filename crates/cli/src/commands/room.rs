@@ -4,29 +4,34 @@ use std::io::Write;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
+use tandem_wire::livekit::{
+    CreateRoomRequest, DeleteRoomRequest, ListRoomsRequest, Room, RoomAgentDispatch,
+    UpdateRoomMetadataRequest,
+};
 
 use crate::Fault;
 use crate::age::{from_unix_seconds, parse_duration};
 use crate::args::Common;
-use crate::client::Client;
-use crate::input::agents;
-use crate::output::table::{Column, items, record};
+use crate::client::{Client, Received, field, methods, to_json};
+use crate::output::table::{Cell, Column, record};
 use crate::output::{Output, show, show_item};
 use crate::view::View;
 
-const LIST: &str = "livekit.RoomService/ListRooms";
-const COLUMNS: &[Column] = &[
-    ("NAME", "name"),
-    ("PARTICIPANTS", "num_participants"),
-    ("PUBLISHERS", "num_publishers"),
-    ("RECORDING", "active_recording"),
-    ("CREATED", "created_at"),
+const COLUMNS: &[Column<Room>] = &[
+    ("NAME", |room| Cell::text(&room.name)),
+    ("PARTICIPANTS", |room| Cell::text(&room.num_participants)),
+    ("PUBLISHERS", |room| Cell::text(&room.num_publishers)),
+    ("RECORDING", |room| Cell::text(&room.active_recording)),
+    ("CREATED", |room| {
+        Cell::time(&from_unix_seconds(room.creation_time))
+    }),
 ];
-const WIDE: &[Column] = &[
-    ("ID", "sid"),
-    ("MAX PARTICIPANTS", "max_participants"),
-    ("METADATA", "metadata"),
+const WIDE: &[Column<Room>] = &[
+    ("ID", |room| Cell::text(&room.sid)),
+    ("MAX PARTICIPANTS", |room| {
+        Cell::text(&room.max_participants)
+    }),
+    ("METADATA", |room| Cell::text(&room.metadata)),
 ];
 
 /// Commands for rooms.
@@ -80,10 +85,10 @@ pub struct CreateArgs {
     max_participants: Option<u32>,
     /// Close the room if nobody joins within this time, such as 10m
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
-    empty_timeout: Option<u64>,
+    empty_timeout: Option<u32>,
     /// Close the room this long after the last participant has left
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
-    departure_timeout: Option<u64>,
+    departure_timeout: Option<u32>,
     /// Dispatch this agent to the room; repeat for several
     #[arg(long, value_name = "NAME")]
     agent: Vec<String>,
@@ -95,79 +100,89 @@ pub struct CreateArgs {
 }
 
 /// `lk` takes these timeouts as seconds without a unit.
-fn seconds(text: &str) -> Result<u64, String> {
+fn seconds(text: &str) -> Result<u32, String> {
     let duration = text
         .parse()
         .map(Duration::from_secs)
         .or_else(|_| parse_duration(text))?;
-    Ok(duration.as_secs())
+    u32::try_from(duration.as_secs()).map_err(|_| format!("write at most {} seconds", u32::MAX))
 }
 
 pub(crate) fn run(command: &RoomCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    let (common, room) = match command {
+    match command {
         RoomCommand::List { names, view } => {
-            return view.show(LIST, &json!({ "names": names }), out, |output, list| {
-                table(output, items(&list["rooms"]))
-            });
+            let request = ListRoomsRequest {
+                names: names.clone(),
+            };
+            view.show(&methods::LIST_ROOMS, &request, out, |output, list| {
+                output.table(COLUMNS, WIDE, &list.rooms)
+            })
         }
         RoomCommand::Get { name, view } => {
-            return view.show_with(|| get(view, name), out, |_, room| record(room));
+            view.show_with(|| get(view, name), out, |_, room| record(room.json()))
         }
         RoomCommand::Create(args) => {
-            let request = json!({
-                "name": args.name, "max_participants": args.max_participants, "metadata": args.metadata,
-                "empty_timeout": args.empty_timeout, "departure_timeout": args.departure_timeout,
-                "agents": agents(&args.agent),
-            });
-            (&args.common, call(&args.common, "CreateRoom", &request)?)
+            let room = Client::new(&args.common.connection)?
+                .call(&methods::CREATE_ROOM, &args.request())?;
+            show_room(&args.common.output, &room, out)
         }
         RoomCommand::Update {
             name,
             metadata,
             common,
-        } => (
-            common,
-            call(
-                common,
-                "UpdateRoomMetadata",
-                &json!({"room": name, "metadata": metadata}),
-            )?,
-        ),
-        RoomCommand::Delete { names, common } => {
-            return names.iter().try_for_each(|name| {
-                let request = json!({ "room": name });
-                call(common, "DeleteRoom", &request)?;
-                show_item(&common.output, &request, out, |_| {
-                    format!("deleted {name}\n")
-                })
-            });
+        } => {
+            let request = UpdateRoomMetadataRequest {
+                room: name.clone(),
+                metadata: metadata.clone(),
+            };
+            let room = Client::for_room(&common.connection, name)?
+                .call(&methods::UPDATE_ROOM_METADATA, &request)?;
+            show_room(&common.output, &room, out)
         }
-    };
-    show(&common.output, &room, out, |room| {
-        table(&common.output, std::slice::from_ref(room))
-    })
+        RoomCommand::Delete { names, common } => names.iter().try_for_each(|name| {
+            let request = DeleteRoomRequest { room: name.clone() };
+            Client::for_room(&common.connection, name)?.call(&methods::DELETE_ROOM, &request)?;
+            // The response is empty, so the request tells a program which room is gone.
+            show_item(&common.output, &to_json(&request), out, |_| {
+                format!("deleted {name}\n")
+            })
+        }),
+    }
 }
 
-pub(crate) fn get(view: &View, name: &str) -> Result<Value, Fault> {
-    let list = view.client()?.call(LIST, &json!({ "names": [name] }))?;
-    list["rooms"]
-        .get(0)
-        .cloned()
+impl CreateArgs {
+    fn request(&self) -> CreateRoomRequest {
+        let dispatch = |name: &String| RoomAgentDispatch {
+            agent_name: name.clone(),
+            ..RoomAgentDispatch::default()
+        };
+        CreateRoomRequest {
+            name: self.name.clone(),
+            max_participants: self.max_participants.unwrap_or_default(),
+            metadata: self.metadata.clone().unwrap_or_default(),
+            empty_timeout: self.empty_timeout.unwrap_or_default(),
+            departure_timeout: self.departure_timeout.unwrap_or_default(),
+            agents: self.agent.iter().map(dispatch).collect(),
+            ..CreateRoomRequest::default()
+        }
+    }
+}
+
+/// The API has no method for a single room, so this lists by name.
+pub(super) fn get(view: &View, name: &str) -> Result<Received<Room>, Fault> {
+    let request = ListRoomsRequest {
+        names: vec![name.to_owned()],
+    };
+    let list = view.client()?.call(&methods::LIST_ROOMS, &request)?;
+    field!(list.rooms)
+        .into_items()
+        .into_iter()
+        .next()
         .ok_or_else(|| Fault::not_found(format!("no room {name:?} is open"), "room list"))
 }
 
-/// Calls a method of the room service, with a token for the rooms that the request names.
-pub(crate) fn call(common: &Common, method: &str, request: &Value) -> Result<Value, Fault> {
-    let [room, destination] =
-        ["room", "destination_room"].map(|key| request[key].as_str().unwrap_or_default());
-    let client = Client::for_rooms(&common.connection, room, destination)?;
-    Ok(client.call(&format!("livekit.RoomService/{method}"), request)?)
-}
-
-fn table(output: &Output, rooms: &[Value]) -> String {
-    let mut rooms = rooms.to_vec();
-    for room in &mut rooms {
-        room["created_at"] = from_unix_seconds(&room["creation_time"]);
-    }
-    output.table(COLUMNS, WIDE, &rooms)
+fn show_room(output: &Output, room: &Received<Room>, out: &mut dyn Write) -> Result<(), Fault> {
+    show(output, room.json(), out, |_| {
+        output.table(COLUMNS, WIDE, std::slice::from_ref(&**room))
+    })
 }

@@ -6,12 +6,15 @@ use clap::Args;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use tandem_model::DispatchRuleId;
+use tandem_wire::livekit::sip_dispatch_rule::Rule;
+use tandem_wire::livekit::{ListSipDispatchRuleRequest, SipDispatchRuleInfo};
 
 use super::resource::{Resource, ResourceCommand};
 use crate::Fault;
+use crate::client::methods;
 use crate::input::{agents, list, map, pair};
-use crate::output::Output;
-use crate::output::table::{Column, items};
+use crate::output::table::{Cell, Column};
+use crate::view::View;
 
 const RULE: Resource = Resource {
     noun: "dispatch rule",
@@ -23,33 +26,32 @@ const RULE: Resource = Resource {
     id_key: "sip_dispatch_rule_id",
     ids_key: "dispatch_rule_ids",
     id_prefix: DispatchRuleId::PREFIX,
-    table,
 };
 
-const COLUMNS: &[Column] = &[
-    ("ID", "sip_dispatch_rule_id"),
-    ("NAME", "name"),
-    ("KIND", "kind"),
-    ("ROOM", "room"),
-    ("PIN", "has_pin"),
-    ("TRUNKS", "trunk_ids"),
-    ("FROM", "inbound_numbers"),
-    ("TO", "numbers"),
-    ("UPDATED", "updated_at"),
+const COLUMNS: &[Column<SipDispatchRuleInfo>] = &[
+    ("ID", |rule| Cell::text(&rule.sip_dispatch_rule_id)),
+    ("NAME", |rule| Cell::text(&rule.name)),
+    ("KIND", |rule| Cell::text(RoomChoice::of(rule).kind)),
+    ("ROOM", |rule| Cell::text(RoomChoice::of(rule).room)),
+    ("PIN", |rule| Cell::text(&RoomChoice::of(rule).has_pin)),
+    ("TRUNKS", |rule| Cell::text(&rule.trunk_ids)),
+    ("FROM", |rule| Cell::text(&rule.inbound_numbers)),
+    ("TO", |rule| Cell::text(&rule.numbers)),
+    ("UPDATED", |rule| Cell::time(&rule.updated_at)),
 ];
 
-const WIDE: &[Column] = &[
-    ("CREATED", "created_at"),
-    ("AGENTS", "agents"),
-    ("ATTRIBUTES", "attributes"),
-    ("METADATA", "metadata"),
+const WIDE: &[Column<SipDispatchRuleInfo>] = &[
+    ("CREATED", |rule| Cell::time(&rule.created_at)),
+    ("AGENTS", |rule| Cell::text(&agent_names(rule))),
+    ("ATTRIBUTES", |rule| Cell::text(&rule.attributes)),
+    ("METADATA", |rule| Cell::text(&rule.metadata)),
 ];
 
 /// Commands for dispatch rules.
 pub(crate) type RuleCommand = ResourceCommand<RuleOptions, RuleFilter>;
 
 /// Options that select rules.
-#[derive(Debug, Args, Serialize)]
+#[derive(Debug, Args)]
 pub struct RuleFilter {
     /// Only rules for one of these trunks
     #[arg(long = "trunk", value_name = "ID", value_delimiter = ',')]
@@ -129,42 +131,59 @@ fn room_config<S: Serializer>(names: &[String], serializer: S) -> Result<S::Ok, 
 }
 
 pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), Fault> {
-    RULE.run(command, out)
+    RULE.run(command, list_rules, out)
 }
 
-/// Renders rules, with columns for their nested fields.
-fn table(output: &Output, rules: &[Value]) -> String {
-    output.table(
-        COLUMNS,
-        WIDE,
-        &rules.iter().map(with_kind).collect::<Vec<_>>(),
+fn list_rules(
+    ids: Vec<String>,
+    filter: RuleFilter,
+    view: &View,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let request = ListSipDispatchRuleRequest {
+        dispatch_rule_ids: ids,
+        trunk_ids: filter.trunk_ids,
+        page: None,
+    };
+    view.show(
+        &methods::LIST_SIP_DISPATCH_RULE,
+        &request,
+        out,
+        |output, list| output.table(COLUMNS, WIDE, &list.items),
     )
 }
 
-fn with_kind(rule: &Value) -> Value {
-    const KINDS: [(&str, &str, &str); 3] = [
-        ("dispatch_rule_direct", "direct", "room_name"),
-        ("dispatch_rule_individual", "individual", "room_prefix"),
-        ("dispatch_rule_callee", "callee", "room_prefix"),
-    ];
-    let agents = items(&rule["room_config"]["agents"]).iter();
-    let mut rule = rule.clone();
-    rule["agents"] = agents.map(|agent| agent["agent_name"].clone()).collect();
-    for (key, kind, room) in KINDS {
-        let Some(body) = rule
-            .pointer(&format!("/rule/{key}"))
-            .filter(|body| body.is_object())
-        else {
-            continue;
+/// The cells that say how a rule chooses its room.
+#[derive(Default)]
+struct RoomChoice<'a> {
+    kind: &'static str,
+    /// The name or the prefix.
+    room: &'a str,
+    has_pin: bool,
+}
+
+impl<'a> RoomChoice<'a> {
+    fn of(info: &'a SipDispatchRuleInfo) -> Self {
+        let choice = |kind, room: &'a str, pin: &str| Self {
+            kind,
+            room,
+            has_pin: !pin.is_empty(),
         };
-        let has_pin = body
-            .get("pin")
-            .and_then(Value::as_str)
-            .is_some_and(|pin| !pin.is_empty());
-        let room = body.get(room).cloned().unwrap_or_default();
-        rule["kind"] = kind.into();
-        rule["room"] = room;
-        rule["has_pin"] = has_pin.into();
+        match info.rule.as_ref().and_then(|rule| rule.rule.as_ref()) {
+            Some(Rule::DispatchRuleDirect(rule)) => choice("direct", &rule.room_name, &rule.pin),
+            Some(Rule::DispatchRuleIndividual(rule)) => {
+                choice("individual", &rule.room_prefix, &rule.pin)
+            }
+            Some(Rule::DispatchRuleCallee(rule)) => choice("callee", &rule.room_prefix, &rule.pin),
+            None => Self::default(),
+        }
     }
-    rule
+}
+
+fn agent_names(rule: &SipDispatchRuleInfo) -> Vec<&str> {
+    rule.room_config
+        .iter()
+        .flat_map(|config| &config.agents)
+        .map(|agent| agent.agent_name.as_str())
+        .collect()
 }

@@ -97,8 +97,7 @@ pub(crate) fn run(
         args.valid_for,
     )
     .map_err(|error| Fault::new(error.to_string(), "check the API secret"))?;
-    let answer =
-        json!({"token": token, "expires_at": from_unix_seconds(&claims["exp"]), "claims": claims});
+    let answer = json!({"token": token, "expires_at": claims["exp"].as_u64().and_then(from_unix_seconds), "claims": claims});
     show(&args.common.output, &answer, out, |_| token + "\n")
 }
 

@@ -2,34 +2,52 @@
 
 use std::io::Write;
 
-use serde_json::json;
+use serde::Serialize;
+use tandem_wire::admin::{ListUsageRequest, Usage};
+use tandem_wire::livekit::SipUsageLimits;
 
 use crate::Fault;
-use crate::output::table::{Column, items};
+use crate::client::methods;
+use crate::output::table::{Cell, Column};
 use crate::view::View;
 
-const COLUMNS: &[Column] = &[
-    ("KIND", "kind"),
-    ("ID", "id"),
-    ("CALLS NOW", "calls_now"),
-    ("MAX AT ONCE", "limits.calls_at_once"),
-    ("CALLS TODAY", "calls_today"),
-    ("MAX CALLS", "limits.calls_per_day"),
-    ("SECONDS TODAY", "seconds_today"),
-    ("MAX MINUTES", "limits.minutes_per_day"),
+const COLUMNS: &[Column<Usage>] = &[
+    ("KIND", |usage| Cell::text(&usage.kind)),
+    ("ID", |usage| Cell::text(&usage.id)),
+    ("CALLS NOW", |usage| Cell::text(&usage.calls_now)),
+    ("MAX AT ONCE", |usage| {
+        limit(usage, |limits| limits.calls_at_once)
+    }),
+    ("CALLS TODAY", |usage| Cell::text(&usage.calls_today)),
+    ("MAX CALLS", |usage| {
+        limit(usage, |limits| limits.calls_per_day)
+    }),
+    ("SECONDS TODAY", |usage| Cell::text(&usage.seconds_today)),
+    ("MAX MINUTES", |usage| {
+        limit(usage, |limits| limits.minutes_per_day)
+    }),
 ];
 
-const WIDE: &[Column] = &[
-    ("MAX A SECOND", "limits.calls_per_second"),
-    ("ALLOWED", "limits.allowed_destinations"),
-    ("CALLED", "known_destinations"),
+const WIDE: &[Column<Usage>] = &[
+    ("MAX A SECOND", |usage| {
+        limit(usage, |limits| limits.calls_per_second)
+    }),
+    ("ALLOWED", |usage| {
+        limit(usage, |limits| limits.allowed_destinations.clone())
+    }),
+    ("CALLED", |usage| Cell::text(&usage.known_destinations)),
 ];
 
 pub(crate) fn run(view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     view.show(
-        "tandem.admin.v1.Admin/ListUsage",
-        &json!({}),
+        &methods::LIST_USAGE,
+        &ListUsageRequest {},
         out,
-        |output, list| output.table(COLUMNS, WIDE, items(&list["items"])),
+        |output, list| output.table(COLUMNS, WIDE, &list.items),
     )
+}
+
+/// The cell is empty if the trunk, key or account has no limits.
+fn limit<T: Serialize>(usage: &Usage, read: fn(&SipUsageLimits) -> T) -> Cell {
+    Cell::text(&usage.limits.as_ref().map(read))
 }

@@ -3,21 +3,23 @@
 use std::io::Write;
 
 use clap::Args;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::json;
+use tandem_wire::admin::ClusterStatusRequest;
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::{Client, ClientError};
+use crate::client::{Client, ClientError, methods};
 use crate::output::show;
-use crate::output::table::{Column, items};
+use crate::output::table::{Cell, Column};
 use crate::style::Style;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-const COLUMNS: &[Column] = &[
-    ("NODE", "node_id"),
-    ("VERSION", "version"),
-    ("REGION", "region"),
-    ("STATE", "state"),
+const COLUMNS: &[Column<NodeVersion>] = &[
+    ("NODE", |node| Cell::text(&node.node_id)),
+    ("VERSION", |node| Cell::text(&node.version)),
+    ("REGION", |node| Cell::text(&node.region)),
+    ("STATE", |node| Cell::text(&node.state)),
 ];
 
 /// Arguments of `version`.
@@ -62,16 +64,29 @@ impl VersionArgs {
     }
 }
 
-fn nodes(common: &Common) -> Result<Vec<Value>, ClientError> {
-    let status = Client::new(&common.connection)?.admin("ClusterStatus", &json!({}))?;
-    let nodes = items(&status["members"]).iter().map(|member| {
-        let version = member["load"]["version"]
-            .as_str()
+#[derive(Serialize)]
+struct NodeVersion {
+    /// A text, as all 64-bit numbers in the API's JSON.
+    node_id: String,
+    version: String,
+    region: String,
+    state: Option<String>,
+}
+
+fn nodes(common: &Common) -> Result<Vec<NodeVersion>, ClientError> {
+    let status = Client::new(&common.connection)?
+        .call(&methods::CLUSTER_STATUS, &ClusterStatusRequest {})?;
+    let nodes = status.members.iter().map(|member| {
+        let load = member.load.as_ref();
+        let version = load
+            .map(|load| load.version.as_str())
             .filter(|version| !version.is_empty());
-        json!({
-            "node_id": member["node_id"], "version": version.unwrap_or("unknown"),
-            "region": member["region"], "state": member["load"]["state"],
-        })
+        NodeVersion {
+            node_id: member.node_id.to_string(),
+            version: version.unwrap_or("unknown").to_owned(),
+            region: member.region.clone(),
+            state: load.map(|load| load.state.clone()),
+        }
     });
     Ok(nodes.collect())
 }

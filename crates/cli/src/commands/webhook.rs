@@ -3,31 +3,40 @@
 use std::io::Write;
 
 use clap::Args;
-use serde_json::{Value, json};
+use tandem_wire::admin::object::Kind;
+use tandem_wire::admin::{
+    ApplyRequest, DeleteWebhookRequest, Draft, ExportRequest, ListWebhookEventsRequest, Object,
+    ResendWebhookEventsRequest, Webhook, WebhookEvent, WebhookEventFilter,
+};
+use tandem_wire::document::Section;
 
 use crate::Fault;
 use crate::args::{Common, WriteArgs};
-use crate::client::Client;
+use crate::client::{Client, Received, field, methods, to_json};
 use crate::output::show;
-use crate::output::table::{Column, items, record};
+use crate::output::table::{Cell, Column, record};
 use crate::view::{View, warn_if_partial};
 
-const LIST: &str = "tandem.admin.v1.Admin/ListWebhookEvents";
-const RESEND: &str = "tandem.admin.v1.Admin/ResendWebhookEvents";
-
-const COLUMNS: &[Column] = &[
-    ("ID", "id"),
-    ("TIME", "created_at"),
-    ("EVENT", "event"),
-    ("ROOM", "room_name"),
-    ("RECEIVER", "receiver"),
-    ("STATE", "state"),
-    ("ATTEMPTS", "attempts"),
-    ("FAULT", "error"),
+const COLUMNS: &[Column<WebhookEvent>] = &[
+    ("ID", |event| Cell::text(&event.id)),
+    ("TIME", |event| Cell::time(&event.created_at)),
+    ("EVENT", |event| Cell::text(&event.event)),
+    ("ROOM", |event| Cell::text(&event.room_name)),
+    ("RECEIVER", |event| Cell::text(&event.receiver)),
+    ("STATE", |event| Cell::text(&event.state)),
+    ("ATTEMPTS", |event| Cell::text(&event.attempts)),
+    ("FAULT", |event| Cell::text(&event.error)),
 ];
 
-const WIDE: &[Column] = &[("CALL", "call_id"), ("NODE", "node_id")];
-const RECEIVERS: &[Column] = &[("ID", "id"), ("URL", "url"), ("EVENTS", "events")];
+const WIDE: &[Column<WebhookEvent>] = &[
+    ("CALL", |event| Cell::text(&event.call_id)),
+    ("NODE", |event| Cell::text(&event.node_id)),
+];
+const RECEIVERS: &[Column<Received<Webhook>>] = &[
+    ("ID", |webhook| Cell::text(&webhook.id)),
+    ("URL", |webhook| Cell::text(&webhook.url)),
+    ("EVENTS", |webhook| Cell::text(&webhook.events)),
+];
 
 /// Commands for webhooks.
 #[derive(Debug, clap::Subcommand)]
@@ -106,21 +115,15 @@ pub struct Filter {
 }
 
 impl Filter {
-    fn to_json(&self) -> Value {
-        let fields = [
-            ("id", self.id.as_deref()),
-            (
-                "state",
-                self.state.as_deref().or(self.failed.then_some("failed")),
-            ),
-            ("room_name", self.room.as_deref()),
-            ("call_id", self.call.as_deref()),
-            ("receiver", self.receiver.as_deref()),
-        ];
-        fields
-            .into_iter()
-            .filter_map(|(name, value)| Some((name, value?)))
-            .collect()
+    fn to_wire(&self) -> WebhookEventFilter {
+        let state = self.state.as_deref().or(self.failed.then_some("failed"));
+        WebhookEventFilter {
+            id: self.id.clone().unwrap_or_default(),
+            state: state.unwrap_or_default().to_owned(),
+            room_name: self.room.clone().unwrap_or_default(),
+            call_id: self.call.clone().unwrap_or_default(),
+            receiver: self.receiver.clone().unwrap_or_default(),
+        }
     }
 }
 
@@ -131,73 +134,118 @@ pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), F
             limit,
             view,
         } => {
-            let request = json!({"filter": filter.to_json(), "limit": limit});
-            view.show(LIST, &request, out, |output, list| {
-                output.table(COLUMNS, WIDE, items(&list["events"]))
-            })
+            let request = ListWebhookEventsRequest {
+                filter: Some(filter.to_wire()),
+                limit: *limit,
+            };
+            view.show(
+                &methods::LIST_WEBHOOK_EVENTS,
+                &request,
+                out,
+                |output, list| output.table(COLUMNS, WIDE, &list.events),
+            )
         }
         WebhookCommand::Show { id, common } => show_event(id, common, out),
         WebhookCommand::Resend { filter, common } => resend(filter, common, out),
         WebhookCommand::Receivers(view) => view.show_with(
             || receivers(&view.client()?),
             out,
-            |output, list| output.table(RECEIVERS, &[], items(&list["items"])),
+            |output, list| output.table(RECEIVERS, &[], list),
         ),
         WebhookCommand::Create {
             receiver,
             events,
             write,
-        } => {
-            // Without an id, it would replace a receiver whose URL differs only in a token.
-            let id = tandem_model::WebhookId::from_random(rand::random());
-            let draft = json!({"objects": [{"webhook": {"id": id.as_str(), "url": receiver, "events": events}}]});
-            let answer = write.client()?.admin("Apply", &json!({ "draft": draft }))?;
-            show(&write.common.output, &answer, out, |_| {
-                format!("saved {id}\n")
-            })
-        }
+        } => create(receiver, events, write, out),
         WebhookCommand::Delete { id, write } => {
-            let request = json!({ "id": id });
-            write.client()?.admin("DeleteWebhook", &request)?;
-            show(&write.common.output, &request, out, |_| {
+            let request = DeleteWebhookRequest { id: id.clone() };
+            write.client()?.call(&methods::DELETE_WEBHOOK, &request)?;
+            // The response is empty, so the request tells a program which receiver is gone.
+            show(&write.common.output, &to_json(&request), out, |_| {
                 format!("deleted {id}\n")
             })
         }
     }
 }
 
-fn receivers(client: &Client) -> Result<Value, Fault> {
-    let all = client.admin("Export", &json!({}))?;
-    let webhooks = items(&all["objects"])
-        .iter()
-        .filter_map(|object| object.get("webhook"));
-    Ok(json!({ "items": webhooks.collect::<Vec<_>>() }))
+fn create(
+    url: &str,
+    events: &[String],
+    write: &WriteArgs,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    // Without an id, it would replace a receiver whose URL differs only in a token.
+    let id = tandem_model::WebhookId::from_random(rand::random());
+    let webhook = Webhook {
+        id: id.as_str().to_owned(),
+        url: url.to_owned(),
+        events: events.to_vec(),
+    };
+    let object = Object {
+        kind: Some(Kind::Webhook(webhook)),
+        ..Object::default()
+    };
+    let request = ApplyRequest {
+        draft: Some(Draft {
+            objects: vec![object],
+            prune: false,
+        }),
+        ..ApplyRequest::default()
+    };
+    let response = write.client()?.call(&methods::APPLY, &request)?;
+    show(&write.common.output, response.json(), out, |_| {
+        format!("saved {id}\n")
+    })
+}
+
+/// The admin service has no list of receivers, so they are taken from an export.
+fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, Fault> {
+    let export = client.call(&methods::EXPORT, &ExportRequest {})?;
+    let mut webhooks = Vec::new();
+    for object in field!(export.objects).into_items() {
+        if let Some(Kind::Webhook(webhook)) = &object.kind {
+            webhooks.push(object.child(Section::WEBHOOKS.kind, webhook.clone()));
+        }
+    }
+    Ok(Received::list("items", webhooks))
 }
 
 fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
-    let answer = Client::new(&common.connection)?.call(LIST, &json!({"filter": {"id": id}}))?;
-    warn_if_partial(&answer);
-    let records: Vec<_> = items(&answer["events"]).iter().map(record).collect();
-    if records.is_empty() {
+    let filter = WebhookEventFilter {
+        id: id.to_owned(),
+        ..WebhookEventFilter::default()
+    };
+    let request = ListWebhookEventsRequest {
+        filter: Some(filter),
+        ..ListWebhookEventsRequest::default()
+    };
+    let list = Client::new(&common.connection)?.call(&methods::LIST_WEBHOOK_EVENTS, &request)?;
+    warn_if_partial(list.json());
+    if list.events.is_empty() {
         return Err(Fault::not_found(
             format!("event {id:?} is unknown"),
             "webhook list",
         ));
     }
-    show(&common.output, &answer, out, |_| records.join("\n"))
+    let events = field!(list.events).into_items();
+    let records: Vec<_> = events.iter().map(|event| record(event.json())).collect();
+    show(&common.output, list.json(), out, |_| records.join("\n"))
 }
 
 fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
-    let answer =
-        Client::new(&common.connection)?.call(RESEND, &json!({"filter": filter.to_json()}))?;
-    warn_if_partial(&answer);
-    if let Some(id) = filter.id.as_ref().filter(|_| answer["queued"] == 0) {
+    let request = ResendWebhookEventsRequest {
+        filter: Some(filter.to_wire()),
+    };
+    let response =
+        Client::new(&common.connection)?.call(&methods::RESEND_WEBHOOK_EVENTS, &request)?;
+    warn_if_partial(response.json());
+    if let Some(id) = filter.id.as_ref().filter(|_| response.queued == 0) {
         return Err(Fault::not_found(
             format!("event {id:?} is unknown or still pending"),
             "webhook list",
         ));
     }
-    show(&common.output, &answer, out, |answer| {
-        format!("Events queued again: {}\n", answer["queued"])
+    show(&common.output, response.json(), out, |_| {
+        format!("Events queued again: {}\n", response.queued)
     })
 }

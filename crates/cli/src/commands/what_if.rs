@@ -2,27 +2,40 @@
 
 use std::io::Write;
 
-use serde_json::{Value, json};
+use chrono::{DateTime, Utc};
+use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
 use crate::Fault;
-use crate::age::parse_time;
+use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, methods, to_json};
 use crate::files::draft_args::DraftArgs;
-use crate::output::table::{Column, items, plain};
+use crate::output::table::{Cell, Column};
 use crate::output::{Output, show};
 use crate::progress::Progress;
 
-const COLUMNS: &[Column] = &[
-    ("CALL", "call_id"),
-    ("AGE", "started_at"),
-    ("FROM", "from"),
-    ("TO", "to"),
-    ("OUTCOME", "outcome"),
-    ("TRUNK", "trunk"),
-    ("ROOM", "room"),
+const COLUMNS: &[Column<ChangedCall>] = &[
+    ("CALL", |call| Cell::text(&call.call_id)),
+    ("AGE", |call| Cell::time(&call.started_at)),
+    ("FROM", |call| Cell::text(&call.from)),
+    ("TO", |call| Cell::text(&call.to)),
+    ("OUTCOME", |call| {
+        change(call, |routing| vec![&routing.verdict])
+    }),
+    ("TRUNK", |call| {
+        change(call, |routing| vec![&routing.trunk_name, &routing.trunk_id])
+    }),
+    ("ROOM", |call| {
+        change(call, |routing| vec![&routing.room_name])
+    }),
 ];
-const WIDE: &[Column] = &[("RULE", "rule"), ("SOURCE", "source"), ("NODE", "node_id")];
+const WIDE: &[Column<ChangedCall>] = &[
+    ("RULE", |call| {
+        change(call, |routing| vec![&routing.rule_name, &routing.rule_id])
+    }),
+    ("SOURCE", |call| Cell::text(&call.source)),
+    ("NODE", |call| Cell::text(&call.node_id)),
+];
 
 /// A draft, and the calls to replay against it.
 #[derive(Clone, Debug, clap::Args)]
@@ -32,7 +45,7 @@ pub struct WhatIfArgs {
     draft: DraftArgs,
     /// Only calls since this age, such as 2h, or this time (RFC 3339) [default: all recorded calls]
     #[arg(long, value_name = "AGE|TIME", value_parser = parse_time)]
-    since: Option<String>,
+    since: Option<DateTime<Utc>>,
     /// Maximum number of listed calls; all are counted
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     limit: u32,
@@ -41,14 +54,20 @@ pub struct WhatIfArgs {
 }
 
 pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let (client, output) = (Client::new(&args.common.connection)?, &args.common.output);
-    let request = json!({"since": args.since, "limit": args.limit});
+    let client = Client::new(&args.common.connection)?;
+    let output = &args.common.output;
+    let request = WhatIfRequest {
+        since: args.since.map(to_timestamp),
+        limit: args.limit,
+        ..WhatIfRequest::default()
+    };
     let report = Progress::during("replaying calls", || {
-        args.draft.call(&client, "WhatIf", request)
+        args.draft
+            .call(&client, &methods::WHAT_IF, to_json(&request))
     })?;
-    show(output, &report, out, |report| render(report, output))?;
-    match report["unreachable_nodes"].as_u64().unwrap_or_default() {
-        0 if items(&report["calls"]).is_empty() => Ok(()),
+    show(output, report.json(), out, |_| render(&report, output))?;
+    match report.unreachable_nodes {
+        0 if report.calls.is_empty() => Ok(()),
         0 => Err(Fault::Difference),
         count => Err(Fault::new(
             format!("the result is incomplete: {count} of the nodes did not replay their calls"),
@@ -57,48 +76,40 @@ pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
     }
 }
 
-fn render(report: &Value, output: &Output) -> String {
-    let [changed, replayed, revision] =
-        ["changed", "replayed", "revision"].map(|key| plain(&report[key]));
+fn render(report: &WhatIfResponse, output: &Output) -> String {
+    let WhatIfResponse {
+        changed,
+        replayed,
+        revision,
+        calls,
+        ..
+    } = report;
     let summary =
         format!("{changed} of {replayed} calls would change, compared with revision {revision}.\n");
-    let rows: Vec<_> = items(&report["calls"]).iter().map(row).collect();
-    if rows.is_empty() {
+    if calls.is_empty() {
         return summary;
     }
-    let mut text = format!("{}\n{summary}", output.table(COLUMNS, WIDE, &rows));
-    if report["changed"] != rows.len() {
+    let mut text = format!("{}\n{summary}", output.table(COLUMNS, WIDE, calls));
+    if *changed as usize != calls.len() {
         text += &format!(
             "The latest {} are listed; --limit shows more.\n",
-            rows.len()
+            calls.len()
         );
     }
     text
 }
 
-fn row(call: &Value) -> Value {
-    let mut row = call.clone();
-    for (column, keys) in [
-        ("outcome", &["verdict"][..]),
-        ("trunk", &["trunk_name", "trunk_id"]),
-        ("rule", &["rule_name", "rule_id"]),
-        ("room", &["room_name"]),
-    ] {
-        let [before, after] = ["before", "after"].map(|side| {
-            let mut texts = keys.iter().map(|key| plain(&call[side][key]));
-            texts
-                .find(|text| !text.is_empty())
-                .unwrap_or_else(|| "-".to_owned())
-        });
-        let is_same = keys
-            .iter()
-            .all(|key| call["before"][key] == call["after"][key]);
-        row[column] = if is_same {
-            before
-        } else {
-            format!("{before} → {after}")
-        }
-        .into();
+/// Shows `before → after`, or one value if it stays. All `fields` are compared, and the first with a text is shown.
+fn change(call: &ChangedCall, fields: fn(&CallRouting) -> Vec<&str>) -> Cell {
+    let before = call.before.as_ref().map(fields).unwrap_or_default();
+    let after = call.after.as_ref().map(fields).unwrap_or_default();
+    if before == after {
+        Cell::text(label(&before))
+    } else {
+        Cell::text(&format!("{} → {}", label(&before), label(&after)))
     }
-    row
+}
+
+fn label<'a>(texts: &[&'a str]) -> &'a str {
+    texts.iter().find(|text| !text.is_empty()).unwrap_or(&"-")
 }

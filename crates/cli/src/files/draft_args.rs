@@ -1,8 +1,11 @@
+//! The options `--file` and `--prune` of `explain`, `what-if` and `test`.
+
 use std::path::PathBuf;
 
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::client::Client;
+use crate::client::{Client, Method, Received};
 use crate::{Fault, files};
 
 /// Changes that a command assumes without making them.
@@ -17,20 +20,20 @@ pub(crate) struct DraftArgs {
 }
 
 impl DraftArgs {
-    /// Calls an admin method with the files as `draft`. Mistakes in the draft are reported with file and line.
-    pub(crate) fn call(
+    /// Calls a method with the files as the request's `draft`. Mistakes in the draft are reported with file and line.
+    pub(crate) fn call<Req, Res: DeserializeOwned + Default>(
         &self,
         client: &Client,
-        method: &str,
+        method: &Method<Req, Res>,
         mut request: Value,
-    ) -> Result<Value, Fault> {
+    ) -> Result<Received<Res>, Fault> {
         if self.files.is_empty() {
-            return Ok(client.admin(method, &request)?);
+            return Ok(client.call_with_json(method, &request)?);
         }
         let loaded = files::load(&self.files)?;
-        request["draft"] = loaded.draft(self.prune);
+        loaded.add_draft(&mut request, self.prune);
         client
-            .admin(method, &request)
+            .call_with_json(method, &request)
             .map_err(|error| loaded.locate(error))
     }
 }

@@ -1,3 +1,5 @@
+//! The objects of some files, and the line that each one comes from.
+
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
@@ -59,9 +61,9 @@ impl Loaded {
         self.objects.len()
     }
 
-    /// The JSON of a `tandem.admin.v1.Draft`.
-    pub(crate) fn draft(&self, prune: bool) -> Value {
-        json!({"objects": self.objects, "prune": prune})
+    /// Sets the field `draft` in the JSON of a request.
+    pub(crate) fn add_draft(&self, request: &mut Value, prune: bool) {
+        request["draft"] = json!({"objects": self.objects, "prune": prune});
     }
 
     /// Gives a node's complaints about the draft their files and lines. Other errors stay as they are.

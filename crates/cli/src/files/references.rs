@@ -42,11 +42,14 @@ pub(super) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<V
 /// Replaces the secrets of an object by references, and escapes all other texts.
 pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> String) {
     // Shells allow neither character. The ids `a-b`, `a.b` and `a_b` must still have different variables.
-    let id = fields["id"].as_str().unwrap_or_default().replace('-', "__");
-    let id = id.replace(
-        |letter: char| !letter.is_ascii_alphanumeric() && letter != '_',
-        "___",
-    );
+    let id = fields["id"]
+        .as_str()
+        .unwrap_or_default()
+        .replace('-', "__")
+        .replace(
+            |letter: char| !letter.is_ascii_alphanumeric() && letter != '_',
+            "___",
+        );
     visit_texts(fields, "", &mut |path, text| {
         let is_public = |url: WebhookUrl| url == url.without_tokens();
         let is_secret_url = path == "url" && !WebhookUrl::try_new(text).is_ok_and(is_public);
@@ -70,7 +73,9 @@ pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<Strin
     if text.is_empty() || (is_secret && text == STORED) {
         return Ok(text.to_owned());
     }
-    let (mut expanded, mut rest, mut has_reference) = (String::new(), text, false);
+    let mut expanded = String::new();
+    let mut rest = text;
+    let mut has_reference = false;
     while let Some((before, after)) = rest.split_once("${") {
         if let Some(before) = before.strip_suffix('$') {
             expanded.extend([before, "${"]);
@@ -83,16 +88,16 @@ pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<Strin
             Some(value) => expanded.extend([before, &value]),
             None if is_secret && source != reference => return Ok(STORED.to_owned()),
             None => {
-                let remedy = match source.starts_with("env:") {
-                    true => "export this variable",
-                    false => {
-                        "write the value to this file, whose path is relative to the file that names it"
-                    }
+                let remedy = if source.starts_with("env:") {
+                    "export this variable"
+                } else {
+                    "write the value to this file, whose path is relative to the file that names it"
                 };
                 return Err((format!("${{{source}}} is missing or empty"), remedy));
             }
         }
-        (rest, has_reference) = (after, true);
+        rest = after;
+        has_reference = true;
     }
     if is_secret && !has_reference {
         let remedy =

@@ -1,10 +1,11 @@
+//! Files with policy tests.
+
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
 use crate::client::ClientError;
 use crate::input::document::Document;
-use crate::output::table::items;
 use crate::{Fault, files};
 
 /// The policy tests of `*.test.yaml` files.
@@ -62,7 +63,7 @@ impl TestFiles {
     /// The document and the JSON pointer of each test.
     pub(crate) fn places(&self) -> impl Iterator<Item = (&Document, String)> {
         self.0.iter().flat_map(|document| {
-            let count = items(&document.value["tests"]).len();
+            let count = document.value["tests"].as_array().map_or(0, Vec::len);
             (0..count).map(move |index| (document, format!("/tests/{index}")))
         })
     }

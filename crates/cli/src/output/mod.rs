@@ -100,7 +100,12 @@ impl Output {
     }
 
     /// Renders a table. The wide format adds the columns in `wide`, and has whole cells and exact times.
-    pub(crate) fn table(&self, columns: &[Column], wide: &[Column], items: &[Value]) -> String {
+    pub(crate) fn table<Row>(
+        &self,
+        columns: &[Column<Row>],
+        wide: &[Column<Row>],
+        items: &[Row],
+    ) -> String {
         table::Table::new(self.format(), columns, wide).render(items)
     }
 }

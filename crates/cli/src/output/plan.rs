@@ -65,7 +65,8 @@ fn field_lines(field: &FieldChange, width: usize) -> String {
 fn list_change(before: &str, after: &str) -> Option<String> {
     let before: Vec<String> = serde_json::from_str(before).ok()?;
     let after: Vec<String> = serde_json::from_str(after).ok()?;
-    let (old, new): (HashSet<_>, HashSet<_>) = (before.iter().collect(), after.iter().collect());
+    let old: HashSet<_> = before.iter().collect();
+    let new: HashSet<_> = after.iter().collect();
     let kept: Vec<_> = before.iter().filter(|item| new.contains(item)).collect();
     if kept.is_empty()
         || !after

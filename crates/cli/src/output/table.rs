@@ -2,33 +2,66 @@
 
 use std::fmt::Write;
 
+use serde::Serialize;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr;
 
 use super::Format;
 use crate::age::{age, with_age};
+use crate::client::to_json;
 use crate::style::Style;
 
 /// Maximum width of a cell in characters; longer text is cut and ends in `…`.
-const MAX_CELL: usize = 48;
+const MAX_CELL_LEN: usize = 48;
 /// Space between two columns.
 const GAP: &str = "  ";
 
-/// A column: its title, and the path of its value with dots. A path that ends in `_at` names a time.
-pub(crate) type Column = (&'static str, &'static str);
+/// A column: its title, and the function that reads its cell from a row.
+pub(crate) type Column<Row> = (&'static str, fn(&Row) -> Cell);
+
+/// The content of a cell.
+pub(crate) enum Cell {
+    /// Cut at [`MAX_CELL_LEN`], except in the wide format.
+    Text(String),
+    /// A time in RFC 3339. Shown as an age, except in the wide format.
+    Time(String),
+}
+
+impl Cell {
+    /// Formats a field as [`plain`] does.
+    pub(crate) fn text(field: &(impl Serialize + ?Sized)) -> Self {
+        Self::Text(plain(field))
+    }
+
+    /// Takes a timestamp, or a text in RFC 3339.
+    pub(crate) fn time(field: &impl Serialize) -> Self {
+        Self::Time(plain(field))
+    }
+
+    fn into_text(self, is_wide: bool) -> String {
+        match self {
+            Self::Text(text) | Self::Time(text) if is_wide => text,
+            Self::Time(time) => age(&time),
+            Self::Text(text) if text.chars().count() > MAX_CELL_LEN => {
+                text.chars().take(MAX_CELL_LEN - 1).chain(['…']).collect()
+            }
+            Self::Text(text) => text,
+        }
+    }
+}
 
 /// A table that can be continued. Empty columns stay, so that scripts always see the same ones.
-pub(crate) struct Table {
-    columns: Vec<Column>,
+pub(crate) struct Table<Row> {
+    columns: Vec<Column<Row>>,
     is_wide: bool,
     /// The widest cell of each column so far.
     widths: Vec<usize>,
     has_titles: bool,
 }
 
-impl Table {
+impl<Row> Table<Row> {
     /// Only the wide format has the columns in `wide`.
-    pub(crate) fn new(format: Format, columns: &[Column], wide: &[Column]) -> Self {
+    pub(crate) fn new(format: Format, columns: &[Column<Row>], wide: &[Column<Row>]) -> Self {
         let is_wide = format == Format::Wide;
         let columns = [columns, if is_wide { wide } else { &[] }].concat();
         Self {
@@ -48,7 +81,7 @@ impl Table {
     }
 
     /// Renders the next rows. The titles precede them at first, and again whenever a column has grown.
-    pub(crate) fn render(&mut self, items: &[Value]) -> String {
+    pub(crate) fn render(&mut self, items: &[Row]) -> String {
         let titles: Vec<_> = self
             .columns
             .iter()
@@ -57,7 +90,7 @@ impl Table {
         let cells = |item| {
             self.columns
                 .iter()
-                .map(|(_, path)| self.cell(item, path))
+                .map(|(_, cell)| cell(item).into_text(self.is_wide))
                 .collect()
         };
         let rows: Vec<Vec<String>> = items.iter().map(cells).collect();
@@ -88,32 +121,16 @@ impl Table {
         }
         line.trim_end().to_owned()
     }
-
-    fn cell(&self, item: &Value, path: &str) -> String {
-        let text = plain(value_at(item, path));
-        if self.is_wide {
-            text
-        } else if path.ends_with("_at") {
-            age(&text)
-        } else if text.chars().count() > MAX_CELL {
-            text.chars().take(MAX_CELL - 1).chain(['…']).collect()
-        } else {
-            text
-        }
-    }
 }
 
 /// Renders rows under titles, in the default format.
-pub(crate) fn rows(columns: &[Column], items: &[Value]) -> String {
+pub(crate) fn rows<Row>(columns: &[Column<Row>], items: &[Row]) -> String {
     Table::new(Format::Table, columns, &[]).render(items)
 }
 
-/// The items of a list; none if the value is absent.
-pub(crate) fn items(list: &Value) -> &[Value] {
-    list.as_array().map_or(&[], Vec::as_slice)
-}
-
 /// Renders one object with a field per line. Empty fields are omitted; nested ones have a path with dots.
+///
+/// It takes JSON, so that it also shows the fields that only a newer node knows. A name that ends in `_at` marks a time.
 pub fn record(value: &Value) -> String {
     let mut fields = Vec::new();
     flatten("", value, &mut fields);
@@ -148,7 +165,7 @@ fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
             }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) | Value::Array(_) => {
-            let text = plain(value);
+            let text = plain_json(value);
             let text = if path.ends_with("_at") {
                 with_age(text)
             } else {
@@ -161,23 +178,22 @@ fn flatten(path: &str, value: &Value, fields: &mut Vec<(String, String)>) {
     }
 }
 
-fn value_at<'a>(item: &'a Value, path: &str) -> &'a Value {
-    path.split('.')
-        .fold(item, |value, key| value.get(key).unwrap_or(&Value::Null))
+/// Formats a value without JSON syntax. Control characters are replaced, so that a name cannot manipulate the terminal.
+pub(crate) fn plain(field: &(impl Serialize + ?Sized)) -> String {
+    plain_json(&to_json(field))
 }
 
-/// Formats a value without JSON syntax. Control characters are replaced, so that a name cannot manipulate the terminal.
-pub(crate) fn plain(value: &Value) -> String {
+fn plain_json(value: &Value) -> String {
     let text = match value {
         Value::Null | Value::Bool(false) => String::new(),
         Value::Bool(true) => "yes".to_owned(),
         Value::Number(number) => number.to_string(),
         Value::String(text) => text.clone(),
-        Value::Array(items) => items.iter().map(plain).collect::<Vec<_>>().join(", "),
+        Value::Array(items) => items.iter().map(plain_json).collect::<Vec<_>>().join(", "),
         Value::Object(object) => {
             let pairs = object
                 .iter()
-                .map(|(key, value)| format!("{key}={}", plain(value)));
+                .map(|(key, value)| format!("{key}={}", plain_json(value)));
             pairs.collect::<Vec<_>>().join(", ")
         }
     };

@@ -22,8 +22,9 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), F
     let client = Client::new(&args.common.connection)?;
     let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
     let outcome = fetch(&client, &partial).and_then(|summary| {
-        let renamed = fs::rename(&partial, &args.file).and_then(|()| sync_folder(&args.file));
-        renamed.map_err(|error| file_error(&args.file, &error))?;
+        fs::rename(&partial, &args.file)
+            .and_then(|()| sync_folder(&args.file))
+            .map_err(|error| file_error(&args.file, &error))?;
         Ok(summary)
     });
     if outcome.is_err() {
@@ -46,8 +47,9 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     private_data::restrict_new_files();
     let cluster = config.cluster.as_ref();
     let first = cluster.map(|cluster| (cluster.name.as_str(), member::own(&config, cluster)));
-    let runtime = Builder::new_current_thread().build();
-    let runtime = runtime.map_err(|error| file_error(&args.file, &error))?;
+    let runtime = Builder::new_current_thread()
+        .build()
+        .map_err(|error| file_error(&args.file, &error))?;
     let dir = config.log_dir();
     let restored = Progress::during("restoring", || {
         runtime.block_on(restore(&args.file, &dir, config.node.id, first))

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod everyday;
+mod import;
 mod safeguards;
 
 use std::fs;

@@ -6,56 +6,78 @@ mod phone_settings;
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde::Serialize;
 use serde_json::{Value, json};
+use tandem_wire::admin::{
+    DeleteSipAccountRequest, GetSipAccountRequest, ListSipAccountRequest, ListSipPresenceRequest,
+    ListSipServerRequest, MessageCounts, SetMessageWaitingRequest, SipAccountInfo, SipContact,
+    SipPresence,
+};
+use tandem_wire::livekit::Pagination;
 
 use self::options::{AccountOptions, generate_password};
 use crate::Fault;
 use crate::args::{Common, WriteArgs};
-use crate::client::Client;
+use crate::client::{Client, Method, Received, field, methods, set_field};
 use crate::input::{Fields, to_list_update};
-use crate::output::table::{Column, items, plain};
+use crate::output::table::{Cell, Column};
 use crate::output::{show, show_item};
 use crate::view::View;
 
 /// The largest page that a node returns.
-const PAGE_SIZE: u32 = 10_000;
+const PAGE_SIZE: i32 = 10_000;
 
-const ACCOUNTS: &[Column] = &[
-    ("ID", "sip_account_id"),
-    ("USER", "user"),
-    ("NUMBER", "number"),
-    ("NAME", "name"),
-    ("DISABLED", "disabled"),
-    ("UPDATED", "updated_at"),
+const ACCOUNTS: &[Column<Received<SipAccountInfo>>] = &[
+    ("ID", |account| Cell::text(&account.sip_account_id)),
+    ("USER", |account| Cell::text(&account.user)),
+    ("NUMBER", |account| Cell::text(&account.number)),
+    ("NAME", |account| Cell::text(&account.name)),
+    ("DISABLED", |account| Cell::text(&account.disabled)),
+    ("UPDATED", |account| Cell::time(&account.updated_at)),
 ];
 
-const ACCOUNTS_WIDE: &[Column] = &[
-    ("IDENTITY", "identity"),
-    ("ALLOWED ADDRESSES", "allowed_addresses"),
-    ("DESTINATIONS", "allowed_destinations"),
-    ("TRUNK", "outbound_trunk_id"),
-    ("REGION", "region"),
+const ACCOUNTS_WIDE: &[Column<Received<SipAccountInfo>>] = &[
+    ("IDENTITY", |account| Cell::text(&account.identity)),
+    ("ALLOWED ADDRESSES", |account| {
+        Cell::text(&account.allowed_addresses)
+    }),
+    ("DESTINATIONS", |account| {
+        Cell::text(&account.allowed_destinations)
+    }),
+    ("TRUNK", |account| Cell::text(&account.outbound_trunk_id)),
+    ("REGION", |account| Cell::text(&account.region)),
 ];
 
-const PRESENCE: &[Column] = &[
-    ("USER", "user"),
-    ("NUMBER", "number"),
-    ("NAME", "name"),
-    ("STATE", "state"),
-    ("PHONES", "phones"),
-    ("NEW MESSAGES", "messages.new"),
+const PRESENCE: &[Column<Received<SipPresence>>] = &[
+    ("USER", |presence| Cell::text(&presence.user)),
+    ("NUMBER", |presence| Cell::text(&presence.number)),
+    ("NAME", |presence| Cell::text(&presence.name)),
+    ("STATE", |presence| Cell::text(&presence.state)),
+    ("PHONES", |presence| Cell::text(&presence.contacts.len())),
+    ("NEW MESSAGES", |presence| {
+        Cell::text(&presence.messages.map(|counts| counts.new))
+    }),
 ];
 
-const CONTACTS: &[Column] = &[
-    ("USER", "user"),
-    ("SOURCE", "source"),
-    ("TRANSPORT", "transport"),
-    ("NODE", "node_id"),
-    ("USER AGENT", "user_agent"),
-    ("REFRESHED", "refreshed_at"),
-    ("EXPIRES", "expires_at"),
+const PRESENCE_WIDE: &[Column<Received<SipPresence>>] =
+    &[("ID", |presence| Cell::text(&presence.sip_account_id))];
+
+const CONTACTS: &[Column<Phone>] = &[
+    ("USER", |phone| Cell::text(&phone.user)),
+    ("SOURCE", |phone| Cell::text(&phone.contact.source)),
+    ("TRANSPORT", |phone| Cell::text(&phone.contact.transport)),
+    ("NODE", |phone| Cell::text(&phone.contact.node_id)),
+    ("USER AGENT", |phone| Cell::text(&phone.contact.user_agent)),
+    ("REFRESHED", |phone| Cell::time(&phone.contact.refreshed_at)),
+    ("EXPIRES", |phone| Cell::time(&phone.contact.expires_at)),
 ];
+
+const CONTACTS_WIDE: &[Column<Phone>] = &[("URI", |phone| Cell::text(&phone.contact.uri))];
+
+/// A registered phone, with the user of its account.
+struct Phone {
+    user: String,
+    contact: SipContact,
+}
 
 /// Commands for accounts.
 #[derive(Debug, Subcommand)]
@@ -118,7 +140,7 @@ pub enum AccountCommand {
         /// Its user, number or id
         account: String,
         #[command(flatten)]
-        counts: MessageCounts,
+        counts: MessageArgs,
         #[command(flatten)]
         common: Common,
     },
@@ -142,7 +164,7 @@ pub struct UpdateArgs {
 }
 
 /// Options that select accounts.
-#[derive(Debug, Args, Serialize)]
+#[derive(Debug, Args)]
 pub struct AccountFilter {
     /// Only these users, numbers or ids
     #[arg(value_name = "ACCOUNT")]
@@ -153,8 +175,8 @@ pub struct AccountFilter {
 }
 
 /// Counts of voice messages.
-#[derive(Debug, Args, Serialize)]
-pub struct MessageCounts {
+#[derive(Debug, Args)]
+pub struct MessageArgs {
     /// Unheard messages; 0 turns the lamp off
     #[arg(long, value_name = "COUNT")]
     new: u32,
@@ -177,72 +199,48 @@ pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), F
             write,
         } => create(options.fields(Some(user))?, write, out),
         AccountCommand::Update(args) => update(args, out),
-        AccountCommand::Get { account, view } => {
-            let client = view.client()?;
-            let request = json!({ "sip_account_id": account });
-            let fetch = || Ok(view.client()?.admin("GetSIPAccount", &request)?["account"].take());
-            view.show_with(fetch, out, |_, account| describe(&client, account))
-        }
-        AccountCommand::Delete { accounts, write } => {
-            let client = write.client()?;
-            accounts.iter().try_for_each(|name| {
-                let account =
-                    client.admin("DeleteSIPAccount", &json!({ "sip_account_id": name }))?;
-                show_item(&write.common.output, &account, out, |_| {
-                    format!("deleted {name}\n")
-                })
-            })
-        }
-        AccountCommand::List { filter, view } => {
-            let fetch = || all_pages(view, "ListSIPAccount", json!(filter));
-            view.show_with(fetch, out, |output, list| {
-                let mut rows = items(&list["items"]).to_vec();
-                rows.sort_by_cached_key(|row| plain(&row["user"]));
+        AccountCommand::Get { account, view } => get(account, view, out),
+        AccountCommand::Delete { accounts, write } => delete(accounts, write, out),
+        AccountCommand::List { filter, view } => view.show_with(
+            || accounts(view, filter),
+            out,
+            |output, accounts| {
+                let mut rows = accounts.to_vec();
+                rows.sort_by(|one, other| one.user.cmp(&other.user));
                 output.table(ACCOUNTS, ACCOUNTS_WIDE, &rows)
-            })
-        }
+            },
+        ),
         AccountCommand::Presence {
             filter,
             state,
             view,
         } => {
-            let fetch = || presence(view, filter, state.as_deref());
+            let fetch = || presence(view, filter, state.as_deref().unwrap_or_default());
             view.show_with(fetch, out, |output, list| {
-                let rows: Vec<_> = items(&list["items"]).iter().map(presence_row).collect();
-                output.table(PRESENCE, &[("ID", "sip_account_id")], &rows)
+                output.table(PRESENCE, PRESENCE_WIDE, list)
             })
         }
         AccountCommand::Contacts { filter, view } => {
-            let fetch = || presence(view, filter, Some("registered"));
+            let fetch = || presence(view, filter, "registered");
             view.show_with(fetch, out, |output, list| {
-                let rows: Vec<_> = items(&list["items"])
-                    .iter()
-                    .flat_map(contact_rows)
-                    .collect();
-                output.table(CONTACTS, &[("URI", "uri")], &rows)
+                let rows: Vec<_> = list.iter().flat_map(|presence| phones(presence)).collect();
+                output.table(CONTACTS, CONTACTS_WIDE, &rows)
             })
         }
         AccountCommand::Messages {
             account,
             counts,
             common,
-        } => {
-            let request = json!({ "sip_account_id": account, "messages": counts });
-            let presence = Client::new(&common.connection)?.admin("SetMessageWaiting", &request)?;
-            show(&common.output, &presence, out, |presence| {
-                common
-                    .output
-                    .table(PRESENCE, &[], &[presence_row(presence)])
-            })
-        }
+        } => set_messages(account, counts, common, out),
     }
 }
 
 fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let generated = (!fields.contains_key("password")).then(|| generate_password(&mut fields));
+    let request = json!({ "account": fields });
     save(
-        "CreateSIPAccount",
-        &json!({ "account": fields }),
+        &methods::CREATE_SIP_ACCOUNT,
+        &request,
         generated,
         write,
         out,
@@ -257,63 +255,141 @@ fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     }
     fields.values_mut().for_each(to_list_update);
     let request = json!({ "sip_account_id": args.account, "update": fields });
-    save("UpdateSIPAccount", &request, generated, &args.write, out)
+    save(
+        &methods::UPDATE_SIP_ACCOUNT,
+        &request,
+        generated,
+        &args.write,
+        out,
+    )
 }
 
 /// Sends a write and shows the account. Only a generated password is shown, because the user has no other copy.
-fn save(
-    method: &str,
+fn save<Req>(
+    method: &Method<Req, SipAccountInfo>,
     request: &Value,
-    generated: Option<Value>,
+    generated: Option<String>,
     write: &WriteArgs,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let client = write.client()?;
-    let mut account = client.admin(method, request)?;
+    let mut account = client.call_with_json(method, request)?;
     if let Some(password) = generated {
-        account["password"] = password;
+        set_field!(account.password, Received::local(password));
     }
-    show(&write.common.output, &account, out, |account| {
-        describe(&client, account)
+    show(&write.common.output, account.json(), out, |_| {
+        describe(&client, &account)
     })
 }
 
-fn describe(client: &Client, account: &Value) -> String {
-    // A new password must be printed even if this request fails.
-    let list = client
-        .admin("ListSIPServer", &json!({}))
-        .unwrap_or_default();
-    phone_settings::render(account, &list["items"], &client.host().unwrap_or_default())
-}
-
-fn presence(view: &View, filter: &AccountFilter, state: Option<&str>) -> Result<Value, Fault> {
-    let mut request = json!(filter);
-    request["state"] = state.into();
-    all_pages(view, "ListSIPPresence", request)
-}
-
-fn all_pages(view: &View, method: &str, mut request: Value) -> Result<Value, Fault> {
+fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     let client = view.client()?;
+    let request = GetSipAccountRequest {
+        sip_account_id: name.to_owned(),
+    };
+    let fetch = || {
+        let response = view.client()?.call(&methods::GET_SIP_ACCOUNT, &request)?;
+        Ok(field!(response.account).or_default())
+    };
+    view.show_with(fetch, out, |_, account| describe(&client, account))
+}
+
+fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let client = write.client()?;
+    names.iter().try_for_each(|name| {
+        let request = DeleteSipAccountRequest {
+            sip_account_id: name.clone(),
+        };
+        let account = client.call(&methods::DELETE_SIP_ACCOUNT, &request)?;
+        show_item(&write.common.output, account.json(), out, |_| {
+            format!("deleted {name}\n")
+        })
+    })
+}
+
+fn set_messages(
+    name: &str,
+    counts: &MessageArgs,
+    common: &Common,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let request = SetMessageWaitingRequest {
+        sip_account_id: name.to_owned(),
+        messages: Some(MessageCounts {
+            new: counts.new,
+            old: counts.old.unwrap_or(0),
+            new_urgent: counts.new_urgent.unwrap_or(0),
+            old_urgent: counts.old_urgent.unwrap_or(0),
+        }),
+    };
+    let presence =
+        Client::new(&common.connection)?.call(&methods::SET_MESSAGE_WAITING, &request)?;
+    show(&common.output, presence.json(), out, |_| {
+        common
+            .output
+            .table(PRESENCE, &[], std::slice::from_ref(&presence))
+    })
+}
+
+fn describe(client: &Client, account: &Received<SipAccountInfo>) -> String {
+    // A new password must be printed even if this request fails.
+    let servers = client
+        .call(&methods::LIST_SIP_SERVER, &ListSipServerRequest {})
+        .map(|list| list.into_message().items)
+        .unwrap_or_default();
+    phone_settings::render(account, &servers, &client.host().unwrap_or_default())
+}
+
+fn accounts(
+    view: &View,
+    filter: &AccountFilter,
+) -> Result<Received<Vec<Received<SipAccountInfo>>>, Fault> {
+    let client = view.client()?;
+    let mut request = ListSipAccountRequest {
+        account_ids: filter.account_ids.clone(),
+        search: filter.search.clone().unwrap_or_default(),
+        page: Some(first_page()),
+    };
     let mut all = Vec::new();
-    request["page"] = json!({ "limit": PAGE_SIZE });
-    while !request["page"].is_null() {
-        let mut page = client.admin(method, &request)?;
-        all.extend_from_slice(items(&page["items"]));
-        request["page"] = page["next_page"].take();
+    while request.page.is_some() {
+        let page = client.call(&methods::LIST_SIP_ACCOUNT, &request)?;
+        all.extend(field!(page.items).into_items());
+        request.page = page.into_message().next_page;
     }
-    Ok(Value::from_iter([("items", all)]))
+    Ok(Received::list("items", all))
 }
 
-fn presence_row(presence: &Value) -> Value {
-    let mut row = presence.clone();
-    row["phones"] = items(&presence["contacts"]).len().into();
-    row
+fn presence(
+    view: &View,
+    filter: &AccountFilter,
+    state: &str,
+) -> Result<Received<Vec<Received<SipPresence>>>, Fault> {
+    let client = view.client()?;
+    let mut request = ListSipPresenceRequest {
+        account_ids: filter.account_ids.clone(),
+        search: filter.search.clone().unwrap_or_default(),
+        state: state.to_owned(),
+        page: Some(first_page()),
+    };
+    let mut all = Vec::new();
+    while request.page.is_some() {
+        let page = client.call(&methods::LIST_SIP_PRESENCE, &request)?;
+        all.extend(field!(page.items).into_items());
+        request.page = page.into_message().next_page;
+    }
+    Ok(Received::list("items", all))
 }
 
-fn contact_rows(presence: &Value) -> impl Iterator<Item = Value> {
-    items(&presence["contacts"]).iter().map(|contact| {
-        let mut row = contact.clone();
-        row["user"] = presence["user"].clone();
-        row
+fn first_page() -> Pagination {
+    Pagination {
+        limit: PAGE_SIZE,
+        ..Pagination::default()
+    }
+}
+
+fn phones(presence: &SipPresence) -> impl Iterator<Item = Phone> {
+    presence.contacts.iter().map(|contact| Phone {
+        user: presence.user.clone(),
+        contact: contact.clone(),
     })
 }

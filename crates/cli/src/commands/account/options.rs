@@ -1,8 +1,9 @@
+//! The options that set the fields of an account.
+
 use std::io;
 
 use clap::Args;
 use serde::Serialize;
-use serde_json::{Value, json};
 use tandem_model::IdSuffix;
 
 use crate::Fault;
@@ -89,8 +90,8 @@ impl AccountOptions {
 }
 
 /// Sets and returns a random password: 70 bits, without characters that look alike.
-pub(super) fn generate_password(fields: &mut Fields) -> Value {
-    let password = json!(IdSuffix::from_random(rand::random()).as_str());
-    fields.insert("password".to_owned(), password.clone());
+pub(super) fn generate_password(fields: &mut Fields) -> String {
+    let password = IdSuffix::from_random(rand::random()).as_str().to_owned();
+    fields.insert("password".to_owned(), password.as_str().into());
     password
 }

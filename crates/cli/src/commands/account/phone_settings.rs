@@ -1,29 +1,34 @@
 //! The values that a person types into a phone.
 
-use serde_json::Value;
+use tandem_wire::admin::{SipAccountInfo, SipServer};
 
-use crate::output::table::{items, plain, record};
+use crate::client::Received;
+use crate::output::table::{plain, record};
 
 /// Renders an account with its `servers`. `api_host` stands in for a node that does not know its own name.
-pub(super) fn render(account: &Value, servers: &Value, api_host: &str) -> String {
-    let mut account = account.clone();
-    let password = match plain(&account["password"].take()) {
-        password if password.is_empty() => "(not shown)".to_owned(),
-        password => password,
+pub(super) fn render(
+    account: &Received<SipAccountInfo>,
+    servers: &[SipServer],
+    api_host: &str,
+) -> String {
+    let password = match account.password.as_str() {
+        "" => "(not shown)".to_owned(),
+        password => plain(password),
     };
-    let host = |server: &Value| match plain(&server["host"]) {
-        host if host.is_empty() => api_host.to_owned(),
-        host => host,
+    let host = |server: &SipServer| match server.host.as_str() {
+        "" => api_host.to_owned(),
+        host => plain(host),
     };
-    let user = plain(&account["user"]);
+    let user = plain(&account.user);
+    let domain = servers.first().map_or_else(|| api_host.to_owned(), host);
     let mut lines = vec![
-        ("Address", format!("sip:{user}@{}", host(&servers[0]))),
+        ("Address", format!("sip:{user}@{domain}")),
         ("Username", user),
         ("Password", password),
     ];
-    for server in items(servers) {
-        let address = format!("{}:{}", host(server), server["port"]);
-        lines.push(match &*plain(&server["transport"]) {
+    for server in servers {
+        let address = format!("{}:{}", host(server), server.port);
+        lines.push(match &*plain(&server.transport) {
             "WS" => ("WebSocket", format!("ws://{address}")),
             "WSS" => ("WebSocket", format!("wss://{address}")),
             transport => ("Server", format!("{address} over {transport}")),
@@ -35,7 +40,7 @@ pub(super) fn render(account: &Value, servers: &Value, api_host: &str) -> String
         .collect();
     format!(
         "{}\nSettings for the phone\n{}",
-        record(&account),
+        record(&account.json_without(&["password"])),
         lines.concat()
     )
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, methods};
 use crate::input::{from_file, from_options, map, pair, read, switch};
 use crate::output::show;
 use crate::output::table::record;
@@ -80,7 +80,7 @@ pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     request.extend(from_options(&args.options, REQUEST)?);
     let client = Client::new(&args.common.connection)?;
     let call = Progress::during("calling", || {
-        client.call_until_answered("livekit.SIP/CreateSIPParticipant", &request.into())
+        client.call_with_json(&methods::CREATE_SIP_PARTICIPANT, &request.into())
     })?;
-    show(&args.common.output, &call, out, record)
+    show(&args.common.output, call.json(), out, record)
 }

@@ -1,18 +1,20 @@
 //! Lists calls, or follows them as they change.
 
+use std::cmp::Reverse;
 use std::collections::HashSet;
 use std::io::Write;
+use std::num::NonZeroU32;
 
 use chrono::{DateTime, TimeDelta, Utc};
 use clap::Args;
-use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
+use tandem_wire::admin::{Call, ListCallsRequest, ListCallsResponse};
 
 use crate::Fault;
-use crate::age::{now, parse_time, rfc3339, span};
-use crate::input::from_options;
+use crate::age::{from_timestamp, now, parse_time, span, to_timestamp};
+use crate::client::{Received, field, methods, set_field};
 use crate::output::show_item;
-use crate::output::table::{Column, Table, items};
+use crate::output::table::{Cell, Column, Table};
 use crate::progress::Progress;
 use crate::style::Style;
 use crate::view::{View, poll, warn_if_partial};
@@ -22,28 +24,30 @@ const BULK_PAGE: u32 = 2_000;
 /// Polls overlap by this time, so that no call of a node with a slow clock is missed.
 const CLOCK_SKEW: TimeDelta = TimeDelta::seconds(5);
 
-const COLUMNS: &[Column] = &[
-    ("ID", "call_id"),
-    ("STATE", "state"),
-    ("FROM", "from"),
-    ("TO", "to"),
-    ("ROOM", "room_name"),
-    ("STATUS", "final_status"),
-    ("REASON", "reason"),
-    ("DURATION", "duration"),
-    ("STARTED", "started_at"),
+const COLUMNS: &[Column<Call>] = &[
+    ("ID", |call| Cell::text(&call.call_id)),
+    ("STATE", |call| Cell::text(&call.state)),
+    ("FROM", |call| Cell::text(&call.from)),
+    ("TO", |call| Cell::text(&call.to)),
+    ("ROOM", |call| Cell::text(&call.room_name)),
+    ("STATUS", |call| {
+        Cell::text(&NonZeroU32::new(call.final_status))
+    }),
+    ("REASON", |call| Cell::text(&call.reason)),
+    ("DURATION", |call| Cell::text(&duration(call))),
+    ("STARTED", |call| Cell::time(&call.started_at)),
 ];
 
 /// The room that the first columns need for most calls.
 const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
 
-const WIDE: &[Column] = &[
-    ("DIRECTION", "direction"),
-    ("TRUNK", "trunk_id"),
-    ("RULE", "rule_id"),
-    ("NODE", "node_id"),
-    ("PEER", "source"),
-    ("CODEC", "codec"),
+const WIDE: &[Column<Call>] = &[
+    ("DIRECTION", |call| Cell::text(&call.direction)),
+    ("TRUNK", |call| Cell::text(&call.trunk_id)),
+    ("RULE", |call| Cell::text(&call.rule_id)),
+    ("NODE", |call| Cell::text(&call.node_id)),
+    ("PEER", |call| Cell::text(&call.source)),
+    ("CODEC", |call| Cell::text(&call.codec)),
 ];
 
 /// Arguments of `call list`.
@@ -62,7 +66,7 @@ pub struct ListArgs {
 }
 
 /// Fields of the request.
-#[derive(Debug, Args, Serialize)]
+#[derive(Debug, Args)]
 struct Query {
     /// Only calls in this state
     #[arg(long = "state", alias = "which", value_name = "STATE")]
@@ -94,10 +98,10 @@ struct Query {
     node_id: Option<u64>,
     /// Omit calls that ended before this age or time, such as 10m
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    since: Option<String>,
+    since: Option<DateTime<Utc>>,
     /// Omit calls that started after this age or time
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    until: Option<String>,
+    until: Option<DateTime<Utc>>,
     /// Calls on a page
     #[arg(long, default_value_t = 100)]
     limit: u32,
@@ -106,118 +110,132 @@ struct Query {
     page_token: Option<String>,
 }
 
+impl Query {
+    fn to_wire(&self) -> ListCallsRequest {
+        ListCallsRequest {
+            which: self.which.clone().unwrap_or_default(),
+            direction: self.direction.clone().unwrap_or_default(),
+            from: self.from.clone().unwrap_or_default(),
+            to: self.to.clone().unwrap_or_default(),
+            trunk_id: self.trunk_id.clone().unwrap_or_default(),
+            rule_id: self.rule_id.clone().unwrap_or_default(),
+            room_name: self.room_name.clone().unwrap_or_default(),
+            reason: self.reason.clone().unwrap_or_default(),
+            node_id: self.node_id.unwrap_or_default(),
+            since: self.since.map(to_timestamp),
+            until: self.until.map(to_timestamp),
+            limit: self.limit,
+            page_token: self.page_token.clone().unwrap_or_default(),
+        }
+    }
+}
+
 pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let view = &args.view;
-    let request = from_options(&args.query, "tandem.admin.v1.ListCallsRequest")?.into();
-    let fetch = || match args.all {
-        true => Progress::during("reading calls", || all_pages(view, &request)),
-        false => Ok(view.client()?.admin("ListCalls", &request)?),
+    let request = args.query.to_wire();
+    let fetch = || {
+        if args.all {
+            Progress::during("reading calls", || all_pages(view, &request))
+        } else {
+            Ok(view.client()?.call(&methods::LIST_CALLS, &request)?)
+        }
     };
     if args.follow {
         return follow(view, fetch()?, request, out);
     }
     let last = view.show_and_return(fetch, out, |output, page| {
-        output.table(
-            COLUMNS,
-            WIDE,
-            &items(&page["calls"]).iter().map(row).collect::<Vec<_>>(),
-        )
+        output.table(COLUMNS, WIDE, &page.calls)
     })?;
-    if let Some(token) = next_token(&last).filter(|_| view.common.output.is_text()) {
+    let token = &last.next_page_token;
+    if !token.is_empty() && view.common.output.is_text() {
         Style::Dim.report("more calls", format!("add --all, or --page {token}"));
     }
     Ok(())
 }
 
 /// Joins all pages into one response.
-fn all_pages(view: &View, request: &Value) -> Result<Value, Fault> {
-    let (client, mut request) = (view.client()?, request.clone());
-    request["limit"] = BULK_PAGE.into();
-    let mut answer = client.admin("ListCalls", &request)?;
-    let mut calls = items(&answer["calls"]).to_vec();
-    while let Some(token) = next_token(&answer) {
-        request["page_token"] = token.into();
-        let mut page = client.admin("ListCalls", &request)?;
-        calls.extend_from_slice(items(&page["calls"]));
-        answer["next_page_token"] = page["next_page_token"].take();
-        if page["unreachable_nodes"] != 0 {
-            answer["unreachable_nodes"] = page["unreachable_nodes"].take();
+fn all_pages(
+    view: &View,
+    request: &ListCallsRequest,
+) -> Result<Received<ListCallsResponse>, Fault> {
+    let client = view.client()?;
+    let mut request = ListCallsRequest {
+        limit: BULK_PAGE,
+        ..request.clone()
+    };
+    // The result keeps the time of the first page, so that `follow` misses no call that changes between two pages.
+    let mut all = client.call(&methods::LIST_CALLS, &request)?;
+    let mut calls = field!(all.calls).into_items();
+    while !all.next_page_token.is_empty() {
+        request.page_token.clone_from(&all.next_page_token);
+        let page = client.call(&methods::LIST_CALLS, &request)?;
+        calls.extend(field!(page.calls).into_items());
+        set_field!(all.next_page_token, field!(page.next_page_token));
+        if page.unreachable_nodes != 0 {
+            set_field!(all.unreachable_nodes, field!(page.unreachable_nodes));
         }
     }
-    calls.sort_by_cached_key(|call| std::cmp::Reverse(time(&call["started_at"])));
-    answer["calls"] = calls.into();
-    Ok(answer)
-}
-
-fn next_token(page: &Value) -> Option<&str> {
-    page["next_page_token"]
-        .as_str()
-        .filter(|token| !token.is_empty())
+    calls.sort_by_cached_key(|call| Reverse(time(&call.started_at)));
+    set_field!(all.calls, calls.into_iter().collect());
+    Ok(all)
 }
 
 /// Prints the first page, oldest first, then each call whose state has changed since the last poll.
 fn follow(
     view: &View,
-    mut page: Value,
-    mut request: Value,
+    mut page: Received<ListCallsResponse>,
+    mut request: ListCallsRequest,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
     let output = &view.common.output;
     let mut table = Table::new(output.format(), COLUMNS, WIDE).with_widths(USUAL_WIDTHS);
-    let key = |call: &Value| (call["call_id"].clone(), call["state"].clone());
-    let began = time(&page["listed_at"]);
-    let (mut known, mut not_before) = (HashSet::new(), None);
-    let mut unreachable = json!(0);
+    let key = |call: &Call| (call.call_id.clone(), call.state.clone());
+    let began = page.listed_at.and_then(from_timestamp);
+    let mut known = HashSet::new();
+    let mut not_before = None;
+    let mut unreachable = 0;
     loop {
-        let calls = items(&page["calls"]);
-        let changed = calls
-            .iter()
+        let changed = field!(page.calls)
+            .into_items()
+            .into_iter()
             .rev()
             .filter(|call| !known.contains(&key(call)) && last_change(call) >= not_before);
         if output.is_text() {
-            out.write_all(
-                table
-                    .render(&changed.map(row).collect::<Vec<_>>())
-                    .as_bytes(),
-            )?;
+            let calls: Vec<_> = changed.map(Received::into_message).collect();
+            out.write_all(table.render(&calls).as_bytes())?;
         } else {
             for call in changed {
-                show_item(output, call, out, Value::to_string)?;
+                show_item(output, call.json(), out, Value::to_string)?;
             }
         }
-        if unreachable != page["unreachable_nodes"] {
-            unreachable = page["unreachable_nodes"].clone();
-            warn_if_partial(&page);
+        if unreachable != page.unreachable_nodes {
+            unreachable = page.unreachable_nodes;
+            warn_if_partial(page.json());
         }
-        known = calls.iter().map(key).collect();
+        known = page.calls.iter().map(key).collect();
         // Polls also return the older calls that did not fit on the first page.
-        not_before = next_token(&page).and(began);
-        request["since"] = time(&page["listed_at"])
-            .map(|at| rfc3339(at - CLOCK_SKEW))
-            .into();
+        not_before = began.filter(|_| !page.next_page_token.is_empty());
+        request.since = page
+            .listed_at
+            .and_then(from_timestamp)
+            .map(|at| to_timestamp(at - CLOCK_SKEW));
         page = poll(|| all_pages(view, &request))?;
     }
 }
 
-fn last_change(call: &Value) -> Option<DateTime<Utc>> {
-    ["ended_at", "answered_at", "started_at"]
-        .into_iter()
-        .find_map(|key| time(&call[key]))
+fn last_change(call: &Call) -> Option<DateTime<Utc>> {
+    time(&call.ended_at)
+        .or_else(|| time(&call.answered_at))
+        .or_else(|| time(&call.started_at))
 }
 
-fn time(value: &Value) -> Option<DateTime<Utc>> {
-    value.as_str()?.parse().ok()
+/// The time since the answer; `None` for a call that was not answered.
+fn duration(call: &Call) -> Option<String> {
+    let end = time(&call.ended_at).unwrap_or_else(now);
+    Some(span(end - time(&call.answered_at)?))
 }
 
-fn row(call: &Value) -> Value {
-    let mut row = call.clone();
-    let end = time(&call["ended_at"]).unwrap_or_else(now);
-    row["duration"] = time(&call["answered_at"])
-        .map(|answered| span(end - answered))
-        .into();
-    row["final_status"] = call["final_status"]
-        .as_u64()
-        .filter(|status| *status != 0)
-        .into();
-    row
+/// A record has an empty text for a time that the call has not reached.
+fn time(text: &str) -> Option<DateTime<Utc>> {
+    text.parse().ok()
 }

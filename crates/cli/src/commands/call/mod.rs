@@ -10,11 +10,13 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use serde_json::json;
 use tandem_model::{Hold, WaitPolicy};
+use tandem_wire::admin::{GetCallRequest, HangUpCallRequest};
+use tandem_wire::livekit::UpdateParticipantRequest;
 
 use super::explain;
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, methods};
 use crate::input::from_options;
 use crate::output::table::record;
 use crate::output::{show, show_item};
@@ -95,12 +97,14 @@ pub struct TransferArgs {
 pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         CallCommand::List(args) => list::run(args, out),
-        CallCommand::Show { id, view } => view.show(
-            "tandem.admin.v1.Admin/GetCall",
-            &json!({ "call_id": id }),
-            out,
-            |_, call| explain::render(call),
-        ),
+        CallCommand::Show { id, view } => {
+            let request = GetCallRequest {
+                call_id: id.clone(),
+            };
+            view.show(&methods::GET_CALL, &request, out, |_, call| {
+                explain::render_call(call)
+            })
+        }
         CallCommand::Create(args) => create::run(args, out),
         CallCommand::Transfer(args) => transfer(args, out),
         CallCommand::Hold { id, music, common } => set_hold(id, Some(music), common, out),
@@ -112,15 +116,16 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
 
 fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::for_room(&args.common.connection, &args.room)?;
+    // Checked against the schema, which converts a timeout such as 1m, and names the field of a wrong one.
     let options = json!({
         "room_name": args.room, "participant_identity": args.identity, "transfer_to": args.to,
         "play_dialtone": args.play_dialtone, "ringing_timeout": args.ringing_timeout,
     });
     let request = from_options(&options, "livekit.TransferSIPParticipantRequest")?.into();
     let answer = Progress::during("transferring", || {
-        client.call_until_answered("livekit.SIP/TransferSIPParticipant", &request)
+        client.call_with_json(&methods::TRANSFER_SIP_PARTICIPANT, &request)
     })?;
-    show(&args.common.output, &answer, out, record)
+    show(&args.common.output, answer.json(), out, record)
 }
 
 /// `music` is `None` to end the hold.
@@ -130,27 +135,34 @@ fn set_hold(
     common: &Common,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
-    let call = Client::new(&common.connection)?.admin("GetCall", &json!({ "call_id": id }))?;
-    let room = call["room_name"].as_str().unwrap_or_default();
+    let request = GetCallRequest {
+        call_id: id.to_owned(),
+    };
+    let call = Client::new(&common.connection)?.call(&methods::GET_CALL, &request)?;
     // The room may have another call with the same identity by now.
-    if call["state"] == "ended" || room.is_empty() {
+    if call.state == "ended" || call.room_name.is_empty() {
         return Err(Fault::Input(format!(
             "the call {id} is in no room: see tandem call list --state live"
         )));
     }
-    let request = json!({
-        "room": room,
-        "identity": call["participant_identity"],
-        "attributes": {Hold::APPLICATION_ATTRIBUTE: music.unwrap_or_default()},
-    });
-    let client = Client::for_room(&common.connection, room)?;
-    let participant = client.call("livekit.RoomService/UpdateParticipant", &request)?;
+    let request = UpdateParticipantRequest {
+        room: call.room_name.clone(),
+        identity: call.participant_identity.clone(),
+        attributes: [(
+            Hold::APPLICATION_ATTRIBUTE.to_owned(),
+            music.unwrap_or_default().to_owned(),
+        )]
+        .into(),
+        ..UpdateParticipantRequest::default()
+    };
+    let participant = Client::for_room(&common.connection, &call.room_name)?
+        .call(&methods::UPDATE_PARTICIPANT, &request)?;
     let done = if music.is_some() {
         "on hold:"
     } else {
         "back from hold:"
     };
-    show_item(&common.output, &participant, out, |_| {
+    show_item(&common.output, participant.json(), out, |_| {
         format!("{done} {id}\n")
     })
 }
@@ -158,13 +170,18 @@ fn set_hold(
 fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&common.connection)?;
     ids.iter().try_for_each(|id| {
-        let mut answer = client.admin("HangUpCall", &json!({ "call_id": id }))?;
-        answer["call_id"] = id.as_str().into();
-        let done = if answer["was_live"] == true {
+        let request = HangUpCallRequest {
+            call_id: id.clone(),
+        };
+        let response = client.call(&methods::HANG_UP_CALL, &request)?;
+        let done = if response.was_live {
             "ended"
         } else {
             "already ended:"
         };
+        // The response does not name its call, and there is one for each id.
+        let mut answer = response.into_json();
+        answer["call_id"] = id.as_str().into();
         show_item(&common.output, &answer, out, |_| format!("{done} {id}\n"))
     })
 }

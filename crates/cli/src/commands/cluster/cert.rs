@@ -142,7 +142,7 @@ fn write_new(path: &Path, text: &str, mode: u32) -> Result<PathBuf, Fault> {
 
 #[expect(
     clippy::needless_pass_by_value,
-    reason = "the end of a result is mapped by it"
+    reason = "`map_err` passes the error by value"
 )]
 fn creation_fault(error: rcgen::Error) -> Fault {
     Fault::Input(format!("the certificate could not be created: {error}"))

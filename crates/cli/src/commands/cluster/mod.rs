@@ -7,42 +7,61 @@ use std::time::{Duration, Instant};
 
 use chrono::TimeDelta;
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
+use serde::Serialize;
+use tandem_wire::admin::{
+    ClusterDemoteRequest, ClusterInitRequest, ClusterMember, ClusterPromoteRequest,
+    ClusterRemoveRequest, ClusterRepairRequest, ClusterStatusRequest, ClusterStatusResponse,
+    ClusterTransferLeaderRequest, DrainRequest, NodeLoad,
+};
 
 use self::cert::CertCommand;
 use crate::Fault;
 use crate::age::span;
 use crate::args::Common;
-use crate::client::{Client, Connection};
-use crate::output::table::{Column, record};
+use crate::client::{Client, ClientError, Connection, Method, Received, field, methods};
+use crate::output::table::{Cell, Column, plain, record};
 use crate::output::{Output, show};
 use crate::progress::Progress;
 use crate::view::View;
 
-const MEMBERS: &[Column] = &[
-    ("ID", "node_id"),
-    ("REGION", "region"),
-    ("ROLES", "roles"),
-    ("VOTER", "is_voter"),
-    ("LEADER", "is_leader"),
-    ("REVISION", "load.revision"),
-    ("LAG", "lag"),
-    ("RTT", "round_trip"),
-    ("SKEW", "clock_skew"),
-    ("STATE", "load.state"),
-    ("CALLS", "load.calls"),
-    ("COUNTRIES", "countries"),
-    ("ADDRESS", "address"),
-    ("HTTP", "http"),
-    ("VERSION", "load.version"),
-    ("UPTIME", "uptime"),
-    ("DISK FREE", "disk_free"),
+const MEMBERS: &[Column<ClusterMember>] = &[
+    ("ID", |member| Cell::text(&member.node_id)),
+    ("REGION", |member| Cell::text(&member.region)),
+    ("ROLES", |member| Cell::text(&member.roles)),
+    ("VOTER", |member| Cell::text(&member.is_voter)),
+    ("LEADER", |member| Cell::text(&member.is_leader)),
+    ("REVISION", |member| load_cell(member, |load| load.revision)),
+    ("LAG", |member| Cell::text(&member.lag)),
+    ("RTT", |member| {
+        Cell::text(&member.round_trip_ms.map(|ms| format!("{ms:.0}ms")))
+    }),
+    ("SKEW", |member| {
+        Cell::text(&member.clock_skew_ms.map(signed_millis))
+    }),
+    ("STATE", |member| {
+        load_cell(member, |load| load.state.clone())
+    }),
+    ("CALLS", |member| load_cell(member, |load| load.calls)),
+    ("COUNTRIES", |member| Cell::text(&member.countries)),
+    ("ADDRESS", |member| Cell::text(&member.address)),
+    ("HTTP", |member| Cell::text(&member.http)),
+    ("VERSION", |member| {
+        load_cell(member, |load| load.version.clone())
+    }),
+    ("UPTIME", |member| load_cell(member, uptime)),
+    ("DISK FREE", |member| load_cell(member, disk_free)),
 ];
 
-const WIDE: &[Column] = &[
-    ("SCHEMA", "load.schema_level"),
-    ("CALL LIMIT", "load.most_calls"),
-    ("CPU ‰", "load.cpu_permille"),
+const WIDE: &[Column<ClusterMember>] = &[
+    ("SCHEMA", |member| {
+        load_cell(member, |load| load.schema_level)
+    }),
+    ("CALL LIMIT", |member| {
+        load_cell(member, |load| load.most_calls)
+    }),
+    ("CPU ‰", |member| {
+        load_cell(member, |load| load.cpu_permille)
+    }),
 ];
 
 /// How long a new node may take to catch up with the log.
@@ -131,62 +150,103 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fa
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
         ClusterCommand::Status(view) => view.show(
-            "tandem.admin.v1.Admin/ClusterStatus",
-            &json!({}),
+            &methods::CLUSTER_STATUS,
+            &ClusterStatusRequest {},
             out,
             render,
         ),
         ClusterCommand::Init(common) => {
-            let status = call_admin(&common.connection, "ClusterInit", &json!({}))?;
-            show(&common.output, &status, out, |_| {
+            let status = Client::new(&common.connection)?
+                .call(&methods::CLUSTER_INIT, &ClusterInitRequest {})?;
+            show(&common.output, status.json(), out, |_| {
                 "the cluster is created, with this node as its first voter\n".to_owned()
             })
         }
-        ClusterCommand::Drain(args) => drain(&args, "Drain", "takes no new calls and rooms", out),
+        ClusterCommand::Drain(args) => {
+            drain(&args, &methods::DRAIN, "takes no new calls and rooms", out)
+        }
         ClusterCommand::Undrain(args) => {
-            drain(&args, "Undrain", "takes calls and rooms again", out)
+            drain(&args, &methods::UNDRAIN, "takes calls and rooms again", out)
         }
         ClusterCommand::Join(args) => join(&args, out),
         ClusterCommand::Repair(args) => repair(&args, out),
         ClusterCommand::Leave(common) => leave(&common, out),
-        ClusterCommand::Promote(args) => change_member(&args, "ClusterPromote", "is a voter", out),
+        ClusterCommand::Promote(args) => {
+            let request = ClusterPromoteRequest { node_id: args.id };
+            change_member(
+                &args,
+                &methods::CLUSTER_PROMOTE,
+                &request,
+                "is a voter",
+                out,
+            )
+        }
         ClusterCommand::Demote(args) => {
-            change_member(&args, "ClusterDemote", "is no longer a voter", out)
+            let request = ClusterDemoteRequest { node_id: args.id };
+            change_member(
+                &args,
+                &methods::CLUSTER_DEMOTE,
+                &request,
+                "is no longer a voter",
+                out,
+            )
         }
         ClusterCommand::Remove(args) => {
-            change_member(&args, "ClusterRemove", "has been removed", out)
+            let request = ClusterRemoveRequest { node_id: args.id };
+            change_member(
+                &args,
+                &methods::CLUSTER_REMOVE,
+                &request,
+                "has been removed",
+                out,
+            )
         }
         ClusterCommand::TransferLeader(args) => {
-            change_member(&args, "ClusterTransferLeader", "is the leader", out)
+            let request = ClusterTransferLeaderRequest { node_id: args.id };
+            change_member(
+                &args,
+                &methods::CLUSTER_TRANSFER_LEADER,
+                &request,
+                "is the leader",
+                out,
+            )
         }
     }
 }
 
-fn call_admin(connection: &Connection, method: &str, request: &Value) -> Result<Value, Fault> {
-    let client = Client::new(connection)?;
-    Ok(client.admin(method, request)?)
+/// Each request has a new client, because a token expires while a node catches up.
+fn status_of(node: &Connection) -> Result<Received<ClusterStatusResponse>, ClientError> {
+    Client::new(node)?.call(&methods::CLUSTER_STATUS, &ClusterStatusRequest {})
 }
 
-fn change_member(
+fn change_member<Req: Serialize>(
     args: &MemberArgs,
-    method: &str,
+    method: &Method<Req, ClusterStatusResponse>,
+    request: &Req,
     done: &str,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
-    let request = json!({ "node_id": args.id });
     let status = Progress::during("changing the cluster", || {
-        call_admin(&args.common.connection, method, &request)
+        Client::new(&args.common.connection)?.call(method, request)
     })?;
-    show(&args.common.output, &status, out, |_| {
+    show(&args.common.output, status.json(), out, |_| {
         format!("node {} {done}\n", args.id)
     })
 }
 
-fn drain(args: &DrainArgs, method: &str, done: &str, out: &mut dyn Write) -> Result<(), Fault> {
-    let request = json!({ "node_id": args.id.unwrap_or(0) });
-    let status = call_admin(&args.common.connection, method, &request)?;
-    let id = args.id.unwrap_or_else(|| number(&status["node_id"]));
-    show(&args.common.output, &status, out, |_| {
+fn drain(
+    args: &DrainArgs,
+    method: &Method<DrainRequest, ClusterStatusResponse>,
+    done: &str,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    // The id 0 stands for the node that gets the request.
+    let request = DrainRequest {
+        node_id: args.id.unwrap_or(0),
+    };
+    let status = Client::new(&args.common.connection)?.call(method, &request)?;
+    let id = args.id.unwrap_or(status.node_id);
+    show(&args.common.output, status.json(), out, |_| {
         format!("node {id} {done}\n")
     })
 }
@@ -194,37 +254,35 @@ fn drain(args: &DrainArgs, method: &str, done: &str, out: &mut dyn Write) -> Res
 /// Adds a running node that belongs to no cluster yet. With the voter role, it becomes a voter once it has the log.
 fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let cluster = &args.common.connection;
-    let newcomer = cluster.at(&args.node);
-    let status = call_admin(&newcomer, "ClusterStatus", &json!({}))?;
-    let own = status.get("own").cloned().unwrap_or_default();
-    let id = number(&own["node_id"]);
-    let mut status = call_admin(cluster, "ClusterAddLearner", &own)?;
+    let status = status_of(&cluster.at(&args.node))?;
+    let newcomer = field!(status.own).or_default();
+    let id = newcomer.node_id;
+    // The request has the fields of this description. As JSON, it also passes on those of a newer release.
+    let mut status =
+        Client::new(cluster)?.call_with_json(&methods::CLUSTER_ADD_LEARNER, newcomer.json())?;
     let mut text = format!("node {id} has joined as a learner\n");
-    let votes = own["roles"]
-        .as_array()
-        .is_some_and(|roles| roles.contains(&json!("voter")));
-    if votes {
+    if newcomer.roles.iter().any(|role| role == "voter") {
         let _progress = Progress::start(format!("copying the log to node {id}"));
         wait_until_caught_up(cluster, id)?;
-        status = call_admin(cluster, "ClusterPromote", &json!({ "node_id": id }))?;
+        status = Client::new(cluster)?.call(
+            &methods::CLUSTER_PROMOTE,
+            &ClusterPromoteRequest { node_id: id },
+        )?;
         text += &format!("node {id} is a voter\n");
     }
-    show(&args.common.output, &status, out, |_| text)
+    show(&args.common.output, status.json(), out, |_| text)
 }
 
 /// Waits until a member lags at most [`CAUGHT_UP`] entries behind the leader.
 fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
     let deadline = Instant::now() + CATCH_UP;
     loop {
-        let status = call_admin(cluster, "ClusterStatus", &json!({}))?;
-        let members = status["members"].as_array().into_iter().flatten();
-        let member = members
-            .into_iter()
-            .find(|member| number(&member["node_id"]) == id);
+        let status = status_of(cluster)?;
+        let member = status.members.iter().find(|member| member.node_id == id);
         if let Some(finding) = member.and_then(finding) {
             return Err(Fault::Input(finding.trim_end().to_owned()));
         }
-        let lag = member.and_then(|member| member.get("lag")).map(number);
+        let lag = member.and_then(|member| member.lag);
         if lag.is_some_and(|lag| lag <= CAUGHT_UP) {
             return Ok(());
         }
@@ -241,104 +299,81 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
 }
 
 fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let ordered = call_admin(
-        &args.common.connection,
-        "ClusterRepair",
-        &json!({ "keep": args.keep }),
-    )?;
-    let ids = |name: &str| {
-        let ids = ordered[name].as_array().into_iter().flatten();
-        ids.map(|id| number(id).to_string())
-            .collect::<Vec<_>>()
-            .join(", ")
-    };
+    let request = ClusterRepairRequest { keep: args.keep };
+    let ordered = Client::new(&args.common.connection)?.call(&methods::CLUSTER_REPAIR, &request)?;
     let mut text = format!("the journal of node {} is kept\n", args.keep);
-    if !ids("restart").is_empty() {
+    if !ordered.restart.is_empty() {
         text += &format!(
             "restart these nodes, in this order: {}\neach saves its former journal in storage.dir/log/set-aside-N; \
              then give the voters their votes again with `tandem cluster promote`\n",
-            ids("restart")
+            plain(&ordered.restart)
         );
     }
-    if !ids("unreached").is_empty() {
+    if !ordered.unreached.is_empty() {
         text += &format!(
             "repeat this command when these nodes run: {}\n",
-            ids("unreached")
+            plain(&ordered.unreached)
         );
     }
-    show(&args.common.output, &ordered, out, |_| text)
+    show(&args.common.output, ordered.json(), out, |_| text)
 }
 
 /// Removes the connected node from its cluster.
 fn leave(common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
-    let status = call_admin(&common.connection, "ClusterStatus", &json!({}))?;
-    let id = number(&status["node_id"]);
-    let status = call_admin(
-        &common.connection,
-        "ClusterRemove",
-        &json!({ "node_id": id }),
+    let id = status_of(&common.connection)?.node_id;
+    let status = Client::new(&common.connection)?.call(
+        &methods::CLUSTER_REMOVE,
+        &ClusterRemoveRequest { node_id: id },
     )?;
-    show(&common.output, &status, out, |_| {
+    show(&common.output, status.json(), out, |_| {
         format!("node {id} has left the cluster: stop it, and delete its data directory\n")
     })
 }
 
-/// Reads a number; JSON has 64-bit numbers as strings.
-fn number(value: &Value) -> u64 {
-    let text = value.as_str().and_then(|text| text.parse().ok());
-    value.as_u64().or(text).unwrap_or(0)
-}
-
 /// Renders the status of the connected node, then a table of the members.
-fn render(output: &Output, status: &Value) -> String {
-    let mut own = status.clone();
-    let members = own.as_object_mut().and_then(|own| {
-        own.remove("own");
-        own.remove("members")
-    });
-    let mut text = record(&own);
-    if let Some(Value::Array(mut members)) = members {
-        members.iter_mut().for_each(add_readable_figures);
-        text.push('\n');
-        text.push_str(&output.table(MEMBERS, WIDE, &members));
-        text.extend(members.iter().filter_map(finding));
-    }
+fn render(output: &Output, status: &Received<ClusterStatusResponse>) -> String {
+    let mut text = record(&status.json_without(&["own", "members"]));
+    text.push('\n');
+    text.push_str(&output.table(MEMBERS, WIDE, &status.members));
+    text.extend(status.members.iter().filter_map(finding));
     text
 }
 
 /// A line about a member that needs the operator.
-fn finding(member: &Value) -> Option<String> {
-    let id = number(&member["node_id"]);
-    if member["journal_differs"] == true {
-        return Some(format!(
+fn finding(member: &ClusterMember) -> Option<String> {
+    let id = member.node_id;
+    if member.journal_differs {
+        Some(format!(
             "node {id}: its journal differs from the leader's\n"
-        ));
+        ))
+    } else if member.notice.is_empty() {
+        None
+    } else {
+        Some(format!("node {id}: {}\n", member.notice))
     }
-    let notice = member["notice"]
-        .as_str()
-        .filter(|notice| !notice.is_empty())?;
-    Some(format!("node {id}: {notice}\n"))
 }
 
-/// Adds the cells for the link, the uptime and the disk, if they are known.
-fn add_readable_figures(member: &mut Value) {
-    if let Some(round_trip) = member["round_trip_ms"].as_f64() {
-        member["round_trip"] = format!("{round_trip:.0}ms").into();
-    }
-    if let Some(skew) = member["clock_skew_ms"].as_f64() {
-        member["clock_skew"] = format!("{:+}ms", skew.round() as i64).into();
-    }
-    let [uptime, free, total] = ["uptime_s", "disk_free_bytes", "disk_total_bytes"]
-        .map(|name| member["load"].get(name).map(number));
-    if let Some(uptime) = uptime.and_then(|seconds| TimeDelta::try_seconds(seconds.cast_signed())) {
-        member["uptime"] = span(uptime).into();
-    }
-    if let (Some(free), Some(total @ 1..)) = (free, total) {
-        let percent = free.saturating_mul(100) / total;
-        member["disk_free"] = match free >> 30 {
-            gibibytes @ 10.. => format!("{gibibytes}GiB ({percent}%)"),
-            _ => format!("{}MiB ({percent}%)", free >> 20),
-        }
-        .into();
-    }
+/// The cell is empty if the member's load is unknown.
+fn load_cell<T: Serialize>(member: &ClusterMember, read: fn(&NodeLoad) -> T) -> Cell {
+    Cell::text(&member.load.as_ref().map(read))
+}
+
+fn signed_millis(millis: f32) -> String {
+    // As an integer, because a float would show a small negative skew as `-0`.
+    format!("{:+}ms", millis.round() as i64)
+}
+
+fn uptime(load: &NodeLoad) -> Option<String> {
+    TimeDelta::try_seconds(load.uptime_s?.cast_signed()).map(span)
+}
+
+fn disk_free(load: &NodeLoad) -> Option<String> {
+    let free = load.disk_free_bytes?;
+    let percent = free
+        .saturating_mul(100)
+        .checked_div(load.disk_total_bytes?)?;
+    Some(match free >> 30 {
+        gibibytes @ 10.. => format!("{gibibytes}GiB ({percent}%)"),
+        _ => format!("{}MiB ({percent}%)", free >> 20),
+    })
 }

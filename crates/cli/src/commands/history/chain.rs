@@ -12,8 +12,6 @@ use std::io::{self, BufRead, Read as _, Write};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use super::revision_of;
-
 const FIRST: &[u8] = br#"{"format":"tandem-history/1"}"#;
 const LAST: &[u8] = br#"{"end":true}"#;
 
@@ -55,9 +53,11 @@ impl Chain {
         Ok(Self { revision: 0, head })
     }
 
+    /// Takes the JSON that the node sent, so that the hash also covers fields that this release does not know.
     pub(super) fn append(&mut self, entry: &Value, out: &mut dyn Write) -> io::Result<()> {
         let (head, line) = self.link(entry.to_string().as_bytes());
-        (self.revision, self.head) = (revision_of(entry), head);
+        self.revision = revision_of(entry);
+        self.head = head;
         out.write_all(&line)
     }
 
@@ -85,7 +85,8 @@ impl Chain {
         }
         loop {
             visit(&chain);
-            let (line, intact) = (next_line()?, chain.revision);
+            let line = next_line()?;
+            let intact = chain.revision;
             if line.is_empty() {
                 return Err(ChainError::Truncated { intact });
             }
@@ -123,6 +124,12 @@ impl Chain {
         .concat();
         (hash, line)
     }
+}
+
+/// The revision of a record, or 0, which no record has. JSON has 64-bit numbers as strings.
+fn revision_of(record: &Value) -> u64 {
+    let text = record["revision"].as_str().unwrap_or_default();
+    text.parse().unwrap_or_default()
 }
 
 fn record_of(line: &[u8]) -> Option<&[u8]> {

@@ -3,15 +3,14 @@
 use std::io::Write;
 
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::Value;
+use tandem_wire::admin::DiffRequest;
 
-use super::pages::DIFF;
-use super::selector::Selector;
-use super::{parse_point, render_changes};
+use super::selector::{Selection, Selector};
+use super::{pages, parse_point};
 use crate::Fault;
 use crate::args::Common;
-use crate::output::show;
-use crate::output::table::{items, plain};
+use crate::output::{plan, show};
 
 /// Options of `tandem diff`.
 #[derive(Debug, Args)]
@@ -30,20 +29,29 @@ pub struct DiffArgs {
 
 pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let Common { connection, output } = &args.common;
-    let to = args.to.as_deref().unwrap_or_default();
-    let request = args.selector.add_to(json!({"from": args.from, "to": to}))?;
+    let Selection { kind, id } = args.selector.resolve()?;
+    let request = DiffRequest {
+        kind,
+        id,
+        from: args.from.clone(),
+        to: args.to.clone().unwrap_or_default(),
+        ..DiffRequest::default()
+    };
     let mut count = 0;
     if output.is_text() {
-        let last = DIFF.each(connection, request, 0, |page| {
-            count += items(&page["changes"]).len();
-            Ok(write!(out, "{}", render_changes(page)?)?)
+        let last = pages::each(connection, request, 0, |changes| {
+            count += changes.len();
+            Ok(write!(out, "{}", plan::render(&changes))?)
         })?;
-        let [from, to] = ["from_revision", "to_revision"].map(|field| plain(&last[field]));
-        writeln!(out, "Changed objects from revision {from} to {to}: {count}")?;
+        writeln!(
+            out,
+            "Changed objects from revision {} to {}: {count}",
+            last.from_revision, last.to_revision
+        )?;
     } else {
-        let answer = DIFF.all(connection, request, 0)?;
-        count = items(&answer["changes"]).len();
-        show(output, &answer, out, Value::to_string)?;
+        let diff = pages::all(connection, request, 0)?;
+        count = diff.changes.len();
+        show(output, diff.json(), out, Value::to_string)?;
     }
     match count {
         0 => Ok(()),

@@ -5,16 +5,16 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::Value;
+use tandem_wire::admin::{HistoryEntry, ListHistoryRequest, ObjectChange};
 
-use super::pages::HISTORY;
-use super::selector::Selector;
-use super::{parse_point, revision_of};
+use super::selector::{Selection, Selector};
+use super::{pages, parse_point};
 use crate::Fault;
 use crate::args::Common;
-use crate::client::{Client, ClientError};
+use crate::client::{Client, ClientError, methods};
 use crate::output::show_item;
-use crate::output::table::{Column, Table, items};
+use crate::output::table::{Cell, Column, Table};
 use crate::style::Style;
 
 /// The number of past revisions to show by default.
@@ -23,20 +23,20 @@ const RECENT: usize = 20;
 const MAX_RETRIES: u32 = 60;
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
-const COLUMNS: &[Column] = &[
-    ("REVISION", "revision"),
-    ("AGE", "recorded_at"),
-    ("ACTOR", "actor"),
-    ("ACTION", "action"),
-    ("KIND", "kind"),
-    ("ID", "id"),
-    ("NAME", "name"),
-    ("COMMENT", "comment"),
+const COLUMNS: &[Column<Event>] = &[
+    ("REVISION", |event| Cell::text(&event.entry.revision)),
+    ("AGE", |event| Cell::time(&event.entry.recorded_at)),
+    ("ACTOR", |event| Cell::text(&event.entry.actor)),
+    ("ACTION", |event| Cell::text(&event.change.action)),
+    ("KIND", |event| Cell::text(&event.change.kind)),
+    ("ID", |event| Cell::text(&event.change.id)),
+    ("NAME", |event| Cell::text(&event.change.name)),
+    ("COMMENT", |event| Cell::text(&event.entry.comment)),
 ];
-const WIDE: &[Column] = &[
-    ("IDENTITY", "identity"),
-    ("SOURCE", "source"),
-    ("FIELDS", "fields"),
+const WIDE: &[Column<Event>] = &[
+    ("IDENTITY", |event| Cell::text(&event.entry.identity)),
+    ("SOURCE", |event| Cell::text(&event.entry.source)),
+    ("FIELDS", |event| Cell::text(&changed_paths(&event.change))),
 ];
 
 /// Options of `tandem events` and `tandem watch`.
@@ -57,12 +57,19 @@ pub struct EventsArgs {
     common: Common,
 }
 
+/// The change of one object, as a row.
+struct Event {
+    /// Its revision, without the changes.
+    entry: HistoryEntry,
+    change: ObjectChange,
+}
+
 /// Prints each revision once and in order.
 struct Feed<'a> {
     common: &'a Common,
-    /// The fields of a request that select objects.
-    selection: Value,
-    table: Table,
+    /// A request that selects the objects, and sets nothing else.
+    selection: ListHistoryRequest,
+    table: Table<Event>,
     /// The last revision that was printed or skipped.
     seen: u64,
     out: &'a mut dyn Write,
@@ -79,9 +86,14 @@ pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), Fault> 
 }
 
 pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    let Selection { kind, id } = args.selector.resolve()?;
     let mut feed = Feed {
         common: &args.common,
-        selection: args.selector.add_to(json!({}))?,
+        selection: ListHistoryRequest {
+            kind,
+            id,
+            ..ListHistoryRequest::default()
+        },
         table: Table::new(args.common.output.format(), COLUMNS, WIDE),
         seen: 0,
         out,
@@ -97,31 +109,39 @@ pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
 
 impl Feed<'_> {
     fn before_recent(&self) -> Result<u64, Fault> {
-        let recent = HISTORY.all(&self.common.connection, self.selection.clone(), RECENT)?;
-        let oldest = items(&recent["entries"]).last().map_or(0, revision_of);
+        let recent = pages::all(&self.common.connection, self.selection.clone(), RECENT)?;
+        let oldest = recent.entries.last().map_or(0, |entry| entry.revision);
         Ok(oldest.saturating_sub(1))
     }
 
     fn print_after(&mut self, point: &str) -> Result<(), Fault> {
         let Common { connection, output } = self.common;
-        let mut request = self.selection.clone();
-        request["after"] = point.into();
-        request["oldest_first"] = true.into();
-        request["all_changes"] = true.into();
-        let last = HISTORY.each(connection, request, 0, |page| {
-            let entries = items(&page["entries"]);
+        let request = ListHistoryRequest {
+            after: point.to_owned(),
+            oldest_first: true,
+            all_changes: true,
+            ..self.selection.clone()
+        };
+        let last = pages::each(connection, request, 0, |entries| {
+            let newest = entries.last().map_or(self.seen, |entry| entry.revision);
             if output.is_text() {
-                let rows: Vec<_> = entries.iter().flat_map(rows).collect();
+                let rows: Vec<_> = entries
+                    .into_message()
+                    .into_iter()
+                    .flat_map(events)
+                    .collect();
                 write!(self.out, "{}", self.table.render(&rows))?;
             } else {
-                for entry in entries {
-                    show_item(output, entry, self.out, Value::to_string)?;
+                for entry in entries.into_items() {
+                    show_item(output, entry.json(), self.out, Value::to_string)?;
                 }
             }
-            self.seen = entries.last().map_or(self.seen, revision_of);
+            // If the next page fails, `follow` continues after this one.
+            self.seen = newest;
             Ok(self.out.flush()?)
         })?;
-        self.seen = revision_of(&last);
+        // Later revisions may have changed only objects outside the selection.
+        self.seen = last.revision;
         Ok(())
     }
 
@@ -154,9 +174,14 @@ impl Feed<'_> {
 
     /// Waits for the next revision. After some seconds without one, the node refuses with `wait_revision`.
     fn wait(&self) -> Result<(), Fault> {
+        // Only the wait matters, so the request asks for no revisions.
+        let request = ListHistoryRequest {
+            until: "0".to_owned(),
+            ..ListHistoryRequest::default()
+        };
         Client::new(&self.common.connection)?
             .with_header("tandem-wait-revision", (self.seen + 1).to_string())
-            .admin("ListHistory", &json!({"until": "0"}))?;
+            .call(&methods::LIST_HISTORY, &request)?;
         Ok(())
     }
 }
@@ -168,15 +193,18 @@ fn is_temporary(error: &ClientError) -> bool {
     ) || matches!(error, ClientError::Refused { code, .. } if code == "unavailable")
 }
 
-/// A row for each change of a revision.
-fn rows(entry: &Value) -> impl Iterator<Item = Value> {
-    items(&entry["changes"]).iter().map(move |change| {
-        let cell = |(_, path): &Column| (*path, change.get(path).unwrap_or(&entry[path]).clone());
-        let mut row: Value = COLUMNS.iter().chain(WIDE).map(cell).collect();
-        row["fields"] = items(&change["fields"])
-            .iter()
-            .map(|field| field["path"].clone())
-            .collect();
-        row
+fn events(mut entry: HistoryEntry) -> impl Iterator<Item = Event> {
+    let changes = std::mem::take(&mut entry.changes);
+    changes.into_iter().map(move |change| Event {
+        entry: entry.clone(),
+        change,
     })
+}
+
+fn changed_paths(change: &ObjectChange) -> Vec<&str> {
+    change
+        .fields
+        .iter()
+        .map(|field| field.path.as_str())
+        .collect()
 }

@@ -6,14 +6,13 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use serde_json::json;
+use tandem_wire::admin::ListHistoryRequest;
 
 use super::chain::{Chain, ChainError};
-use super::pages::HISTORY;
+use super::pages;
 use crate::Fault;
 use crate::args::Common;
 use crate::client::Connection;
-use crate::output::table::items;
 use crate::output::{Output, show};
 use crate::progress::Progress;
 use crate::style::Style;
@@ -62,10 +61,16 @@ pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Fa
 fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, Fault> {
     let mut out = BufWriter::new(out);
     let mut chain = Chain::begin(&mut out)?;
-    let request = json!({"oldest_first": true, "all_changes": true});
-    HISTORY.each(connection, request, 0, |page| {
-        let mut entries = items(&page["entries"]).iter();
-        Ok(entries.try_for_each(|entry| chain.append(entry, &mut out))?)
+    let request = ListHistoryRequest {
+        oldest_first: true,
+        all_changes: true,
+        ..ListHistoryRequest::default()
+    };
+    pages::each(connection, request, 0, |entries| {
+        for entry in entries.into_items() {
+            chain.append(entry.json(), &mut out)?;
+        }
+        Ok(())
     })?;
     chain.end(&mut out)?;
     Ok(chain)
@@ -107,9 +112,12 @@ fn verify(
             confirmed = Some(chain.revision);
         }
     };
-    let verified = Progress::during("verifying", || match path.as_os_str() == "-" {
-        true => Chain::verify(io::stdin().lock(), visit),
-        false => Chain::verify(BufReader::new(File::open(path)?), visit),
+    let verified = Progress::during("verifying", || {
+        if path.as_os_str() == "-" {
+            Chain::verify(io::stdin().lock(), visit)
+        } else {
+            Chain::verify(BufReader::new(File::open(path)?), visit)
+        }
     });
     let name = path.display();
     let distrust = "do not trust this file; compare it with a new `tandem history export`";

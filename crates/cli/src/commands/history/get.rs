@@ -3,34 +3,33 @@
 use std::io::Write;
 
 use clap::Args;
-use serde_json::{Value, json};
-use tandem_wire::admin::Object;
+use serde_json::Value;
+use tandem_wire::admin::{GetObjectsRequest, GetObjectsResponse, Object};
 use tandem_wire::document;
 
-use super::pages::OBJECTS;
-use super::selector::Selector;
-use super::{parse_point, revision_of};
+use super::selector::{Selection, Selector};
+use super::{pages, parse_point};
 use crate::args::Common;
-use crate::client::Connection;
-use crate::fault::decoded;
+use crate::client::{Connection, Received, field};
 use crate::output::show;
-use crate::output::table::{Column, Table, items, record};
+use crate::output::table::{Cell, Column, Table, record};
 use crate::progress::Progress;
 use crate::{Fault, files};
 
-const COLUMNS: &[Column] = &[
-    ("KIND", "kind"),
-    ("ID", "id"),
-    ("NAME", "name"),
-    ("NUMBERS", "numbers"),
-    ("UPDATED", "updated_at"),
+/// The rows are objects in the form of the files, where all kinds have the same names for their common fields.
+const COLUMNS: &[Column<Value>] = &[
+    ("KIND", |row| Cell::text(&row["kind"])),
+    ("ID", |row| Cell::text(&row["id"])),
+    ("NAME", |row| Cell::text(&row["name"])),
+    ("NUMBERS", |row| Cell::text(&row["numbers"])),
+    ("UPDATED", |row| Cell::time(&row["updated_at"])),
 ];
-const WIDE: &[Column] = &[
-    ("TRUNKS", "trunk_ids"),
-    ("RULE", "rule"),
-    ("ADDRESS", "address"),
-    ("REGIONS", "regions"),
-    ("URL", "url"),
+const WIDE: &[Column<Value>] = &[
+    ("TRUNKS", |row| Cell::text(&row["trunk_ids"])),
+    ("RULE", |row| Cell::text(&row["rule"])),
+    ("ADDRESS", |row| Cell::text(&row["address"])),
+    ("REGIONS", |row| Cell::text(&row["regions"])),
+    ("URL", |row| Cell::text(&row["url"])),
 ];
 
 /// Options of `tandem get`.
@@ -50,28 +49,36 @@ pub struct GetArgs {
 
 pub(crate) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let Common { connection, output } = &args.common;
-    let at = args.at.as_deref().unwrap_or_default();
-    let request = args.selector.add_to(json!({ "at": at }))?;
-    let objects = if request["id"] != "" {
-        existing(connection, &request)?
+    let Selection { kind, id } = args.selector.resolve()?;
+    let request = GetObjectsRequest {
+        kind,
+        id,
+        at: args.at.clone().unwrap_or_default(),
+        ..GetObjectsRequest::default()
+    };
+    let response = if !request.id.is_empty() {
+        existing(connection, request)?
     } else if output.is_text() {
         let mut table = Table::new(output.format(), COLUMNS, WIDE);
-        OBJECTS.each(connection, request, args.limit, |page| {
-            let mut rows = rows(&page["objects"])?;
+        pages::each(connection, request, args.limit, |objects| {
+            let mut rows = rows(objects);
             rows.iter_mut().for_each(fill_account_columns);
             Ok(write!(out, "{}", table.render(&rows))?)
         })?;
         return Ok(());
     } else {
-        Progress::during("reading", || OBJECTS.all(connection, request, args.limit))?["objects"]
-            .take()
+        Progress::during("reading", || pages::all(connection, request, args.limit))?
     };
     if output.is_text() {
-        let records: Vec<_> = rows(&objects)?.iter().map(record).collect();
+        let records: Vec<_> = rows(field!(response.objects)).iter().map(record).collect();
         return Ok(write!(out, "{}", records.join("\n"))?);
     }
-    let objects: Vec<Object> = decoded(&objects)?;
-    show(output, &files::document(&objects), out, Value::to_string)
+    show(
+        output,
+        &files::document(&response.objects),
+        out,
+        Value::to_string,
+    )
 }
 
 /// A trunk or rule at a revision or time, in the form of LiveKit's API. `kind` is a name such as `dispatch_rule`.
@@ -82,41 +89,45 @@ pub(crate) fn object_at(
     at: &str,
 ) -> Result<Value, Fault> {
     let at = parse_point(at).map_err(|remedy| Fault::new(format!("--at is {at:?}"), remedy))?;
-    let objects = existing(connection, &json!({"kind": kind, "id": id, "at": at}))?;
-    Ok(objects[0][kind].clone())
+    let request = GetObjectsRequest {
+        kind: kind.to_owned(),
+        id: id.to_owned(),
+        at,
+        ..GetObjectsRequest::default()
+    };
+    let response = existing(connection, request)?;
+    Ok(field!(response.objects).json()[0][kind].clone())
 }
 
 /// The objects with the id of a request; at least one.
-fn existing(connection: &Connection, request: &Value) -> Result<Value, Fault> {
-    let mut answer = OBJECTS.all(connection, request.clone(), 0)?;
-    if items(&answer["objects"]).is_empty() {
-        let id = request["id"].as_str().unwrap_or_default();
+fn existing(
+    connection: &Connection,
+    request: GetObjectsRequest,
+) -> Result<Received<GetObjectsResponse>, Fault> {
+    let id = request.id.clone();
+    let response = pages::all(connection, request, 0)?;
+    if response.objects.is_empty() {
         return Err(Fault::new(
-            format!("{id} does not exist at revision {}", revision_of(&answer)),
+            format!("{id} does not exist at revision {}", response.revision),
             format!("see `tandem history {id}` for its revisions, and choose one with --at"),
         ));
     }
-    Ok(answer["objects"].take())
+    Ok(response)
 }
 
-/// The settings of each object, with its kind and the time of its last change.
-fn rows(objects: &Value) -> Result<Vec<Value>, Fault> {
-    let row = |(object, json): (&Object, &Value)| {
+/// The settings of each object, with its kind and the time of its last change. Objects of unknown kinds are skipped.
+fn rows(objects: Received<Vec<Object>>) -> Vec<Value> {
+    let row = |object: &Received<Object>| {
         let (section, fields) = document::fields(object)?;
         let mut row = Value::Object(fields);
         row["kind"] = section.kind.into();
-        row["updated_at"] = json[section.kind]["updated_at"].clone();
+        row["updated_at"] = object.json()[section.kind]["updated_at"].clone();
         if section.id.is_none() {
             row["id"] = row["country"].take();
         }
         Some(row)
     };
-    let messages: Vec<Object> = decoded(objects)?;
-    Ok(messages
-        .iter()
-        .zip(items(objects))
-        .filter_map(row)
-        .collect())
+    objects.into_items().iter().filter_map(row).collect()
 }
 
 /// An account is listed by its user, as in plans and the history.

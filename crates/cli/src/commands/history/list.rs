@@ -3,17 +3,17 @@
 use std::io::Write;
 
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::Value;
+use tandem_wire::admin::{HistoryEntry, ListHistoryRequest};
 
 use super::export::{self, ExportCommand};
-use super::pages::{HISTORY, has_more};
-use super::selector::Selector;
-use super::{parse_point, render_changes, revision_of};
+use super::selector::{Selection, Selector};
+use super::{pages, parse_point};
 use crate::Fault;
 use crate::age::age;
 use crate::args::Common;
-use crate::output::show;
-use crate::output::table::{items, plain};
+use crate::output::table::plain;
+use crate::output::{plan, show};
 use crate::style::Style;
 
 /// Options of `tandem history`.
@@ -45,34 +45,33 @@ pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), Fault> 
         return export::run(command, out);
     }
     let Common { connection, output } = &args.common;
-    let request = args.selector.add_to(json!({
-        "after": args.since.as_deref().unwrap_or_default(),
-        "until": args.until.as_deref().unwrap_or_default(),
-        "oldest_first": args.reverse,
-    }))?;
+    let Selection { kind, id } = args.selector.resolve()?;
+    let request = ListHistoryRequest {
+        kind,
+        id,
+        after: args.since.clone().unwrap_or_default(),
+        until: args.until.clone().unwrap_or_default(),
+        oldest_first: args.reverse,
+        ..ListHistoryRequest::default()
+    };
     if !output.is_text() {
-        return show(
-            output,
-            &HISTORY.all(connection, request, args.limit)?,
-            out,
-            Value::to_string,
-        );
+        let history = pages::all(connection, request, args.limit)?;
+        return show(output, history.json(), out, Value::to_string);
     }
-    let last = HISTORY.each(connection, request, args.limit, |page| {
-        items(&page["entries"])
-            .iter()
-            .try_for_each(|entry| write_entry(entry, out))
+    let last = pages::each(connection, request, args.limit, |entries| {
+        entries.iter().try_for_each(|entry| write_entry(entry, out))
     })?;
-    if has_more(&last) {
+    if !last.next_page_token.is_empty() {
         Style::Dim.report("more", "use --limit 0 to see all revisions");
-    } else if items(&last["entries"]).is_empty() {
+    } else if last.entries.is_empty() {
         writeln!(out, "No changes.")?;
     }
     Ok(())
 }
 
-fn write_entry(entry: &Value, out: &mut dyn Write) -> Result<(), Fault> {
-    let (revision, time) = (revision_of(entry), plain(&entry["recorded_at"]));
+fn write_entry(entry: &HistoryEntry, out: &mut dyn Write) -> Result<(), Fault> {
+    let revision = entry.revision;
+    let time = plain(&entry.recorded_at);
     let title = Style::Bold.paint(format!("Revision {revision}"));
     writeln!(
         out,
@@ -81,19 +80,19 @@ fn write_entry(entry: &Value, out: &mut dyn Write) -> Result<(), Fault> {
         Style::Dim.paint(&time)
     )?;
     let parts = [
-        ("By", "actor"),
-        (" as", "identity"),
-        (" from", "source"),
-        (" with", "user_agent"),
-        ("\nComment:", "comment"),
+        ("By", &entry.actor),
+        (" as", &entry.identity),
+        (" from", &entry.source),
+        (" with", &entry.user_agent),
+        ("\nComment:", &entry.comment),
     ];
-    for (label, field) in parts {
-        if entry[field] != "" {
-            write!(out, "{label} {}", plain(&entry[field]))?;
+    for (label, text) in parts {
+        if !text.is_empty() {
+            write!(out, "{label} {}", plain(text))?;
         }
     }
-    writeln!(out, "\n{}", render_changes(entry)?.trim_end())?;
-    if let Some(more @ 1..) = entry["changes_left_out"].as_u64() {
+    writeln!(out, "\n{}", plan::render(&entry.changes).trim_end())?;
+    if let more @ 1.. = entry.changes_left_out {
         let before = revision.saturating_sub(1);
         writeln!(
             out,

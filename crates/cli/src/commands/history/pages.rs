@@ -1,85 +1,144 @@
-use serde_json::{Value, json};
+//! Reads the methods that answer in pages.
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tandem_wire::admin::{
+    DiffRequest, DiffResponse, GetObjectsRequest, GetObjectsResponse, HistoryEntry,
+    ListHistoryRequest, ListHistoryResponse, Object, ObjectChange,
+};
 
 use crate::Fault;
-use crate::client::{Client, Connection};
-use crate::output::table::items;
+use crate::client::{Client, Connection, Method, Received, field, methods, set_field};
 
 /// The first page is small, so that its rows appear at once.
 const FIRST_PAGE: usize = 100;
 const LATER_PAGES: usize = 1_000;
 
-/// A method that answers in pages.
-pub(super) struct Paged {
-    name: &'static str,
-    /// The field of a response with its items.
-    list: &'static str,
-    /// Fields of the request, each with the field of the response that has its revision. Later pages name these
-    /// revisions, so that writes between two pages have no effect.
-    revisions: &'static [(&'static str, &'static str)],
+/// A request whose response comes in pages.
+pub(super) trait Paged: Serialize + Sized {
+    type Page: DeserializeOwned + Default;
+    type Item;
+    const METHOD: Method<Self, Self::Page>;
+
+    fn set_limit(&mut self, limit: u32);
+
+    /// Asks for the page after this one; false if there is none.
+    ///
+    /// The request then names the revisions of the first page, so that writes between two pages have no effect.
+    fn continue_after(&mut self, page: &Self::Page) -> bool;
+
+    fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>>;
+
+    fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>);
 }
 
-pub(super) const HISTORY: Paged = Paged {
-    name: "ListHistory",
-    list: "entries",
-    revisions: &[("until", "revision")],
-};
-pub(super) const OBJECTS: Paged = Paged {
-    name: "GetObjects",
-    list: "objects",
-    revisions: &[("at", "revision")],
-};
-pub(super) const DIFF: Paged = Paged {
-    name: "Diff",
-    list: "changes",
-    revisions: &[("from", "from_revision"), ("to", "to_revision")],
-};
-
-impl Paged {
-    /// Passes each page to `visit` until they have had `limit` items, or all for 0. Returns the last page.
-    pub(super) fn each(
-        &self,
-        connection: &Connection,
-        mut request: Value,
-        limit: usize,
-        mut visit: impl FnMut(&Value) -> Result<(), Fault>,
-    ) -> Result<Value, Fault> {
-        let mut left = if limit == 0 { usize::MAX } else { limit };
-        request["limit"] = json!(left.min(FIRST_PAGE));
-        loop {
-            // A new client has a new token: a pager may hold the output for longer than one is valid.
-            let page = Client::new(connection)?.admin(self.name, &request)?;
-            visit(&page)?;
-            left = left.saturating_sub(items(&page[self.list]).len());
-            if left == 0 || !has_more(&page) {
-                return Ok(page);
-            }
-            request["limit"] = json!(left.min(LATER_PAGES));
-            request["page_token"] = page["next_page_token"].clone();
-            for (field, revision) in self.revisions {
-                request[field] = page[revision].clone();
-            }
+/// Passes the items of each page to `visit` until it has had `limit`, or all for 0. Returns the last page.
+pub(super) fn each<R: Paged>(
+    connection: &Connection,
+    mut request: R,
+    limit: usize,
+    mut visit: impl FnMut(Received<Vec<R::Item>>) -> Result<(), Fault>,
+) -> Result<Received<R::Page>, Fault> {
+    let mut left = if limit == 0 { usize::MAX } else { limit };
+    let mut page_size = FIRST_PAGE;
+    loop {
+        request.set_limit(left.min(page_size) as u32);
+        // A new client has a new token: a pager may hold the output for longer than one is valid.
+        let page = Client::new(connection)?.call(&R::METHOD, &request)?;
+        let items = R::items(&page);
+        left = left.saturating_sub(items.len());
+        visit(items)?;
+        if left == 0 || !request.continue_after(&page) {
+            return Ok(page);
         }
-    }
-
-    /// Joins the pages to one response.
-    pub(super) fn all(
-        &self,
-        connection: &Connection,
-        request: Value,
-        limit: usize,
-    ) -> Result<Value, Fault> {
-        let mut all = Vec::new();
-        let mut last = self.each(connection, request, limit, |page| {
-            all.extend_from_slice(items(&page[self.list]));
-            Ok(())
-        })?;
-        last[self.list] = all.into();
-        Ok(last)
+        page_size = LATER_PAGES;
     }
 }
 
-pub(super) fn has_more(page: &Value) -> bool {
-    page["next_page_token"]
-        .as_str()
-        .is_some_and(|token| !token.is_empty())
+/// Joins the pages to one response.
+pub(super) fn all<R: Paged>(
+    connection: &Connection,
+    request: R,
+    limit: usize,
+) -> Result<Received<R::Page>, Fault> {
+    let mut all = Vec::new();
+    let mut last = each(connection, request, limit, |items| {
+        all.extend(items.into_items());
+        Ok(())
+    })?;
+    R::set_items(&mut last, all.into_iter().collect());
+    Ok(last)
+}
+
+impl Paged for ListHistoryRequest {
+    type Page = ListHistoryResponse;
+    type Item = HistoryEntry;
+    const METHOD: Method<Self, Self::Page> = methods::LIST_HISTORY;
+
+    fn set_limit(&mut self, limit: u32) {
+        self.limit = limit;
+    }
+
+    fn continue_after(&mut self, page: &Self::Page) -> bool {
+        self.until = page.revision.to_string();
+        self.page_token.clone_from(&page.next_page_token);
+        !self.page_token.is_empty()
+    }
+
+    fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>> {
+        field!(page.entries)
+    }
+
+    fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>) {
+        set_field!(page.entries, items);
+    }
+}
+
+impl Paged for GetObjectsRequest {
+    type Page = GetObjectsResponse;
+    type Item = Object;
+    const METHOD: Method<Self, Self::Page> = methods::GET_OBJECTS;
+
+    fn set_limit(&mut self, limit: u32) {
+        self.limit = limit;
+    }
+
+    fn continue_after(&mut self, page: &Self::Page) -> bool {
+        self.at = page.revision.to_string();
+        self.page_token.clone_from(&page.next_page_token);
+        !self.page_token.is_empty()
+    }
+
+    fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>> {
+        field!(page.objects)
+    }
+
+    fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>) {
+        set_field!(page.objects, items);
+    }
+}
+
+impl Paged for DiffRequest {
+    type Page = DiffResponse;
+    type Item = ObjectChange;
+    const METHOD: Method<Self, Self::Page> = methods::DIFF;
+
+    fn set_limit(&mut self, limit: u32) {
+        self.limit = limit;
+    }
+
+    fn continue_after(&mut self, page: &Self::Page) -> bool {
+        self.from = page.from_revision.to_string();
+        self.to = page.to_revision.to_string();
+        self.page_token.clone_from(&page.next_page_token);
+        !self.page_token.is_empty()
+    }
+
+    fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>> {
+        field!(page.changes)
+    }
+
+    fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>) {
+        set_field!(page.changes, items);
+    }
 }

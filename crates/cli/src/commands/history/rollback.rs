@@ -3,15 +3,14 @@
 use std::io::Write;
 
 use clap::{Args, value_parser};
-use serde_json::json;
+use tandem_wire::admin::RollbackRequest;
 
-use super::selector::Selector;
-use super::{parse_point, render_changes, revision_of};
+use super::parse_point;
+use super::selector::{Selection, Selector};
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
-use crate::output::show;
-use crate::output::table::items;
+use crate::client::{Client, methods};
+use crate::output::{plan, show};
 use crate::progress::Progress;
 
 /// Options of `tandem rollback`.
@@ -42,14 +41,17 @@ pub struct RollbackArgs {
 }
 
 pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault> {
-    let request = args.selector.add_to(json!({
-        "to": args.to.as_deref().unwrap_or_default(),
-        "undo": args.undo.unwrap_or_default(),
-        "dry_run": args.dry_run,
-        "force": args.force,
-        "comment": args.comment.as_deref().unwrap_or_default(),
-    }))?;
-    if args.to.is_none() && args.undo.is_none() && request["id"] == "" {
+    let Selection { kind, id } = args.selector.resolve()?;
+    let request = RollbackRequest {
+        kind,
+        id,
+        to: args.to.clone().unwrap_or_default(),
+        undo: args.undo.unwrap_or_default(),
+        dry_run: args.dry_run,
+        force: args.force,
+        comment: args.comment.clone().unwrap_or_default(),
+    };
+    if args.to.is_none() && args.undo.is_none() && request.id.is_empty() {
         let remedy = "add --to REVISION, --undo REVISION or the id of an object; `tandem history` lists them";
         return Err(Fault::new("the rollback has no target", remedy));
     }
@@ -57,9 +59,9 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault>
     if let Some(expected) = args.expect {
         client = client.with_header("tandem-expected-revision", expected.to_string());
     }
-    let answer = Progress::during("rolling back", || client.admin("Rollback", &request))?;
-    let revision = revision_of(&answer);
-    let is_pending = args.dry_run && !items(&answer["changes"]).is_empty();
+    let answer = Progress::during("rolling back", || client.call(&methods::ROLLBACK, &request))?;
+    let revision = answer.revision;
+    let is_pending = args.dry_run && !answer.changes.is_empty();
     let outcome = if is_pending {
         // An age such as 2h would mean another time in the next run.
         let to = args
@@ -70,17 +72,18 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault>
         format!(
             "Dry run. To make exactly these changes, replace --dry-run with --expect {revision}{to}."
         )
-    } else if answer["applied"] == true {
+    } else if answer.applied {
         format!("Recorded as revision {revision}. `tandem rollback --undo {revision}` reverts it.")
     } else {
         format!("No changes: revision {revision} already has these settings.")
     };
-    let changes = render_changes(&answer)?;
-    show(&args.common.output, &answer, out, |_| {
+    let changes = plan::render(&answer.changes);
+    show(&args.common.output, answer.json(), out, |_| {
         format!("{changes}{outcome}\n")
     })?;
-    match is_pending {
-        true => Err(Fault::Difference),
-        false => Ok(()),
+    if is_pending {
+        Err(Fault::Difference)
+    } else {
+        Ok(())
     }
 }

@@ -1,5 +1,6 @@
+//! The arguments that select objects by kind and id.
+
 use clap::Args;
-use serde_json::{Value, json};
 
 use crate::Fault;
 
@@ -23,9 +24,15 @@ pub(super) struct Selector {
     id: Option<String>,
 }
 
+/// The fields `kind` and `id` of a request. An empty one selects everything.
+pub(super) struct Selection {
+    pub(super) kind: String,
+    pub(super) id: String,
+}
+
 impl Selector {
-    /// Adds the fields `kind` and `id` to a request.
-    pub(super) fn add_to(&self, mut request: Value) -> Result<Value, Fault> {
+    /// Tells a kind from an id, as the first argument may be either.
+    pub(super) fn resolve(&self) -> Result<Selection, Fault> {
         // An unset variable in a script must not turn the rollback of one object into that of all.
         if self.kind.iter().chain(&self.id).any(String::is_empty) {
             return Err(Fault::new(
@@ -49,8 +56,9 @@ impl Selector {
                 ));
             }
         };
-        request["kind"] = json!(kind);
-        request["id"] = json!(id);
-        Ok(request)
+        Ok(Selection {
+            kind: kind.to_owned(),
+            id: id.to_owned(),
+        })
     }
 }

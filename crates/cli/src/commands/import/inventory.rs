@@ -1,3 +1,5 @@
+//! The objects that an import has read, and its findings.
+
 use std::collections::{HashMap, HashSet};
 use std::fmt::Display;
 use std::mem;
@@ -146,43 +148,6 @@ impl Inventory {
                 }
             }
             self.objects.push(object);
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn losses_are_reported_and_widen_nothing() {
-        let mut inventory = Inventory::default();
-        for trunk in [
-            json!({"id": "good", "numbers": ["+1"], "novelty": true, "unused": ""}),
-            json!({"id": "host", "numbers": ["+2"], "allowedAddresses": ["sip.example.com"]}),
-        ] {
-            inventory.add(Section::INBOUND_TRUNKS, &trunk);
-        }
-        for (id, trunks) in [
-            ("both", json!(["good", "gone"])),
-            ("orphan", json!(["host"])),
-        ] {
-            let rule =
-                json!({"id": id, "trunkIds": trunks, "rule": {"dispatchRuleIndividual": {}}});
-            inventory.add(Section::DISPATCH_RULES, &rule);
-        }
-        inventory.leave_out_refused(tandem_api::check_objects);
-        let expected = json!({
-            "inbound_trunks": [{"id": "good", "numbers": ["+1"]}],
-            "dispatch_rules": [{"id": "both", "trunk_ids": ["good"], "rule": {"dispatch_rule_individual": {}}}],
-        });
-        assert_eq!(files::document(&inventory.objects), expected);
-        let words = ["novelty", "gone", "sip.example.com", "orphan"];
-        assert_eq!(inventory.findings.len(), words.len());
-        for (finding, word) in inventory.findings.iter().zip(words) {
-            assert!(finding.contains(word), "{finding}");
         }
     }
 }

@@ -1,4 +1,6 @@
 //! Reads a LiveKit server, whose objects have the fields of the files.
+//!
+//! They stay JSON, because the generated types would silently drop the fields that the report must name.
 
 use std::collections::BTreeMap;
 
@@ -46,8 +48,9 @@ fn list(client: &Client, method: &str, id_field: &str) -> Result<BTreeMap<String
     let mut items = BTreeMap::new();
     let mut request = json!({});
     for _ in 0..MAX_PAGES {
-        let page = client.call(&format!("livekit.SIP/{method}"), &request);
-        let page = page.map_err(|error| request_failed(method, &error))?;
+        let page = client
+            .call_untyped(&format!("livekit.SIP/{method}"), &request)
+            .map_err(|error| request_failed(method, &error))?;
         let known = items.len();
         for item in page["items"].as_array().into_iter().flatten() {
             let fields = item.as_object().into_iter().flatten();

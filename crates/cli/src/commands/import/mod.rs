@@ -112,7 +112,8 @@ pub(crate) fn run(
             .as_deref()
             .unwrap_or(Path::new("FILE"))
             .display();
-        let (imported, left_out) = (objects.len(), left_out.len());
+        let imported = objects.len();
+        let left_out = left_out.len();
         format!(
             "{imported} imported, {left_out} left out. Next: tandem apply -f {path} --dry-run\n"
         )
@@ -121,9 +122,10 @@ pub(crate) fn run(
 
 impl ImportArgs {
     fn read(&self) -> Result<Inventory, Fault> {
-        let guessed = match self.token.is_some() || self.from.contains("videosdk") {
-            true => SourceApi::Videosdk,
-            false => SourceApi::Livekit,
+        let guessed = if self.token.is_some() || self.from.contains("videosdk") {
+            SourceApi::Videosdk
+        } else {
+            SourceApi::Livekit
         };
         match self.api.unwrap_or(guessed) {
             SourceApi::Livekit => {

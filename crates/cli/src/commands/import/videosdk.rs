@@ -78,12 +78,12 @@ pub(super) fn token(key: &str, secret: &str) -> Result<String, Fault> {
         "apikey": key, "permissions": ["allow_join", "allow_mod"], "version": 2, "roles": ["crawler"],
         "iat": now, "exp": now + TOKEN_LIFETIME_S,
     });
-    let token = encode(
+    encode(
         &Header::default(),
         &claims,
         &EncodingKey::from_secret(secret.as_bytes()),
-    );
-    token.map_err(|error| Fault::new(format!("no token can be signed: {error}"), "use --token"))
+    )
+    .map_err(|error| Fault::new(format!("no token can be signed: {error}"), "use --token"))
 }
 
 pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
@@ -120,11 +120,14 @@ fn list(client: &Client, name: &str) -> Result<Vec<Conversion>, Fault> {
         let page = get(
             client,
             &format!("/v2/sip/{name}?page={number}&perPage={PER_PAGE}"),
-        );
-        let page = page.map_err(|error| request_failed(name, &error))?;
+        )
+        .map_err(|error| request_failed(name, &error))?;
         let page: Value = serde_json::from_slice(&page).map_err(|error| unreadable(name, error))?;
-        let data = page.get("data").unwrap_or(&page).as_array();
-        let data = data.ok_or_else(|| unreadable(name, "the answer is not a list"))?;
+        let data = page
+            .get("data")
+            .unwrap_or(&page)
+            .as_array()
+            .ok_or_else(|| unreadable(name, "the answer is not a list"))?;
         items.extend(
             data.iter()
                 .filter(|item| !is_set(&item["deleted"]))

@@ -1,4 +1,6 @@
 //! The commands that trunks and dispatch rules share.
+//!
+//! They handle an object as a document: its fields come from files and options, and go to the terminal as they are.
 
 mod request;
 
@@ -12,8 +14,8 @@ use super::history::get::object_at;
 use crate::Fault;
 use crate::args::WriteArgs;
 use crate::client::Client;
-use crate::output::table::{items, record};
-use crate::output::{Output, show, show_item};
+use crate::output::table::record;
+use crate::output::{show, show_item};
 use crate::view::View;
 
 /// A kind of object in LiveKit's SIP service.
@@ -33,7 +35,6 @@ pub(crate) struct Resource {
     /// The key of the ids in a list request.
     pub(crate) ids_key: &'static str,
     pub(crate) id_prefix: &'static str,
-    pub(crate) table: fn(&Output, &[Value]) -> String,
 }
 
 /// Commands for one kind of object, with its options for fields and for filters.
@@ -107,9 +108,11 @@ pub struct UpdateTarget {
 }
 
 impl Resource {
-    pub(crate) fn run(
+    /// Runs a command. `list` gets the ids and the filter, because each kind has its own messages and table.
+    pub(crate) fn run<Filter: Args>(
         &self,
-        command: ResourceCommand<impl Args + Serialize, impl Args + Serialize>,
+        command: ResourceCommand<impl Args + Serialize, Filter>,
+        list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), Fault>,
         out: &mut dyn Write,
     ) -> Result<(), Fault> {
         let (verb, request, write) = match command {
@@ -130,13 +133,7 @@ impl Resource {
                 let request = self.update_request(&target, &options)?;
                 ("Update", self.with_stored_limits(request, &write)?, write)
             }
-            ResourceCommand::List { id, filter, view } => {
-                let mut request = json!(filter);
-                request[self.ids_key] = id.into();
-                return view.show(&self.method("List"), &request, out, |output, list| {
-                    (self.table)(output, items(&list["items"]))
-                });
-            }
+            ResourceCommand::List { id, filter, view } => return list(id, filter, &view, out),
             ResourceCommand::Get { id, at, view } => {
                 let fetch = || match &at {
                     Some(at) => object_at(&view.common.connection, self.kind, &id, at),
@@ -146,7 +143,7 @@ impl Resource {
             }
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };
-        let object = write.client()?.call(&self.method(verb), &request)?;
+        let object = write.client()?.call_untyped(&self.method(verb), &request)?;
         show(&write.common.output, &object, out, record)
     }
 
@@ -168,9 +165,11 @@ impl Resource {
 
     /// The API has no method for a single rule, so this lists by id.
     fn get(&self, client: &Client, id: &str) -> Result<Value, Fault> {
-        let list = client.call(&self.method("List"), &json!({ self.ids_key: [id] }))?;
-        let found = items(&list["items"])
-            .iter()
+        let list = client.call_untyped(&self.method("List"), &json!({ self.ids_key: [id] }))?;
+        let found = list["items"]
+            .as_array()
+            .into_iter()
+            .flatten()
             .find(|object| object[self.id_key] == id);
         found.cloned().ok_or_else(|| {
             Fault::not_found(
@@ -183,7 +182,7 @@ impl Resource {
     fn delete(&self, ids: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
         let client = write.client()?;
         ids.iter().try_for_each(|id| {
-            let object = client.call(self.delete_method, &json!({ self.id_key: id }))?;
+            let object = client.call_untyped(self.delete_method, &json!({ self.id_key: id }))?;
             show_item(&write.common.output, &object, out, |_| {
                 format!("deleted {id}\n")
             })

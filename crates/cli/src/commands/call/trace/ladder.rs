@@ -1,21 +1,23 @@
-use std::fmt::Write as _;
+//! Renders a trace for people.
+
 use std::net::SocketAddr;
 use std::time::SystemTime;
 
 use bytes::Bytes;
-use serde_json::Value;
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
+use tandem_wire::admin::{Media, MediaFact};
 
-use super::message::{Trace, TracedMessage, text};
+use super::message::{MediaEvent, Trace, TracedMessage};
+use crate::output::table::plain;
 
 /// Columns between two lifelines.
 const SPAN: usize = 40;
 /// Maximum length of the label on an arrow.
-const MAX_LABEL: usize = SPAN - 6;
+const MAX_LABEL_LEN: usize = SPAN - 6;
 /// Columns before the first lifeline, for the time.
 const MARGIN: usize = 11;
 /// Maximum length of a note.
-const MAX_NOTE: usize = 160;
+const MAX_NOTE_LEN: usize = 160;
 
 /// Draws the ladder diagram: Tandem on the left, a lifeline for each peer, oldest message first.
 pub(super) fn draw(trace: &Trace) -> String {
@@ -31,18 +33,18 @@ pub(super) fn draw(trace: &Trace) -> String {
         out: head(trace),
     };
     ladder.titles(trace, &peers);
-    let mut facts = trace.facts.iter().peekable();
+    let mut events = trace.media_events.iter().peekable();
     for (number, entry) in trace.messages.iter().enumerate() {
-        while let Some((_, at, fact)) = facts.next_if(|(behind, ..)| *behind <= number) {
-            ladder.note(Some(*at), &media(fact));
+        while let Some(event) = events.next_if(|event| event.messages_before <= number) {
+            ladder.note(Some(event.at), &media(&event.fact));
         }
         ladder.arrow(entry, &peers);
         for note in notes(entry) {
             ladder.note(None, &note);
         }
     }
-    for (_, at, fact) in facts {
-        ladder.note(Some(*at), &media(fact));
+    for event in events {
+        ladder.note(Some(event.at), &media(&event.fact));
     }
     ladder.out.push_str(&tail(trace));
     ladder.out
@@ -52,16 +54,17 @@ pub(super) fn draw(trace: &Trace) -> String {
 pub(super) fn full_text(trace: &Trace) -> String {
     let mut out = head(trace);
     let began = trace.began();
-    let mut facts = trace.facts.iter().peekable();
-    let fact_line = |out: &mut String, at: SystemTime, fact: &Value| {
-        line(
-            out,
-            format_args!("── {} {}\n", offset(began, at), media(fact)),
-        );
+    let mut events = trace.media_events.iter().peekable();
+    let event_line = |out: &mut String, event: &MediaEvent| {
+        out.push_str(&format!(
+            "── {} {}\n",
+            offset(began, event.at),
+            media(&event.fact)
+        ));
     };
     for (number, entry) in trace.messages.iter().enumerate() {
-        while let Some((_, at, fact)) = facts.next_if(|(behind, ..)| *behind <= number) {
-            fact_line(&mut out, *at, fact);
+        while let Some(event) = events.next_if(|event| event.messages_before <= number) {
+            event_line(&mut out, event);
         }
         let (source, destination) = entry.endpoints();
         let again = if entry.is_retransmission {
@@ -69,18 +72,19 @@ pub(super) fn full_text(trace: &Trace) -> String {
         } else {
             ""
         };
-        let (at, transport) = (offset(began, entry.at), entry.transport.as_str());
-        line(
-            &mut out,
-            format_args!("── {at} {transport} {source} → {destination}{again}\n"),
-        );
+        let at = offset(began, entry.at);
+        let transport = entry.transport.as_str();
+        out.push_str(&format!(
+            "── {at} {transport} {source} → {destination}{again}\n"
+        ));
         let text = String::from_utf8_lossy(&entry.octets).replace("\r\n", "\n");
+        // A peer's control characters must not manipulate the terminal.
         let is_drawn = |letter: char| letter.is_control() && !matches!(letter, '\n' | '\t');
         out.push_str(&text.replace(is_drawn, "·"));
         out.push('\n');
     }
-    for (_, at, fact) in facts {
-        fact_line(&mut out, *at, fact);
+    for event in events {
+        event_line(&mut out, event);
     }
     out.push_str(&tail(trace));
     out
@@ -96,76 +100,75 @@ impl Ladder {
     fn titles(&mut self, trace: &Trace, peers: &[SocketAddr]) {
         let mut titles = format!("{:MARGIN$}{:<width$}", "", "Tandem", width = SPAN + 1);
         for peer in peers {
-            let transport = trace.messages.iter().find(|entry| entry.peer == *peer);
-            let transport = transport.map_or("", |entry| entry.transport.as_str());
+            let transport = trace
+                .messages
+                .iter()
+                .find(|entry| entry.peer == *peer)
+                .map_or("", |entry| entry.transport.as_str());
             let title = format!("{peer} {transport}");
-            line(
-                &mut titles,
-                format_args!("{title:<width$}", width = SPAN + 1),
-            );
+            titles.push_str(&format!("{title:<width$}", width = SPAN + 1));
         }
         self.out.push_str(titles.trim_end());
         self.out.push('\n');
     }
 
     fn arrow(&mut self, entry: &TracedMessage, peers: &[SocketAddr]) {
-        let column = peers.iter().position(|peer| *peer == entry.peer);
-        let column = column.unwrap_or_default();
-        let label = cut(&label(entry), MAX_LABEL);
+        let column = peers
+            .iter()
+            .position(|peer| *peer == entry.peer)
+            .unwrap_or_default();
+        let label = cut(&label(entry), MAX_LABEL_LEN);
         let width = SPAN * (column + 1) + column;
+        // The arrowhead takes one column, and the spaces around the label two.
         let left = (width - 1 - label.chars().count() - 2) / 2;
         let right = width - 1 - label.chars().count() - 2 - left;
-        let (left, right) = ("─".repeat(left), "─".repeat(right));
-        let drawn = match entry.is_sent {
-            true => format!("{left} {label} {right}►"),
-            false => format!("◄{left} {label} {right}"),
+        let shaft = format!("{} {label} {}", "─".repeat(left), "─".repeat(right));
+        let drawn = if entry.is_sent {
+            format!("{shaft}►")
+        } else {
+            format!("◄{shaft}")
         };
         let behind = format!("{:SPAN$}│", "").repeat(self.lifelines - column - 1);
         let at = offset(self.began, entry.at);
-        line(&mut self.out, format_args!("{at:>10} │{drawn}│{behind}\n"));
+        self.out.push_str(&format!("{at:>10} │{drawn}│{behind}\n"));
     }
 
     fn note(&mut self, at: Option<SystemTime>, note: &str) {
         let at = at.map(|at| offset(self.began, at)).unwrap_or_default();
-        let note = cut(note, MAX_NOTE);
-        line(&mut self.out, format_args!("{at:>10} │ · {note}\n"));
+        let note = cut(note, MAX_NOTE_LEN);
+        self.out.push_str(&format!("{at:>10} │ · {note}\n"));
     }
 }
 
 /// Renders the parties of the call, the verdict, the Call-ID and the start time.
 fn head(trace: &Trace) -> String {
-    let call = &trace.call;
     let mut out = String::new();
-    if call.is_object() {
-        let line_of = [
-            text(call, "call_id"),
-            text(call, "direction"),
-            text(call, "from"),
-            "→",
-            text(call, "to"),
+    if let Some(call) = &trace.call {
+        out += &format!(
+            "{} {} {} → {}\n",
+            call.call_id, call.direction, call.from, call.to
+        );
+        let routing = [
+            ("verdict", &call.verdict),
+            ("trunk", &call.trunk_id),
+            ("rule", &call.rule_id),
+            ("room", &call.room_name),
+            ("as", &call.participant_identity),
         ];
-        line(&mut out, format_args!("{}\n", line_of.join(" ")));
-        let found = [
-            ("verdict", "verdict"),
-            ("trunk", "trunk_id"),
-            ("rule", "rule_id"),
-            ("room", "room_name"),
-            ("as", "participant_identity"),
-        ];
-        let found = found.map(|(word, key)| (word, text(call, key)));
-        let found = found.iter().filter(|(_, value)| !value.is_empty());
-        let found: Vec<_> = found
+        let routing: Vec<_> = routing
+            .iter()
+            .filter(|(_, value)| !value.is_empty())
             .map(|(word, value)| format!("{word} {value}"))
             .collect();
-        line(&mut out, format_args!("{}\n", plain(&found.join(", "))));
+        out += &format!("{}\n", plain(&routing));
     }
-    let (id, node) = (plain(&trace.sip_call_id), &trace.node);
-    line(&mut out, format_args!("Call-ID {id}, at node {node}\n"));
-    if call.is_object() {
-        line(
-            &mut out,
-            format_args!("began {}\n", text(call, "started_at")),
-        );
+    out += &format!(
+        "Call-ID {}, at node {}\n",
+        plain(&trace.sip_call_id),
+        trace.node
+    );
+    if let Some(call) = &trace.call {
+        out += &format!("began {}\n", call.started_at);
     }
     out.push('\n');
     out
@@ -176,26 +179,24 @@ fn tail(trace: &Trace) -> String {
     let mut out = String::new();
     if trace.left_out > 0 {
         let text = "later entries were not recorded: raise capture.call_messages or capture.call_bytes to see them";
-        line(&mut out, format_args!("\n{} {text}\n", trace.left_out));
+        out += &format!("\n{} {text}\n", trace.left_out);
     }
-    let reason = text(&trace.call, "reason");
-    if !reason.is_empty() {
-        let status = trace.call.get("final_status").and_then(Value::as_u64);
-        let status = status.filter(|status| *status > 0);
-        let status = status.map_or_else(String::new, |status| format!(" ({status})"));
-        let (cause, remedy) = (text(&trace.call, "cause"), text(&trace.call, "remedy"));
-        line(
-            &mut out,
-            format_args!("\nended: {reason}{status}: {cause}\n"),
-        );
-        if !remedy.is_empty() {
-            line(&mut out, format_args!("       {remedy}\n"));
+    if let Some(call) = trace.call.as_ref().filter(|call| !call.reason.is_empty()) {
+        let status = match call.final_status {
+            0 => String::new(),
+            status => format!(" ({status})"),
+        };
+        out += &format!("\nended: {}{status}: {}\n", call.reason, call.cause);
+        if !call.remedy.is_empty() {
+            out += &format!("       {}\n", call.remedy);
         }
     }
     out
 }
 
+/// Also returns the readable part of a malformed message.
 fn parsed(entry: &TracedMessage) -> Option<Message> {
+    // The node may have higher limits than the default ones.
     let limits = Limits {
         header_octets: entry.octets.len().max(1),
         body_octets: entry.octets.len().max(1),
@@ -213,12 +214,11 @@ fn label(entry: &TracedMessage) -> String {
         return "not SIP".to_owned();
     };
     let method = String::from_utf8_lossy(message.method().as_bytes()).into_owned();
-    let mut label = match message.is_request() {
-        true => method,
-        false => {
-            let reason = String::from_utf8_lossy(message.reason());
-            format!("{} {reason} ({method})", message.status())
-        }
+    let mut label = if message.is_request() {
+        method
+    } else {
+        let reason = String::from_utf8_lossy(message.reason());
+        format!("{} {reason} ({method})", message.status())
     };
     let kind = message.header(HeaderName::ContentType).unwrap_or_default();
     if !message.body().is_empty() && kind.eq_ignore_ascii_case(b"application/sdp") {
@@ -250,48 +250,39 @@ fn notes(entry: &TracedMessage) -> Vec<String> {
 }
 
 /// Describes a media event.
-fn media(fact: &Value) -> String {
-    let word = |key| text(fact, key);
-    match word("kind") {
+fn media(fact: &MediaFact) -> String {
+    let MediaFact { remote, reason, .. } = fact;
+    let numbers = fact.numbers.unwrap_or_default();
+    match fact.kind.as_str() {
         "agreed" => {
-            let srtp = fact.get("is_encrypted").and_then(Value::as_bool);
-            let kind = if srtp == Some(true) { "SRTP" } else { "RTP" };
-            let (codec, local, remote) = (word("codec"), word("local"), word("remote"));
-            format!("{kind} {codec} {local} ↔ {remote}, {}", word("direction"))
+            let protocol = if fact.is_encrypted { "SRTP" } else { "RTP" };
+            format!(
+                "{protocol} {} {} ↔ {remote}, {}",
+                fact.codec, fact.local, fact.direction
+            )
         }
-        "latched" => format!("RTP arrives from {}", word("remote")),
-        "withheld" => format!("RTP is not sent to {}: {}", word("remote"), word("reason")),
-        "foreign" => format!(
-            "RTP from unknown source {}: {}",
-            word("remote"),
-            word("reason")
-        ),
+        "latched" => format!("RTP arrives from {remote}"),
+        "withheld" => format!("RTP is not sent to {remote}: {reason}"),
+        "foreign" => format!("RTP from unknown source {remote}: {reason}"),
         "key" => "a key was dialled".to_owned(),
-        "closed" => closed(fact.get("numbers").unwrap_or(&Value::Null)),
+        "closed" => closed(&numbers),
         "after-end" => {
-            let numbers = fact.get("numbers").unwrap_or(&Value::Null);
-            let packets = text(numbers, "packets_after_end");
-            let (source, reason) = (word("remote"), word("reason"));
-            format!("{packets} RTP packets arrived from {source} after the end: {reason}")
+            let packets = numbers.packets_after_end;
+            format!("{packets} RTP packets arrived from {remote} after the end: {reason}")
         }
         other => other.to_owned(),
     }
 }
 
-fn closed(numbers: &Value) -> String {
-    let number = |key: &str| {
-        let number = text(numbers, key);
-        if number.is_empty() { "0" } else { number }.to_owned()
-    };
-    let float = |key: &str| numbers.get(key).and_then(Value::as_f64).unwrap_or_default();
-    let (received, sent) = (number("packets_received"), number("packets_sent"));
-    let lost = number("packets_lost");
-    let mut out = format!("RTP ended: {received} packets received, {lost} lost, {sent} sent");
-    if float("mos") > 0.0 {
-        let (jitter, mos) = (float("jitter_ms"), float("mos"));
-        line(
-            &mut out,
-            format_args!("; jitter {jitter:.1} ms, MOS {mos:.1}"),
+fn closed(numbers: &Media) -> String {
+    let mut out = format!(
+        "RTP ended: {} packets received, {} lost, {} sent",
+        numbers.packets_received, numbers.packets_lost, numbers.packets_sent
+    );
+    if numbers.mos > 0.0 {
+        out += &format!(
+            "; jitter {:.1} ms, MOS {:.1}",
+            numbers.jitter_ms, numbers.mos
         );
     }
     out
@@ -302,19 +293,10 @@ fn offset(began: SystemTime, at: SystemTime) -> String {
     format!("{:.3}", since.as_secs_f64())
 }
 
-/// Replaces control characters, so that a peer's text cannot manipulate the terminal.
-fn plain(text: &str) -> String {
-    text.replace(char::is_control, " ")
-}
-
-fn cut(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
+fn cut(text: &str, max_len: usize) -> String {
+    if text.chars().count() <= max_len {
         return text.to_owned();
     }
-    let start: String = text.chars().take(most - 1).collect();
+    let start: String = text.chars().take(max_len - 1).collect();
     format!("{start}…")
-}
-
-fn line(out: &mut String, text: std::fmt::Arguments<'_>) {
-    out.write_fmt(text).expect("a String takes every text");
 }

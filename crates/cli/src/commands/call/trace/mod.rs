@@ -7,13 +7,14 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tandem_sip_trace::pcap::{self, Packet};
+use tandem_wire::admin::TraceCallRequest;
 
 use self::message::{Trace, TracedMessage};
 use crate::Fault;
 use crate::args::Common;
-use crate::client::Client;
+use crate::client::{Client, methods};
 use crate::output::show;
 
 /// Arguments of `call trace`.
@@ -38,12 +39,16 @@ pub struct TraceArgs {
 
 pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&args.common.connection)?;
-    let request = json!({ "call": args.call, "room_name": args.room });
-    let mut answer = client.call("tandem.admin.v1.Admin/TraceCall", &request)?;
-    let trace = Trace::read(&answer)?;
+    let request = TraceCallRequest {
+        call: args.call.clone(),
+        room_name: args.room.clone(),
+    };
+    let response = client.call(&methods::TRACE_CALL, &request)?;
+    let trace = Trace::from_wire(&response)?;
     if let Some(file) = &args.pcap {
         write_pcap(&trace, file)?;
     }
+    let mut answer = response.into_json();
     add_texts(&mut answer, &trace);
     let render = if args.messages {
         ladder::full_text
@@ -73,8 +78,10 @@ fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {
 /// Adds each message as text, for people who read the JSON output.
 fn add_texts(answer: &mut Value, trace: &Trace) {
     let entries = answer.get_mut("entries").and_then(Value::as_array_mut);
-    let messages = entries.into_iter().flatten();
-    let messages = messages.filter_map(|entry| entry.get_mut("message"));
+    let messages = entries
+        .into_iter()
+        .flatten()
+        .filter_map(|entry| entry.get_mut("message"));
     for (message, TracedMessage { octets, .. }) in messages.zip(&trace.messages) {
         message["text"] = String::from_utf8_lossy(octets).into();
     }

@@ -1,16 +1,22 @@
 //! Inbound and outbound trunks.
 
+mod health;
+
 use std::io::Write;
 
 use clap::{Args, Subcommand};
 use serde::Serialize;
-use serde_json::{Value, json};
 use tandem_model::TrunkId;
+use tandem_wire::livekit::{
+    ListSipInboundTrunkRequest, ListSipOutboundTrunkRequest, SipInboundTrunkInfo,
+    SipOutboundTrunkInfo,
+};
 
-use super::resource::{Resource, ResourceCommand};
 use crate::Fault;
+use crate::client::{Received, field, methods};
+use crate::commands::resource::{Resource, ResourceCommand};
 use crate::input::list;
-use crate::output::table::{Column, items};
+use crate::output::table::{Cell, Column};
 use crate::view::View;
 
 const INBOUND: Resource = Resource {
@@ -23,7 +29,6 @@ const INBOUND: Resource = Resource {
     id_key: "sip_trunk_id",
     ids_key: "trunk_ids",
     id_prefix: TrunkId::PREFIX,
-    table: |output, trunks| output.table(INBOUND_COLUMNS, WIDE, trunks),
 };
 
 const OUTBOUND: Resource = Resource {
@@ -31,35 +36,51 @@ const OUTBOUND: Resource = Resource {
     kind: "outbound_trunk",
     command: "trunk out",
     stem: "SIPOutboundTrunk",
-    table: |output, trunks| output.table(OUTBOUND_COLUMNS, WIDE, trunks),
     ..INBOUND
 };
 
-const INBOUND_COLUMNS: &[Column] = &[
-    ("ID", "sip_trunk_id"),
-    ("NAME", "name"),
-    ("NUMBERS", "numbers"),
-    ("ALLOWED ADDRESSES", "allowed_addresses"),
-    ("ALLOWED NUMBERS", "allowed_numbers"),
-    ("USERNAME", "auth_username"),
-    ("UPDATED", "updated_at"),
+const INBOUND_COLUMNS: &[Column<Received<SipInboundTrunkInfo>>] = &[
+    ("ID", |trunk| Cell::text(&trunk.sip_trunk_id)),
+    ("NAME", |trunk| Cell::text(&trunk.name)),
+    ("NUMBERS", |trunk| Cell::text(&trunk.numbers)),
+    ("ALLOWED ADDRESSES", |trunk| {
+        Cell::text(&trunk.allowed_addresses)
+    }),
+    ("ALLOWED NUMBERS", |trunk| {
+        Cell::text(&trunk.allowed_numbers)
+    }),
+    ("USERNAME", |trunk| Cell::text(&trunk.auth_username)),
+    ("UPDATED", |trunk| Cell::time(&trunk.updated_at)),
 ];
 
-const OUTBOUND_COLUMNS: &[Column] = &[
-    ("ID", "sip_trunk_id"),
-    ("NAME", "name"),
-    ("ADDRESS", "address"),
-    ("TRANSPORT", "transport"),
-    ("NUMBERS", "numbers"),
-    ("USERNAME", "auth_username"),
-    ("UPDATED", "updated_at"),
+const INBOUND_WIDE: &[Column<Received<SipInboundTrunkInfo>>] = &[
+    ("CREATED", |trunk| Cell::time(&trunk.created_at)),
+    ("ENCRYPTION", |trunk| {
+        Cell::text(field!(trunk.media_encryption).name())
+    }),
+    ("HEADERS", |trunk| Cell::text(&trunk.headers)),
+    ("METADATA", |trunk| Cell::text(&trunk.metadata)),
 ];
 
-const WIDE: &[Column] = &[
-    ("CREATED", "created_at"),
-    ("ENCRYPTION", "media_encryption"),
-    ("HEADERS", "headers"),
-    ("METADATA", "metadata"),
+const OUTBOUND_COLUMNS: &[Column<Received<SipOutboundTrunkInfo>>] = &[
+    ("ID", |trunk| Cell::text(&trunk.sip_trunk_id)),
+    ("NAME", |trunk| Cell::text(&trunk.name)),
+    ("ADDRESS", |trunk| Cell::text(&trunk.address)),
+    ("TRANSPORT", |trunk| {
+        Cell::text(field!(trunk.transport).name())
+    }),
+    ("NUMBERS", |trunk| Cell::text(&trunk.numbers)),
+    ("USERNAME", |trunk| Cell::text(&trunk.auth_username)),
+    ("UPDATED", |trunk| Cell::time(&trunk.updated_at)),
+];
+
+const OUTBOUND_WIDE: &[Column<Received<SipOutboundTrunkInfo>>] = &[
+    ("CREATED", |trunk| Cell::time(&trunk.created_at)),
+    ("ENCRYPTION", |trunk| {
+        Cell::text(field!(trunk.media_encryption).name())
+    }),
+    ("HEADERS", |trunk| Cell::text(&trunk.headers)),
+    ("METADATA", |trunk| Cell::text(&trunk.metadata)),
 ];
 
 /// Commands for trunks.
@@ -82,7 +103,7 @@ pub enum TrunkCommand {
 }
 
 /// Options that select trunks.
-#[derive(Debug, Args, Serialize)]
+#[derive(Debug, Args)]
 pub struct TrunkFilter {
     /// Only trunks with one of these numbers
     #[arg(long = "number", value_delimiter = ',')]
@@ -178,72 +199,58 @@ pub struct OutboundOptions {
 
 pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
-        TrunkCommand::In(command) => INBOUND.run(command, out),
-        TrunkCommand::Out(command) => OUTBOUND.run(command, out),
-        TrunkCommand::Health { ids, view } => {
-            let method = "tandem.admin.v1.Admin/ListTrunkHealth";
-            view.show(
-                method,
-                &json!({ "trunk_ids": ids }),
-                out,
-                |output, answer| {
-                    let lines: Vec<Value> = items(&answer["items"])
-                        .iter()
-                        .flat_map(health_lines)
-                        .collect();
-                    output.table(HEALTH, &[], &lines)
-                },
-            )
-        }
+        TrunkCommand::In(command) => INBOUND.run(command, list_inbound, out),
+        TrunkCommand::Out(command) => OUTBOUND.run(command, list_outbound, out),
+        TrunkCommand::Health { ids, view } => health::run(ids, &view, out),
     }
 }
 
-const HEALTH: &[Column] = &[
-    ("TRUNK", "trunk_id"),
-    ("NAME", "name"),
-    ("NODE", "node_id"),
-    ("KIND", "kind"),
-    ("ADDRESS", "address"),
-    ("STATE", "state"),
-    ("STATUS", "status"),
-    ("ROUND TRIP MS", "round_trip_ms"),
-    ("UNTIL", "expires_at"),
-];
-
-/// Returns a row for each target, one for the registration, and one for a fault.
-fn health_lines(trunk: &Value) -> Vec<Value> {
-    let line = |kind: &str, address: &Value, state: &Value, more: &Value| {
-        let mut line = json!({
-            "trunk_id": trunk["trunk_id"], "name": trunk["name"], "node_id": trunk["node_id"],
-            "kind": kind, "address": address, "state": state, "status": more["status"],
-        });
-        for key in ["round_trip_ms", "expires_at"] {
-            line[key] = more[key].clone();
-        }
-        line
+fn list_inbound(
+    trunk_ids: Vec<String>,
+    filter: TrunkFilter,
+    view: &View,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let request = ListSipInboundTrunkRequest {
+        trunk_ids,
+        numbers: filter.numbers,
+        page: None,
     };
-    let targets = trunk["targets"].as_array().into_iter().flatten();
-    let mut lines: Vec<Value> = targets
-        .map(|target| {
-            let transport = target["transport"].as_str().unwrap_or_default();
-            line(transport, &target["address"], &target["state"], target)
-        })
-        .collect();
-    let registration = &trunk["registration"];
-    if registration.is_object() {
-        let registrar = &registration["registrar"];
-        lines.push(line(
-            "registration",
-            registrar,
-            &registration["state"],
-            registration,
-        ));
-    }
-    if trunk["fault"]
-        .as_str()
-        .is_some_and(|fault| !fault.is_empty())
-    {
-        lines.push(line("address", &Value::Null, &trunk["fault"], &Value::Null));
-    }
-    lines
+    view.show(
+        &methods::LIST_SIP_INBOUND_TRUNK,
+        &request,
+        out,
+        |output, list| {
+            output.table(
+                INBOUND_COLUMNS,
+                INBOUND_WIDE,
+                &field!(list.items).into_items(),
+            )
+        },
+    )
+}
+
+fn list_outbound(
+    trunk_ids: Vec<String>,
+    filter: TrunkFilter,
+    view: &View,
+    out: &mut dyn Write,
+) -> Result<(), Fault> {
+    let request = ListSipOutboundTrunkRequest {
+        trunk_ids,
+        numbers: filter.numbers,
+        page: None,
+    };
+    view.show(
+        &methods::LIST_SIP_OUTBOUND_TRUNK,
+        &request,
+        out,
+        |output, list| {
+            output.table(
+                OUTBOUND_COLUMNS,
+                OUTBOUND_WIDE,
+                &field!(list.items).into_items(),
+            )
+        },
+    )
 }
