@@ -54,7 +54,7 @@ async def main():
     results = await asyncio.gather(*(run_tests(framework, tests) for framework, tests in selected.items()))
     failed = dict(zip(SUITES, results))
 
-    # Audio in real time is lost when the machine stalls. As in tests/run, a few failed tests run once more, alone.
+    # Audio in real time is lost when the machine stalls. So a few failed tests run once more, alone.
     first_failures = names(failed)
     if len(first_failures) <= MAX_REPEATED_TESTS and not os.environ.get("NO_REPEAT"):
         failed = {framework: await run_tests(framework, tests) for framework, tests in failed.items()}

@@ -30,6 +30,7 @@ async fn acknowledged_entries_survive_kill() {
 
 /// Writes enough data to purge the log several times and to reuse its segments.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root, loop devices, mkfs.ext4 and Python"]
 async fn acknowledged_entries_survive_power_cut() {
     let Some(disk) = Disk::new() else {
         eprintln!("SKIPPED: a power cut needs root, loop devices, mkfs.ext4 and python3");

@@ -236,7 +236,7 @@ mod tests {
 
     #[test]
     fn ports_are_even_and_quarantined_after_use() {
-        let ip = IpAddr::from([127, 0, 0, 1]);
+        let ip = own_address();
         let ports = Ports::new(&PortRange(21_901..=21_906), HOUR);
         let one = ports.reserve(ip, ip).expect("a port");
         let two = ports.reserve(ip, ip).expect("a port");

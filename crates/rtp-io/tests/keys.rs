@@ -12,7 +12,7 @@ use tandem_rtp_proto::{Codec, DialString, DtmfReceiver};
 
 #[test]
 fn keys_are_sent_as_telephone_events() {
-    let (media, owner, events) = engine(24_500..=24_579, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let (mut peer, reservation) = Peer::new(&media);
     let leg = opened(
         &media,
@@ -59,7 +59,7 @@ fn keys_are_sent_as_telephone_events() {
 
 #[test]
 fn audio_can_pause_until_the_last_packet_of_a_key() {
-    let (media, owner, _events) = engine(24_580..=24_599, |_| {});
+    let (media, owner, _events) = engine(|_| {});
     for (drops_audio_during_dtmf, expected_audio) in [(false, 1), (true, 0)] {
         let (mut peer, reservation) = Peer::new(&media);
         let config = LegConfig {
@@ -91,7 +91,7 @@ fn audio_can_pause_until_the_last_packet_of_a_key() {
 
 #[test]
 fn peer_without_telephone_events_hears_tones() {
-    let (media, owner, events) = engine(24_600..=24_679, |_| {});
+    let (media, owner, events) = engine(|_| {});
     for (cookie, codec) in (0..).zip(Codec::ALL) {
         let (mut peer, reservation) = Peer::new(&media);
         let plain = AudioStream::plain(codec, peer.address());
@@ -115,7 +115,7 @@ fn peer_without_telephone_events_hears_tones() {
 
 #[test]
 fn inband_dtmf_is_reported() {
-    let (media, owner, events) = engine(24_700..=24_779, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let (mut peer, reservation) = Peer::new(&media);
     let config = LegConfig {
         stream: Some(stream(Codec::Pcmu, peer.address())),
@@ -159,7 +159,7 @@ fn ringing(peer: &mut Peer) -> f32 {
 
 #[test]
 fn signal_plays_until_stopped() {
-    let (media, owner, _) = engine(24_800..=24_879, |_| {});
+    let (media, owner, _) = engine(|_| {});
     let (mut caller, reservation) = Peer::new(&media);
     let outside = opened(
         &media,

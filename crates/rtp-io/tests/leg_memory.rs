@@ -6,10 +6,11 @@ use std::net::{SocketAddr, UdpSocket};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use support::{HOST, engine, stream, wait_until};
+use support::{HOST, engine, stream};
 use tandem_loadtest::cpu::Meter;
-use tandem_rtp_io::{LegConfig, LegId, Media, MixId};
+use tandem_rtp_io::{LegConfig, LegId, Media, MixId, PortRange};
 use tandem_rtp_proto::{Codec, RtpHeader};
+use tandem_test_kit::{media_ports, wait_until};
 
 /// Legs measured at once, within the default limit of file descriptors.
 const LEGS: u32 = 240;
@@ -124,7 +125,7 @@ fn measured() -> [u64; 3] {
 fn legs_process() {
     let meter = Meter::new(std::process::id());
     let resident = || meter.resident_kb().expect("Linux") * 1024;
-    let (media, owner, _) = engine(25_000..=25_999, |_| {});
+    let (media, owner, _) = engine(|config| config.ports = PortRange(media_ports(1_000)));
     let first = [Peer::call(&media), Peer::call(&media)];
     for peer in &first {
         media.join(peer.leg, MixId(2000));

@@ -8,7 +8,6 @@ mod support;
 
 use std::collections::HashMap;
 use std::net::UdpSocket;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use support::link::{Connection, Link, Log, Network, PUNCTUAL};
@@ -17,6 +16,7 @@ use tandem_audio::tone::power;
 use tandem_audio::{Decoder, EDGE_FRAME};
 use tandem_rtp_io::MixId;
 use tandem_rtp_proto::{Codec, Frame, JitterBuffer, RtpHeader, RtpPacket};
+use tandem_test_kit::Turn;
 
 /// Frequencies whose phase at the start of a frame repeats only after ten seconds.
 const TONES: [f32; 2] = [441.7, 1003.3];
@@ -28,9 +28,6 @@ const RECOVERY_TIME: Duration = Duration::from_millis(200);
 /// Samples in 100 ms and in 10 ms.
 const TENTH: usize = 800;
 const HUNDREDTH: usize = 80;
-
-/// Runs one test at a time, because they would disturb each other's timing.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 type Payload = [u8; Codec::FRAME_OCTETS];
 
@@ -102,8 +99,8 @@ impl Receiver {
 }
 
 /// Lets two callers talk through a network for six seconds.
-fn converse(network: Network, codecs: [Codec; 2], ports: std::ops::RangeInclusive<u16>) -> Run {
-    let (media, owner, _) = engine(ports, |_| {});
+fn converse(network: Network, codecs: [Codec; 2]) -> Run {
+    let (media, owner, _) = engine(|_| {});
     let mut connections = Vec::new();
     let mut phones = [0, 1].map(|index| {
         let connection = Connection::new();
@@ -249,16 +246,12 @@ fn mean_square(samples: &[i16]) -> f32 {
 
 /// Repeats the test until one run succeeds for both phones.
 #[expect(clippy::print_stdout, reason = "the figures of a run that is good")]
-fn check(
-    network: Network,
-    codecs: [Codec; 2],
-    ports: std::ops::RangeInclusive<u16>,
-    is_good: fn(&Figures) -> bool,
-) {
-    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
+fn check(network: Network, codecs: [Codec; 2], is_good: fn(&Figures) -> bool) {
+    // These tests would disturb each other's timing.
+    let _turn = Turn::wait_for("link");
     let mut bad = Vec::new();
     for seed in 0..RUNS {
-        let run = converse(Network { seed, ..network }, codecs, ports.clone());
+        let run = converse(Network { seed, ..network }, codecs);
         let figures = [run.figures(0), run.figures(1)];
         println!("{} hold-ups, {figures:?}", run.stalls.len());
         // If the machine stalls half of the time, the run shows nothing about the engine.
@@ -295,7 +288,7 @@ fn clean_stream_is_forwarded_within_45_ms() {
         late: Duration::ZERO,
         ..LOSSY
     };
-    check(clean, [Codec::Pcmu; 2], 22_500..=22_599, |figures| {
+    check(clean, [Codec::Pcmu; 2], |figures| {
         hears_the_other(figures)
             && figures.gap == 0
             && figures.delay_ms <= 45 + POLLING_MS + figures.held_up_ms
@@ -304,7 +297,7 @@ fn clean_stream_is_forwarded_within_45_ms() {
 
 #[test]
 fn forwarding_with_loss_and_jitter() {
-    check(LOSSY, [Codec::Pcmu; 2], 22_600..=22_699, |figures| {
+    check(LOSSY, [Codec::Pcmu; 2], |figures| {
         hears_the_other(figures)
             && figures.gap <= 3
             && figures.quiet_ms <= 60
@@ -315,7 +308,7 @@ fn forwarding_with_loss_and_jitter() {
 #[test]
 fn mixing_with_loss_and_jitter() {
     let codecs = [Codec::Pcmu, Codec::Pcma];
-    check(LOSSY, codecs, 23_200..=23_299, |figures| {
+    check(LOSSY, codecs, |figures| {
         hears_the_other(figures) && figures.quiet_ms <= 60
     });
 }

@@ -6,17 +6,18 @@ use std::net::{SocketAddr, UdpSocket};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use support::{HOST, Phone, TIMEOUT, engine, stream, talk, wait_until};
-use tandem_rtp_io::MediaEvent;
+use support::{HOST, Phone, engine, stream, talk};
+use tandem_rtp_io::{MediaEvent, PortRange};
 use tandem_rtp_proto::sdp::{AudioStream, Direction};
 use tandem_rtp_proto::{Codec, parse_reports, report};
+use tandem_test_kit::{TIMEOUT, media_ports, wait_until};
 
 /// A timeout that a phone on a busy machine does not reach by accident.
 const SILENCE: Duration = Duration::from_secs(2);
 
 #[test]
 fn digits_are_reported_once_and_foreign_sources_ignored() {
-    let (media, owner, events) = engine(22_000..=22_099, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
     for _ in 0..5 {
         let packet = phone.packet();
@@ -60,7 +61,7 @@ fn digits_are_reported_once_and_foreign_sources_ignored() {
 
 #[test]
 fn peer_behind_nat() {
-    let (media, owner, _) = engine(22_100..=22_199, |_| {});
+    let (media, owner, _) = engine(|_| {});
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
     let signalled = std::mem::replace(
         &mut phone.socket,
@@ -88,7 +89,7 @@ fn peer_behind_nat() {
 
 #[test]
 fn update_moves_the_call_to_a_new_address() {
-    let (media, owner, _) = engine(22_900..=22_999, |_| {});
+    let (media, owner, _) = engine(|_| {});
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
     talk(std::slice::from_mut(&mut phone), Duration::from_millis(100));
     let old = std::mem::replace(
@@ -132,7 +133,7 @@ fn update_moves_the_call_to_a_new_address() {
 
 #[test]
 fn initial_silence_is_reported() {
-    let (media, owner, events) = engine(22_200..=22_299, |config| {
+    let (media, owner, events) = engine(|config| {
         config.initial_timeout = Duration::from_millis(200);
     });
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 8);
@@ -152,7 +153,7 @@ fn initial_silence_is_reported() {
 
 #[test]
 fn silence_on_hold_is_not_reported() {
-    let (media, owner, events) = engine(22_300..=22_399, |config| {
+    let (media, owner, events) = engine(|config| {
         (config.initial_timeout, config.media_timeout) = (SILENCE, SILENCE);
     });
     let mut phones = [
@@ -195,7 +196,7 @@ fn silence_on_hold_is_not_reported() {
 
 #[test]
 fn rtcp_and_keep_alives_end_silence() {
-    let (media, owner, events) = engine(22_900..=22_939, |config| {
+    let (media, owner, events) = engine(|config| {
         (config.initial_timeout, config.media_timeout) = (SILENCE, SILENCE);
     });
     let listeners = [1, 2].map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie));
@@ -218,7 +219,7 @@ fn rtcp_and_keep_alives_end_silence() {
 
 #[test]
 fn comfort_noise_ends_silence() {
-    let (media, owner, events) = engine(22_800..=22_899, |config| {
+    let (media, owner, events) = engine(|config| {
         config.media_timeout = SILENCE;
     });
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 1);
@@ -240,7 +241,7 @@ fn comfort_noise_ends_silence() {
 
 #[test]
 fn rtcp_report_and_bye() {
-    let (media, owner, events) = engine(22_400..=22_499, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 3);
     let rtcp = UdpSocket::bind((*HOST, 0)).expect("a socket");
     rtcp.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
@@ -290,7 +291,7 @@ fn packet_types(mut compound: &[u8]) -> Vec<u8> {
 
 #[test]
 fn packets_after_the_end_are_counted() {
-    let (media, owner, events) = engine(23_200..=23_299, |config| {
+    let (media, owner, events) = engine(|config| {
         config.quarantine = Duration::from_secs(2);
     });
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 4);
@@ -321,7 +322,8 @@ fn packets_after_the_end_are_counted() {
 
 #[test]
 fn former_peer_does_not_reach_the_next_call_on_its_port() {
-    let (media, owner, events) = engine(23_990..=23_991, |config| {
+    let (media, owner, events) = engine(|config| {
+        config.ports = PortRange(media_ports(2));
         config.quarantine = Duration::from_secs(3600)
     });
     let mut former = Phone::call(&media, Codec::Pcmu, 440.0, 1);
@@ -352,13 +354,15 @@ fn former_peer_does_not_reach_the_next_call_on_its_port() {
 
 #[test]
 fn shared_port_keeps_rooms_apart_across_shards() {
-    let (media, owner, events) = engine(23_980..=23_989, |config| {
-        (config.shared_port, config.shards) = (Some(23_980), 2)
+    let shared = *media_ports(2).start();
+    let (media, owner, events) = engine(|config| {
+        config.shared_port = Some(shared);
+        config.shards = 2;
     });
     let tones = [440.0, 700.0, 1100.0, 1700.0];
     let mut phones = [0, 1, 2, 3].map(|n| Phone::call(&media, Codec::Pcmu, tones[n], n as u64));
     for (phone, mix) in phones.iter().zip([0, 0, 1, 1]) {
-        assert_eq!(phone.engine.port(), 23_980);
+        assert_eq!(phone.engine.port(), shared);
         media.join(phone.leg, tandem_rtp_io::MixId(mix));
     }
     support::talk_until("each phone hears only its partner", &mut phones, |phones| {
@@ -372,15 +376,15 @@ fn shared_port_keeps_rooms_apart_across_shards() {
     let claimed = phones[0].socket.local_addr().expect("bound");
     for peer in [claimed, SocketAddr::from(([192, 168, 1, 2], 4000))] {
         let port = media.reserve_for((*HOST, *HOST), Some(&stream(Codec::Pcmu, peer)), *HOST);
-        assert_ne!(port.expect("a port").address().port(), 23_980, "{peer}");
+        assert_ne!(port.expect("a port").address().port(), shared, "{peer}");
     }
     owner.shutdown();
 }
 
 #[test]
 fn shared_port_follows_a_nat_and_sends_reports() {
-    let (media, owner, events) =
-        engine(23_970..=23_979, |config| config.shared_port = Some(23_970));
+    let shared = *media_ports(2).start();
+    let (media, owner, events) = engine(|config| config.shared_port = Some(shared));
     let socket = || UdpSocket::bind((*HOST, 0)).expect("a socket");
     let (signalled, rtcp) = (SocketAddr::new(*HOST, 8), socket());
     let mut phone = Phone::call_from(&media, Codec::Pcmu, 440.0, 1, socket(), signalled);
@@ -403,6 +407,6 @@ fn shared_port_follows_a_nat_and_sends_reports() {
     }
     rtcp.set_read_timeout(Some(TIMEOUT)).expect("a socket");
     let (_, source) = rtcp.recv_from(&mut [0; 1500]).expect("a report");
-    assert_eq!(source.port(), 23_971);
+    assert_eq!(source.port(), shared + 1);
     owner.shutdown();
 }

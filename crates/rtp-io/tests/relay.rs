@@ -9,8 +9,7 @@ use std::time::{Duration, Instant};
 
 use support::peer::{Peer, opened};
 use support::{
-    Events, HOST, Phone, TIMEOUT, announce_silence, engine, stream, talk, talk_until,
-    wait_for_packets, wait_until,
+    Events, HOST, Phone, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
 };
 use tandem_audio::tone::Sine;
 use tandem_audio::{EDGE_FRAME, Encoder, Signal, SignalTone, level_below};
@@ -20,6 +19,7 @@ use tandem_rtp_io::{
 };
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 use tandem_rtp_proto::{Codec, OpusFrames, opus_ms};
+use tandem_test_kit::{TIMEOUT, wait_until};
 
 const KEYS: RelayKeys = RelayKeys {
     up: [1; 16],
@@ -35,8 +35,8 @@ struct Node {
 }
 
 impl Node {
-    fn start(ports: std::ops::RangeInclusive<u16>, shards: usize) -> Self {
-        let (media, owner, events) = engine(ports, |config| config.shards = shards);
+    fn start(shards: usize) -> Self {
+        let (media, owner, events) = engine(|config| config.shards = shards);
         let config = RelayConfig {
             listen: SocketAddr::new(*HOST, 0),
             announced: None,
@@ -85,10 +85,7 @@ fn attach(id: u64, (codec, leg): (Codec, LegId), gateway: &Node, host: &Node, mi
 #[test]
 fn callers_on_different_nodes_hear_each_other() {
     for codecs in [[Codec::Pcmu, Codec::Pcmu], [Codec::Pcma, Codec::G722]] {
-        let (host, gateway) = (
-            Node::start(24_000..=24_049, 1),
-            Node::start(24_050..=24_099, 1),
-        );
+        let (host, gateway) = (Node::start(1), Node::start(1));
         let mut phones = [
             Phone::call(&host.media, codecs[0], 440.0, 1),
             Phone::call(&gateway.media, codecs[1], 1000.0, 2),
@@ -113,8 +110,8 @@ fn callers_on_different_nodes_hear_each_other() {
 
 #[test]
 fn room_on_another_node_hears_the_signal_of_a_ringing_callee() {
-    let host = Node::start(24_900..=24_949, 1);
-    let gateway = Node::start(24_950..=24_999, 1);
+    let host = Node::start(1);
+    let gateway = Node::start(1);
     let mut phones = [Phone::call(&host.media, Codec::Pcmu, 1000.0, 1)];
     host.media.join(phones[0].leg, MixId(5));
     let reservation = gateway.media.reserve(*HOST, *HOST).expect("a port");
@@ -188,10 +185,7 @@ impl Caller {
 
 #[test]
 fn relayed_packets_of_10_to_60_ms() {
-    let (host, gateway) = (
-        Node::start(24_700..=24_799, 1),
-        Node::start(24_800..=24_899, 1),
-    );
+    let (host, gateway) = (Node::start(1), Node::start(1));
     let opus = [10, 20, 30, 40, 50, 60].map(|ms| (Codec::Opus, ms));
     let others = [(Codec::Pcmu, 60), (Codec::G722, 30)];
     for (id, (codec, ms)) in (100..).zip(opus.into_iter().chain(others)) {
@@ -254,10 +248,7 @@ fn relayed_packets_of_10_to_60_ms() {
 #[test]
 fn relayed_comfort_noise_is_not_counted_as_loss() {
     for codecs in [[Codec::Pcmu, Codec::Pcma], [Codec::Pcma, Codec::G722]] {
-        let (host, gateway) = (
-            Node::start(24_400..=24_449, 1),
-            Node::start(24_450..=24_499, 1),
-        );
+        let (host, gateway) = (Node::start(1), Node::start(1));
         let mut phones = [
             Phone::call(&gateway.media, codecs[0], 440.0, 1),
             Phone::call(&host.media, codecs[1], 1000.0, 2),
@@ -287,10 +278,7 @@ fn relayed_comfort_noise_is_not_counted_as_loss() {
 
 #[test]
 fn noise_suppression_of_a_relayed_caller() {
-    let (host, gateway) = (
-        Node::start(24_500..=24_549, 1),
-        Node::start(24_550..=24_599, 1),
-    );
+    let (host, gateway) = (Node::start(1), Node::start(1));
     let mut phones = [
         Phone::call(&gateway.media, Codec::G722, 440.0, 11),
         Phone::call(&host.media, Codec::G722, 1000.0, 21),
@@ -311,7 +299,7 @@ fn noise_suppression_of_a_relayed_caller() {
 
 #[test]
 fn gateway_detects_dtmf_of_a_relayed_caller() {
-    let gateway = Node::start(24_600..=24_649, 1);
+    let gateway = Node::start(1);
     let (mut peer, reservation) = Peer::new(&gateway.media);
     let config = LegConfig {
         stream: Some(stream(Codec::Pcmu, peer.address())),
@@ -354,10 +342,7 @@ fn gateway_detects_dtmf_of_a_relayed_caller() {
 
 #[test]
 fn relayed_rooms_on_several_threads_are_separate() {
-    let (host, gateway) = (
-        Node::start(24_100..=24_149, 3),
-        Node::start(24_150..=24_199, 2),
-    );
+    let (host, gateway) = (Node::start(3), Node::start(2));
     let tones = [440.0, 1000.0, 1700.0, 2500.0];
     let mut phones: Vec<Phone> = (0..)
         .zip(tones)
@@ -379,10 +364,7 @@ fn relayed_rooms_on_several_threads_are_separate() {
 
 #[test]
 fn forged_replayed_and_foreign_packets_are_dropped() {
-    let (host, gateway) = (
-        Node::start(24_200..=24_249, 1),
-        Node::start(24_250..=24_299, 1),
-    );
+    let (host, gateway) = (Node::start(1), Node::start(1));
     // The gateway sends to a socket that replays and modifies the packets.
     let attacker = UdpSocket::bind((*HOST, 0)).expect("a socket");
     attacker.set_nonblocking(true).expect("a socket");
@@ -466,10 +448,7 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
 
 #[test]
 fn loss_of_the_other_node_is_reported_once() {
-    let (host, gateway) = (
-        Node::start(24_300..=24_349, 1),
-        Node::start(24_350..=24_399, 1),
-    );
+    let (host, gateway) = (Node::start(1), Node::start(1));
     let mut phones = [Phone::call(&gateway.media, Codec::Pcmu, 440.0, 2)];
     let leg = relay(5, &phones[0], &gateway, &host, MixId(1));
     talk(&mut phones, Duration::from_millis(200));

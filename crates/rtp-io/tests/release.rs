@@ -4,9 +4,10 @@ mod support;
 
 use std::time::Duration;
 
-use support::{HOST, Phone, engine, talk, wait_until};
+use support::{HOST, Phone, engine, talk};
 use tandem_rtp_io::{MediaEvent, MixId};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::wait_until;
 
 fn descriptors() -> usize {
     std::fs::read_dir("/proc/self/fd").expect("Linux").count()
@@ -14,7 +15,7 @@ fn descriptors() -> usize {
 
 #[test]
 fn closed_legs_release_sockets_and_quarantine_ports() {
-    let (media, owner, events) = engine(22_700..=22_799, |config| {
+    let (media, owner, events) = engine(|config| {
         config.quarantine = Duration::from_secs(3600);
     });
     let before = descriptors();

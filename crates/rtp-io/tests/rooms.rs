@@ -6,12 +6,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use support::{
-    Events, Phone, announce_silence, engine, stream, talk, talk_until, wait_for_packets, wait_until,
+    Events, Phone, announce_silence, engine, stream, talk, talk_until, wait_for_packets,
 };
 use tandem_audio::Prompt;
 use tandem_rtp_io::{LegReport, Media, MediaEvent, MixId};
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
+use tandem_test_kit::wait_until;
 
 #[test]
 fn two_callers_hear_each_other() {
@@ -21,7 +22,7 @@ fn two_callers_hear_each_other() {
         [Codec::Opus, Codec::Pcmu],
         [Codec::Opus, Codec::Opus],
     ] {
-        let (media, owner, events) = engine(21_000..=21_099, |_| {});
+        let (media, owner, events) = engine(|_| {});
         let mut phones = [
             Phone::call(&media, codecs[0], 440.0, 1),
             Phone::call(&media, codecs[1], 1000.0, 2),
@@ -59,7 +60,7 @@ fn two_callers_hear_each_other() {
 
 #[test]
 fn three_callers_hear_each_other() {
-    let (media, owner, _) = engine(21_100..=21_199, |_| {});
+    let (media, owner, _) = engine(|_| {});
     let mut phones = [
         Phone::call(&media, Codec::Pcmu, 440.0, 1),
         Phone::call(&media, Codec::Pcma, 1000.0, 2),
@@ -82,7 +83,7 @@ fn three_callers_hear_each_other() {
 
 #[test]
 fn echo_is_heard() {
-    let (media, owner, _) = engine(21_200..=21_299, |_| {});
+    let (media, owner, _) = engine(|_| {});
     let mut phones = [Phone::call(&media, Codec::Pcmu, 440.0, 1)];
     media.echo(phones[0].leg);
     talk_until("the echo is heard", &mut phones, |phones| {
@@ -93,7 +94,7 @@ fn echo_is_heard() {
 
 #[test]
 fn prompt_is_heard_and_its_end_reported() {
-    let (media, owner, events) = engine(21_300..=21_399, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let mut phones = [Phone::call(&media, Codec::Pcmu, 440.0, 9)];
     media.play(phones[0].leg, Prompt::Joining);
     talk(&mut phones, Duration::from_millis(1200));
@@ -110,7 +111,7 @@ fn prompt_is_heard_and_its_end_reported() {
 
 #[test]
 fn rooms_on_several_threads_are_separate() {
-    let (media, owner, events) = engine(23_000..=23_099, |config| config.shards = 3);
+    let (media, owner, events) = engine(|config| config.shards = 3);
     let tones = [440.0, 1000.0, 1700.0, 2500.0, 620.0, 1330.0];
     let mut phones: Vec<Phone> = (0..)
         .zip(tones)
@@ -147,7 +148,7 @@ fn rooms_on_several_threads_are_separate() {
 
 #[test]
 fn shutdown_during_moves_closes_every_call() {
-    let (media, owner, events) = engine(23_100..=23_199, |config| config.shards = 3);
+    let (media, owner, events) = engine(|config| config.shards = 3);
     let phones: Vec<Phone> = (0..20)
         .map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie))
         .collect();
@@ -180,7 +181,7 @@ fn closed(media: &Media, events: &Events, phone: &Phone, own: u64) -> LegReport 
 #[test]
 fn comfort_noise_is_heard_and_not_counted_as_loss() {
     for codecs in [[Codec::Pcmu, Codec::Pcmu], [Codec::G722, Codec::Pcma]] {
-        let (media, owner, events) = engine(21_700..=21_799, |_| {});
+        let (media, owner, events) = engine(|_| {});
         let mut phones = [
             Phone::call(&media, codecs[0], 440.0, 1),
             Phone::call(&media, codecs[1], 1000.0, 2),
@@ -202,7 +203,7 @@ fn comfort_noise_is_heard_and_not_counted_as_loss() {
 
 #[test]
 fn audio_level_stated_by_the_peer() {
-    let (media, owner, events) = engine(21_800..=21_899, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let mut phone = Phone::call(&media, Codec::Pcmu, 440.0, 1);
     let remote = phone.socket.local_addr().expect("bound");
     let agreed = AudioStream {

@@ -5,11 +5,12 @@ mod support;
 use std::net::{SocketAddr, UdpSocket};
 
 use support::peer::{Peer, closed, opened};
-use support::{HOST, TIMEOUT, engine, stream, wait_until};
+use support::{HOST, engine, stream};
 use tandem_audio::Prompt;
 use tandem_rtp_proto::sdp::{AudioStream, Direction, Encryption, OpusPreferences, Policy, Session};
 use tandem_rtp_proto::srtp::{Protector, Seed, SrtpKeys, Suite, Unprotector};
 use tandem_rtp_proto::{Codec, opus_ms};
+use tandem_test_kit::{TIMEOUT, wait_until};
 
 fn ends(keys: &SrtpKeys) -> (Protector, Unprotector) {
     (Protector::new(keys), Unprotector::new(keys))
@@ -33,7 +34,7 @@ fn agreed(suite: Suite, there: SocketAddr, here: SocketAddr) -> (AudioStream, Au
 
 #[test]
 fn every_srtp_suite_works_and_rejects_replays() {
-    let (media, owner, events) = engine(24_100..=24_179, |_| {});
+    let (media, owner, events) = engine(|_| {});
     for (cookie, suite) in (0..).zip(Suite::ALL) {
         let (mut peer, reservation) = Peer::new(&media);
         let (theirs, ours) = agreed(suite, peer.address(), peer.to);
@@ -61,7 +62,7 @@ fn every_srtp_suite_works_and_rejects_replays() {
 
 #[test]
 fn late_answer_and_later_updates() {
-    let (media, owner, events) = engine(24_200..=24_279, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let (mut peer, reservation) = Peer::new(&media);
     let leg = opened(&media, reservation, None, 0);
     media.echo(leg);
@@ -116,7 +117,7 @@ fn late_answer_and_later_updates() {
 
 #[test]
 fn packet_time() {
-    let (media, owner, _) = engine(24_300..=24_379, |_| {});
+    let (media, owner, _) = engine(|_| {});
     for ptime_ms in [10, 20, 30, 40, 60] {
         let (mut peer, reservation) = Peer::new(&media);
         let wanted = AudioStream {
@@ -146,7 +147,7 @@ fn packet_time() {
 
 #[test]
 fn opus_packet_time() {
-    let (media, owner, _) = engine(24_500..=24_579, |_| {});
+    let (media, owner, _) = engine(|_| {});
     for ptime_ms in [10, 20, 30, 40, 50, 60] {
         let (mut peer, reservation) = Peer::new(&media);
         let plain = stream(Codec::Opus, peer.address());
@@ -182,7 +183,7 @@ fn opus_packet_time() {
 
 #[test]
 fn late_packets_do_not_reach_the_next_call() {
-    let (media, owner, events) = engine(24_400..=24_479, |_| {});
+    let (media, owner, events) = engine(|_| {});
     let (mut old, reservation) = Peer::new(&media);
     let leg = opened(
         &media,

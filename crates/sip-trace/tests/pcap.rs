@@ -8,6 +8,7 @@ use std::time::{Duration, SystemTime};
 
 use tandem_sip_proto::Transport;
 use tandem_sip_trace::pcap::{Packet, file};
+use tandem_test_kit::require;
 
 fn message(start: &str, number: usize, padding: usize) -> Vec<u8> {
     let body = "a".repeat(padding);
@@ -19,24 +20,10 @@ fn message(start: &str, number: usize, padding: usize) -> Vec<u8> {
     .into_bytes()
 }
 
-fn tool() -> bool {
-    let is_there = Command::new("tshark").arg("--version").output();
-    let is_there = is_there.is_ok_and(|out| out.status.success());
-    assert!(
-        is_there || std::env::var_os("CI").is_none(),
-        "tshark is missing"
-    );
-    if !is_there {
-        println!("SKIPPED: tshark is missing; tests/setup installs it");
-    }
-    is_there
-}
-
 #[test]
+#[ignore = "needs tshark"]
 fn tshark_reads_all_transports() {
-    if !tool() {
-        return;
-    }
+    require("tshark");
     let request = "MESSAGE sip:c@h.test SIP/2.0";
     let texts = [
         message(request, 1, 10),

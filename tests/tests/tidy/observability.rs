@@ -6,6 +6,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use serde_json::{Value, json};
+use tandem_test_kit::require;
 
 use crate::root;
 
@@ -52,13 +53,10 @@ fn dashboards() -> Vec<String> {
     read_all(&format!("{FOLDER}/dashboards"))
 }
 
-/// Runs `promtool` in the folder, unless it is missing outside CI.
-#[allow(clippy::print_stderr, reason = "reports the skipped test")]
+/// Runs `promtool` in the folder.
 fn promtool(arguments: &[&str]) {
     let program = root().join("target/tools/prometheus/usr/bin/promtool");
-    if !program.exists() && env::var_os("CI").is_none() {
-        return eprintln!("SKIPPED: promtool is missing; run tests/setup");
-    }
+    require(program.to_str().expect("text"));
     let ran = Command::new(program)
         .args(arguments)
         .current_dir(root().join(FOLDER))
@@ -87,6 +85,7 @@ fn every_metric_exists() {
 }
 
 #[test]
+#[ignore = "needs promtool"]
 fn queries_of_dashboards_parse() {
     let mut rules = Vec::new();
     for text in dashboards() {
@@ -109,6 +108,7 @@ fn queries_of_dashboards_parse() {
 }
 
 #[test]
+#[ignore = "needs promtool"]
 fn every_alert_fires_only_after_its_fault() {
     let [rules, test] = ["alerts", "alerts-test"].map(|name| read(format!("{FOLDER}/{name}.yaml")));
     assert_eq!(words(&rules, "Tandem"), words(&test, "Tandem"));

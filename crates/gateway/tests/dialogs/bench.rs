@@ -2,7 +2,7 @@ use std::cell::RefCell;
 use std::collections::HashSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU16, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -26,13 +26,10 @@ use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{
     Endpoint, Event, HeaderName, Limits, Message, Method, RefusedNetworks, Transport,
 };
+use tandem_test_kit::{TIMEOUT, media_ports, until};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
-/// Timeout of all steps, far above the time that they take on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
-/// Each bench takes the next forty ports.
-static PORTS: AtomicU16 = AtomicU16::new(31_000);
 
 /// A gateway whose clock is this many milliseconds ahead.
 struct GatewayWithClock {
@@ -135,9 +132,8 @@ impl Bench {
             Command::CreateDispatchRule(Box::new(rule)),
         ));
         made.expect("recorded");
-        let first = PORTS.fetch_add(40, Ordering::Relaxed);
         let config = MediaConfig {
-            ports: PortRange(first..=first + 39),
+            ports: PortRange(media_ports(40)),
             ..MediaConfig::default()
         };
         let post = Arc::new(MediaEventForwarder::default());
@@ -268,18 +264,6 @@ impl Bench {
         until("the call ends", || {
             self.plane.calls().list(CallFilter::Ended, 1).pop()
         })
-    }
-}
-
-/// Repeats the attempt every millisecond until it returns a value.
-pub(crate) fn until<T>(what: &str, attempt: impl Fn() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
-    loop {
-        if let Some(found) = attempt() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "{what}: not in {TIMEOUT:?}");
-        std::thread::sleep(Duration::from_millis(1));
     }
 }
 

@@ -5,8 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 
 use tandem_model::{AllowedAddress, InboundTrunkSpec, ReasonCode};
 use tandem_provisioning::Command;
+use tandem_test_kit::until;
 
-use crate::bench::{Bench, Phone, SDP, until};
+use crate::bench::{Bench, Phone, SDP};
 
 const CALLER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 9));
 const ELSEWHERE: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 55));

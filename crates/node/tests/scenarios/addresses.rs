@@ -5,12 +5,13 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 
 use serde_json::{Value, json};
 use tandem_sip_proto::{Framed, HeaderName, Limits, Message, StreamFramer};
+use tandem_test_kit::{TIMEOUT, free_port, response, until};
 
 use crate::direct;
 use crate::hostile::{Callee, SDP, Stranger};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
-use crate::support::{Node, TIMEOUT, free_port, response, until, write_node_config};
+use crate::support::{Node, write_node_config};
 
 const CALL: &str = "/twirp/livekit.SIP/CreateSIPParticipant";
 
@@ -34,7 +35,7 @@ fn remove(node: &Node, identity: &str) {
 fn wildcard_node_announces_called_address() {
     let data = tempfile::tempdir().expect("a folder");
     let arguments = ["--answer", "at-once", "--bind", "0.0.0.0"];
-    let node = Node::start(data.path(), "51000-51099", &arguments);
+    let node = Node::start(data.path(), &arguments);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     for host in ["127.0.0.1", "127.0.0.7"] {
         let called = SocketAddr::new(host.parse().expect("an address"), node.sip.port());
@@ -75,8 +76,8 @@ fn wildcard_node_announces_called_address() {
 #[test]
 fn callee_with_contact_of_node_gets_bye() {
     let data = tempfile::tempdir().expect("a folder");
-    for (bind, rtp) in [("127.0.0.1", "51100-51149"), ("0.0.0.0", "51150-51199")] {
-        let node = Node::start(data.path(), rtp, &["--bind", bind]);
+    for bind in ["127.0.0.1", "0.0.0.0"] {
+        let node = Node::start(data.path(), &["--bind", bind]);
         let callee = Callee::new();
         let more = json!({"wait_until_answered": false});
         let (status, info) = node.post(CALL, &Testbed::request(callee.address, &more));
@@ -114,7 +115,7 @@ impl TcpCallee {
 #[test]
 fn tcp_via_names_listener() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "51200-51299", &[]);
+    let node = Node::start(data.path(), &[]);
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let own = listener.local_addr().expect("bound");
     let trunk = json!({"hostname": own.to_string(), "transport": "SIP_TRANSPORT_TCP"});
@@ -150,7 +151,7 @@ fn tcp_via_names_listener() {
 fn advertised_host_in_via_and_contact() {
     let data = tempfile::tempdir().expect("a folder");
     let setting = "advertised_host = \"sbc.example.com\"\n";
-    let node = Node::serve(&write_node_config(data.path(), "51300-51399", setting, ""));
+    let node = Node::serve(&write_node_config(data.path(), setting, ""));
     let port = node.sip.port();
     for (own, name) in [
         ("", "sbc.example.com"),
@@ -224,12 +225,7 @@ fn trunk_to_own_node_or_local_service_refused() {
         "[[sip.listeners]]\ntransport = \"udp\"\naddress = \"127.0.0.1:{port}\"\n\
          [sip.outbound]\nallowed_networks = [\"169.254.7.0/24\"]\n"
     );
-    let node = Node::serve(&write_node_config(
-        data.path(),
-        "51400-51499",
-        &lines,
-        &more,
-    ));
+    let node = Node::serve(&write_node_config(data.path(), &lines, &more));
     let path = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
     for address in [
         format!("127.0.0.1:{port}"),
@@ -264,7 +260,7 @@ fn trunk_to_own_node_or_local_service_refused() {
 #[test]
 fn pasted_numbers_normalized() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "51500-51599", &[]);
+    let node = Node::start(data.path(), &[]);
     let callee = Callee::new();
     let trunk = json!({"trunk": {"name": "t", "address": callee.address.to_string(), "numbers": ["+4930111"],
         "international_prefix": "00"}});

@@ -9,11 +9,12 @@ use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, talk_until, until};
 use tempfile::NamedTempFile;
 
 use crate::cluster::Cluster;
-use crate::support::{Node, Phone, post, talk_until, twirp_write, until};
-use crate::{direct, tool};
+use crate::direct;
+use crate::support::{Node, post, twirp_write};
 
 pub(crate) const ECHO: &str = "tests/interop/echo_agent.py";
 pub(crate) const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
@@ -25,12 +26,9 @@ pub(crate) struct Worker {
 }
 
 impl Worker {
-    /// `None` if `livekit-agents` is not installed.
-    pub(crate) fn start(node: SocketAddr, script: &str, agent_name: &str) -> Option<Self> {
+    pub(crate) fn start(node: SocketAddr, script: &str, agent_name: &str) -> Self {
         let python = format!("{ROOT}/target/tools/agents/bin/python");
-        if !tool(&python) {
-            return None;
-        }
+        require(&python);
         let mut command = Command::new(python);
         command
             .args([script, "start"])
@@ -38,7 +36,7 @@ impl Worker {
             .env("LIVEKIT_API_KEY", "devkey")
             .env("LIVEKIT_API_SECRET", "secret")
             .env("AGENT_NAME", agent_name);
-        Some(Self::run(&mut command))
+        Self::run(&mut command)
     }
 
     /// Runs a command in the root of the repository.
@@ -94,6 +92,7 @@ pub(crate) fn expect_echo(caller: &mut Phone) {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn late_and_killed_workers_at_other_nodes() {
     let cluster = Cluster::start();
     // The first node has a room of this name.
@@ -117,9 +116,7 @@ fn late_and_killed_workers_at_other_nodes() {
             .tandem(2, &["agent", "jobs"])
             .contains("no worker is available")
     );
-    let Some(first) = Worker::start(cluster.http(2), ECHO, "parrot") else {
-        return;
-    };
+    let first = Worker::start(cluster.http(2), ECHO, "parrot");
     expect_echo(&mut caller);
 
     let _second = Worker::start(cluster.http(1), ECHO, "parrot");
@@ -144,12 +141,11 @@ fn late_and_killed_workers_at_other_nodes() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn automatic_and_explicit_dispatches() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "50100-50199", &[]);
-    let Some(_worker) = Worker::start(node.http, ECHO, "") else {
-        return;
-    };
+    let node = Node::start(data.path(), &[]);
+    let _worker = Worker::start(node.http, ECHO, "");
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     listed(node.http, "workers", 1);
     let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);

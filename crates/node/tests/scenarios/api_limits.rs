@@ -5,10 +5,11 @@ use std::process::Command;
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, free_port, until};
 
 use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, Phone, TANDEM, free_port, send_request, until, write_node_config};
+use crate::support::{Node, TANDEM, send_request, write_node_config};
 use crate::toll_fraud::bearer;
 
 const LIST: &str = "/twirp/livekit.SIP/ListSIPInboundTrunk";
@@ -18,7 +19,7 @@ fn idle_api_connections_leave_descriptors() {
     let data = tempfile::tempdir().expect("a folder");
     let mut limited = Command::new("sh");
     limited.args(["-c", "ulimit -n 256; exec \"$@\"", "sh", TANDEM]);
-    let node = Node::start_by(limited, data.path(), "7400-7419", &["--answer", "at-once"]);
+    let node = Node::start_by(limited, data.path(), &["--answer", "at-once"]);
     let ports = [node.http, node.grpc].into_iter().cycle().take(300);
     let _idle: Vec<_> = ports
         .map(|port| TcpStream::connect(port).expect("connected"))
@@ -37,7 +38,7 @@ fn forged_tokens_lock_out_no_valid_one() {
         "[api.source_limits]\nauth_failures = 2\n[webhooks]\nurls = [{:?}]\n",
         receiver.url()
     );
-    let node = Node::serve(&write_node_config(data.path(), "7420-7439", "", &sections));
+    let node = Node::serve(&write_node_config(data.path(), "", &sections));
     let ask = |secret| {
         node.post_as(&bearer(secret, &json!({"read": true})), LIST, &json!({}))
             .0
@@ -54,7 +55,7 @@ fn forged_tokens_lock_out_no_valid_one() {
 fn request_rates_spare_health_checks() {
     let data = tempfile::tempdir().expect("a folder");
     let sections = "[api.source_limits]\nanonymous_requests_per_second = 1\n[api.key_limits.devkey]\nrequests_per_second = 1\n";
-    let node = Node::serve(&write_node_config(data.path(), "7440-7459", "", sections));
+    let node = Node::serve(&write_node_config(data.path(), "", sections));
     for (token, limit) in [
         (String::new(), "source"),
         (bearer("secret", &json!({"read": true})), "key"),
@@ -71,7 +72,7 @@ fn request_rates_spare_health_checks() {
 fn key_without_changes_creates_nothing() {
     let data = tempfile::tempdir().expect("a folder");
     let sections = "[api.key_limits.devkey]\ndeny_changes = true\n";
-    let node = Node::serve(&write_node_config(data.path(), "7290-7299", "", sections));
+    let node = Node::serve(&write_node_config(data.path(), "", sections));
     let admin = bearer("secret", &json!({"admin": true}));
     let trunk = json!({"trunk": {"numbers": ["+4930222"]}});
     let (status, error) = node.post_as(&admin, &LIST.replace("List", "Create"), &trunk);
@@ -84,7 +85,7 @@ fn metrics_with_own_address_and_token() {
     let data = tempfile::tempdir().expect("a folder");
     let own = SocketAddr::from(([127, 0, 0, 1], free_port()));
     let sections = format!("[metrics]\nlisten = \"{own}\"\ntoken = \"scrape\"\n");
-    let node = Node::serve(&write_node_config(data.path(), "7460-7479", "", &sections));
+    let node = Node::serve(&write_node_config(data.path(), "", &sections));
     let ask = |token| {
         send_request(own, "GET", "/metrics", token, "")
             .expect("an answer")

@@ -49,7 +49,7 @@ fn two_trunks([a, b]: [&str; 2]) -> Value {
 
 #[test]
 fn ringing_timeout_status_in_files() {
-    let user = User::new("27690-27699");
+    let user = User::new();
     for status in ["SIP_STATUS_SERVICE_UNAVAILABLE", "SIP_STATUS_BUSY_HERE"] {
         let trunk = json!({"name": "a", "numbers": ["100"], "ringing_timeout_status": status});
         user.write("in.json", &json!({"inbound_trunks": [trunk]}));
@@ -60,7 +60,7 @@ fn ringing_timeout_status_in_files() {
 
 #[test]
 fn documented_files_apply_and_export() {
-    let user = User::new("29500-29509");
+    let user = User::new();
     let mut blocks = include_str!("../../../../docs/apply.md").split("```");
     write(
         &user,
@@ -113,7 +113,7 @@ fn documented_files_apply_and_export() {
 
 #[test]
 fn swap_conflict_and_prune() {
-    let user = User::new("29510-29519");
+    let user = User::new();
     user.write("one.json", &two_trunks(["+1", "+2"]));
     user.write("swapped.json", &two_trunks(["+2", "+1"]));
     user.run("apply -f one.json");
@@ -155,7 +155,7 @@ fn swap_conflict_and_prune() {
 
 #[test]
 fn mistakes_name_file_line_field_and_remedy() {
-    let user = User::new("29520-29529");
+    let user = User::new();
     write(
         &user,
         "f",
@@ -190,7 +190,7 @@ fn mistakes_name_file_line_field_and_remedy() {
 /// The node is its own source: an import that loses nothing matches the stored objects.
 #[test]
 fn import_from_both_apis() {
-    let user = User::new("29530-29539");
+    let user = User::new();
     let import = |arguments: &str| {
         let line = format!(
             "import --from ws://{} --secrets-dir secrets {arguments}",

@@ -6,8 +6,9 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::LazyLock;
 
 use serde_json::{Value, json};
+use tandem_test_kit::{Net, until};
 
-use crate::support::{Net, Node, post, until};
+use crate::support::{Node, post, rtp_ports};
 
 const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 
@@ -34,10 +35,11 @@ fn configure(dir: &Path, node: u8) {
         "[node]\nid = {node}\n[cluster]\nname = \"restored\"\nlisten = \"{ip}:7883\"\n\
          [http]\nlisten = \"{ip}:7880\"\n[grpc]\nlisten = \"{ip}:7882\"\n\
          [[sip.listeners]]\ntransport = \"udp\"\naddress = \"{ip}:5060\"\n\
-         [rtp]\nports = \"13000-13099\"\n[storage]\ndir = \"{dir}/new-{node}\"\n\
+         [rtp]\nports = \"{rtp}\"\n[storage]\ndir = \"{dir}/new-{node}\"\n\
          [secrets]\nkey_file = \"{dir}/lost/vault.key\"\n\
          [api]\nreveal_secrets = true\n[api.keys]\ndevkey = \"secret\"\n",
         ip = http(node).ip(),
+        rtp = rtp_ports(&dir.join(format!("new-{node}"))),
         dir = dir.display()
     );
     std::fs::write(dir.join(format!("{node}.toml")), text).expect("written");
@@ -101,7 +103,7 @@ fn refuse_member_with_own_key(dir: &Path) {
 fn restore_keeps_secrets_and_history() {
     let dir = tempfile::tempdir().expect("a folder");
     let dir = dir.path();
-    let lost = Node::start(&dir.join("lost"), "13100-13199", &[]);
+    let lost = Node::start(&dir.join("lost"), &[]);
     for number in 1..=30 {
         let trunk = json!({"trunk": {"name": format!("t{number}"), "numbers": [format!("+4930{number:04}")],
             "auth_username": "user", "auth_password": format!("password-{number}")}});

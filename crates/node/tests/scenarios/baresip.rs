@@ -8,8 +8,7 @@ use std::sync::LazyLock;
 
 use serde_json::{Value, json};
 use tandem_audio::tone::{self, Sine};
-
-use crate::support::{TIMEOUT, free_ports, until};
+use tandem_test_kit::{TIMEOUT, free_ports, until};
 
 /// Settings of a phone.
 pub(crate) struct PhoneSettings<'a> {

@@ -7,10 +7,11 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 use tempfile::tempdir;
 
 use crate::direct;
-use crate::support::{Node, Phone, TANDEM, until, write_node_config};
+use crate::support::{Node, TANDEM, write_node_config};
 
 const START: &str = "/twirp/livekit.Egress/StartRoomCompositeEgress";
 const ALLOW_LOOPBACK: &str = "[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
@@ -63,8 +64,8 @@ impl Store {
     }
 }
 
-fn start_node(dir: &Path, rtp: &str, sections: &str) -> Node {
-    Node::serve(&write_node_config(dir, rtp, "", sections))
+fn start_node(dir: &Path, sections: &str) -> Node {
+    Node::serve(&write_node_config(dir, "", sections))
 }
 
 fn composite(endpoint: &str) -> Value {
@@ -111,7 +112,7 @@ fn recording(node: &Node, wanted: impl Fn(&Value) -> bool) -> Value {
 #[test]
 fn bucket_in_inner_network_is_refused_early() {
     let dir = tempdir().expect("a folder");
-    let node = start_node(dir.path(), "60200-60209", "");
+    let node = start_node(dir.path(), "");
     node.post(
         "/twirp/livekit.RoomService/CreateRoom",
         &json!({"name": "meeting"}),
@@ -144,7 +145,7 @@ fn bucket_in_inner_network_is_refused_early() {
 fn stored_buckets_lose_access_with_their_network() {
     let dir = tempdir().expect("a folder");
     let store = Store::start();
-    let node = start_node(dir.path(), "60210-60219", ALLOW_LOOPBACK);
+    let node = start_node(dir.path(), ALLOW_LOOPBACK);
     node.post(
         "/twirp/livekit.RoomService/CreateRoom",
         &json!({"name": "meeting"}),
@@ -155,7 +156,7 @@ fn stored_buckets_lose_access_with_their_network() {
     drop(node);
 
     // Only the check at the connection can stop the waiting upload, as with a name whose address changes.
-    let node = start_node(dir.path(), "60210-60219", "");
+    let node = start_node(dir.path(), "");
     let failed = recording(&node, |one| {
         one["egress_id"] == waiting && one["error"] != ""
     });
@@ -176,7 +177,7 @@ fn stored_buckets_lose_access_with_their_network() {
 fn response_of_a_bucket_is_never_shown() {
     let dir = tempdir().expect("a folder");
     let store = Store::start();
-    let node = start_node(dir.path(), "60220-60229", ALLOW_LOOPBACK);
+    let node = start_node(dir.path(), ALLOW_LOOPBACK);
     node.post(
         "/twirp/livekit.RoomService/CreateRoom",
         &json!({"name": "meeting"}),
@@ -201,7 +202,7 @@ fn response_of_a_bucket_is_never_shown() {
 fn silent_bucket_delays_no_other_upload() {
     let dir = tempdir().expect("a folder");
     let [silent, working] = [(); 2].map(|()| Store::start());
-    let node = start_node(dir.path(), "60230-60239", ALLOW_LOOPBACK);
+    let node = start_node(dir.path(), ALLOW_LOOPBACK);
     node.post(
         "/twirp/livekit.RoomService/CreateRoom",
         &json!({"name": "meeting"}),
@@ -243,7 +244,7 @@ fn tandem(node: &Node, arguments: &str) -> String {
 #[test]
 fn secrets_of_buckets_are_hidden_like_passwords() {
     let dir = tempdir().expect("a folder");
-    let node = start_node(dir.path(), "60240-60249", "");
+    let node = start_node(dir.path(), "");
     let mut request = direct("meeting", "");
     request["dispatch_rule"]["room_config"] = json!({"egress": egress_with_secrets()});
     let mut rule = node.sip_api("CreateSIPDispatchRule", &request);
@@ -268,7 +269,7 @@ fn secrets_of_buckets_are_hidden_like_passwords() {
     }
     drop(node);
 
-    let node = start_node(dir.path(), "60240-60249", "[api]\nreveal_secrets = true\n");
+    let node = start_node(dir.path(), "[api]\nreveal_secrets = true\n");
     assert_eq!(replace(&node, &rule).matches("hidden-").count(), 9);
     let s3 = &mut rule["room_config"]["egress"]["room"]["file_outputs"][0]["s3"];
     s3["access_key"] = "new-key".into();

@@ -9,19 +9,14 @@ mod room_loss;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Net, Phone, TIMEOUT, Turn, talk_until, until};
 
 use crate::outbound::Provider;
-use crate::support::{
-    Net, Phone, TANDEM, TIMEOUT, post, send_request, talk_until, twirp_write, until,
-};
-
-/// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
-static CLUSTER_LOCK: Mutex<()> = Mutex::new(());
+use crate::support::{TANDEM, post, send_request, twirp_write};
 
 /// The nodes of one test, each with its own address in 127.0.0.0/8.
 pub(crate) struct Cluster {
@@ -30,7 +25,8 @@ pub(crate) struct Cluster {
     /// Further environment variables of the nodes.
     environment: Vec<(&'static str, String)>,
     nodes: Vec<Option<Child>>,
-    _lock: MutexGuard<'static, ()>,
+    /// Only one cluster runs at a time, as the nodes of several would delay each other's elections.
+    _turn: Turn,
 }
 
 impl Cluster {
@@ -46,7 +42,7 @@ impl Cluster {
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             nodes: Vec::new(),
-            _lock: CLUSTER_LOCK.lock().unwrap_or_else(PoisonError::into_inner),
+            _turn: Turn::wait_for("cluster"),
         };
         cluster.certificates("certs", &["n0", "n1", "n2", "n4"]);
         std::fs::write(cluster.dir.path().join("vault.key"), "ab".repeat(32)).expect("written");
@@ -123,7 +119,7 @@ impl Cluster {
              [http]\nlisten = \"{ip}:7880\"\n[grpc]\nlisten = \"{ip}:7882\"\n\
              [sip]\nanswer = \"at-once\"\ncalls_without_trunk = \"from-loopback\"\n\
              [[sip.listeners]]\ntransport = \"udp\"\naddress = \"{ip}:5060\"\n\
-             [rtp]\nports = \"20000-20999\"\n[webrtc]\nlisten = \"{ip}:7885\"\n\
+             [rtp]\nports = \"8000-8999\"\n[webrtc]\nlisten = \"{ip}:7885\"\n\
              [capture]\nhep = \"{collector}\"\nhep_id = {id}\n\
              [storage]\ndir = \"{data}\"\n[secrets]\nkey_file = \"{dir}/vault.key\"\n\
              [api.keys]\ndevkey = \"secret\"\n[api.videosdk_keys]\nvideosdk-devkey = \"videosdk-secret\"\n\

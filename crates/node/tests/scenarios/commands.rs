@@ -15,8 +15,9 @@ use serde_json::{Value, json};
 use tandem_node::cli::Cli;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Message;
+use tandem_test_kit::{Phone, until};
 
-use crate::support::{Node, Phone, TANDEM, refusing_callee, until};
+use crate::support::{Node, TANDEM, refusing_callee};
 
 /// A user with a working directory, and with the environment variables that `tandem dev` prints.
 pub(crate) struct User {
@@ -25,10 +26,10 @@ pub(crate) struct User {
 }
 
 impl User {
-    pub(crate) fn new(rtp: &str) -> Self {
+    pub(crate) fn new() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let data = folder.path().join("data");
-        let node = Node::start(&data, rtp, &["--answer", "at-once"]);
+        let node = Node::start(&data, &["--answer", "at-once"]);
         Self { folder, node }
     }
 
@@ -82,7 +83,7 @@ fn text<'a>(value: &'a Value, key: &str) -> &'a str {
 
 #[test]
 fn trunks_rules_and_routes() {
-    let user = User::new("14700-14749");
+    let user = User::new();
     user.write("in.json", &json!({"name": "in", "numbers": ["+4930222"]}));
     let out = json!({"name": "out", "address": "127.0.0.1:9", "numbers": ["+4930111"]});
     user.write("out.json", &out);
@@ -122,7 +123,7 @@ fn trunks_rules_and_routes() {
 
 #[test]
 fn cluster_configuration_and_backup() {
-    let user = User::new("14750-14799");
+    let user = User::new();
     assert!(user.run("cluster status").contains("revision"));
     user.run("cluster cert ca --dir .");
     user.run("cluster cert node node-1 --dir .");
@@ -148,7 +149,7 @@ fn is(method: &'static [u8]) -> impl Fn(&Message) -> bool {
 
 #[test]
 fn call_commands() {
-    let user = User::new("14800-14849");
+    let user = User::new();
     let rule = json!({"name": "desk", "rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
     user.write("rule.json", &rule);
     user.run("rule create rule.json");
@@ -177,7 +178,7 @@ fn call_commands() {
 
 #[test]
 fn refused_call_prints_status() {
-    let user = User::new("14850-14899");
+    let user = User::new();
     let (callee, called) = refusing_callee("486 Busy Here");
     let call = json!({"sip_call_to": "+4930222", "sip_number": "+4930111", "room_name": "desk",
         "wait_until_answered": true, "trunk": {"hostname": callee.to_string()}});
@@ -194,7 +195,7 @@ fn refused_call_prints_status() {
 
 #[test]
 fn closed_pipe_ends_command_silently() {
-    let user = User::new("14900-14919");
+    let user = User::new();
     for line in [
         "call list",
         "cluster status --json",

@@ -2,22 +2,22 @@
 
 use std::process::Command;
 
+use tandem_test_kit::require;
+
 use crate::cluster::Cluster;
-use crate::tool;
 use crate::web_clients::Script;
 
 const WEB: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../web");
 
-fn has_packages() -> bool {
-    tool(&format!("{WEB}/node_modules/.bin/esbuild"))
+fn require_packages() {
+    require(&format!("{WEB}/node_modules/.bin/esbuild"));
 }
 
 /// Also checks the types and the format of the sources.
 #[test]
+#[ignore = "needs Node.js"]
 fn built_files_are_current() {
-    if !has_packages() {
-        return;
-    }
+    require_packages();
     let checked = Command::new("npm")
         .args(["run", "--silent", "check"])
         .current_dir(WEB)
@@ -32,17 +32,13 @@ fn built_files_are_current() {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
 fn every_page_on_a_cluster_with_calls() {
-    if !has_packages() {
-        return;
-    }
+    require_packages();
     let mut cluster = Cluster::start();
     // A follower, so that the console must wait for its own writes.
     let http = cluster.http(1);
-    let Some(mut script) = Script::start_behind(http, http, cluster.path(), "console.mjs", "")
-    else {
-        return;
-    };
+    let mut script = Script::start_behind(http, http, cluster.path(), "console.mjs", "");
     for line in ["calls", "lists", "editing", "history", "tokens"] {
         script.wait_for(line);
     }

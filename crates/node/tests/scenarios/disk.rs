@@ -8,9 +8,10 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, talk_until, until};
 
-use crate::support::{Node, Phone, TANDEM, talk_until, until};
-use crate::{direct, tool};
+use crate::direct;
+use crate::support::{Node, TANDEM};
 
 /// Size of the disk; sled allocates a part of it at once.
 const DISK: &str = "size=32m";
@@ -99,8 +100,8 @@ fn run_with_failing_disk(node: Node, set_full: impl Fn(&Node, bool)) -> usize {
 }
 
 /// Checks that a restarted node has all acknowledged trunks, and at most the one whose outcome was unknown.
-fn check_restart(data: &Path, acknowledged: usize, rtp: &str) {
-    let node = Node::start(data, rtp, &[]);
+fn check_restart(data: &Path, acknowledged: usize) {
+    let node = Node::start(data, &[]);
     let trunks = node.sip_api("ListSIPInboundTrunk", &json!({}));
     let trunks = trunks["items"].as_array().expect("a list");
     let names: Vec<_> = trunks.iter().map(|trunk| trunk["name"].clone()).collect();
@@ -114,19 +115,15 @@ fn check_restart(data: &Path, acknowledged: usize, rtp: &str) {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn full_disk_keeps_calls() {
-    let may_mount = Command::new("unshare").args(["-m", "true"]).output();
-    if !may_mount.is_ok_and(|ran| ran.status.success()) {
-        assert!(std::env::var_os("CI").is_none(), "nothing can be mounted");
-        println!("SKIPPED: a small disk can be mounted by root alone");
-        return;
-    }
+    require("unshare");
     let dir = tempfile::tempdir().expect("a folder");
     let script = format!(
         "exec unshare -m sh -c 'mount -t tmpfs -o {DISK} tmpfs \"$0\" && exec \"$@\"' \"$0\" \"$@\""
     );
     let command = shell(&script, dir.path());
-    let node = Node::start_by(command, dir.path(), "12900-12929", &["--answer", "at-once"]);
+    let node = Node::start_by(command, dir.path(), &["--answer", "at-once"]);
     // Only the node sees this mount, which lasts as long as a file on it is open.
     let inside = PathBuf::from(format!("/proc/{}/root", node.pid()));
     let inside = inside.join(dir.path().strip_prefix("/").expect("absolute"));
@@ -142,16 +139,15 @@ fn full_disk_keeps_calls() {
     let from = format!("/proc/{}/fd/{}/.", std::process::id(), disk.as_raw_fd());
     let copied = Command::new("cp").args(["-r", &from]).arg(&kept).status();
     assert!(copied.expect("cp runs").success());
-    check_restart(&kept, acknowledged, "12900-12929");
+    check_restart(&kept, acknowledged);
 }
 
 #[test]
+#[ignore = "needs prlimit"]
 fn failing_writes_keep_calls() {
-    if !tool("prlimit") {
-        return;
-    }
+    require("prlimit");
     let dir = tempfile::tempdir().expect("a folder");
-    let node = Node::start(dir.path(), "12950-12999", &["--answer", "at-once"]);
+    let node = Node::start(dir.path(), &["--answer", "at-once"]);
     let acknowledged = run_with_failing_disk(node, |node, is_full| {
         let limit = if is_full {
             "--fsize=1:"
@@ -165,7 +161,7 @@ fn failing_writes_keep_calls() {
         assert!(limited.expect("prlimit runs").success());
     });
     assert_eq!(acknowledged, 2, "no file grows under the limit");
-    check_restart(dir.path(), acknowledged, "12950-12999");
+    check_restart(dir.path(), acknowledged);
 }
 
 #[test]
@@ -180,12 +176,7 @@ fn slow_disk_and_clock_jumps_keep_calls() {
     assert!(built.expect("cc runs").success());
     let mut command = Command::new(TANDEM);
     command.env("LD_PRELOAD", library).current_dir(dir.path());
-    let node = Node::start_by(
-        command,
-        &dir.path().join("data"),
-        "12940-12949",
-        &["--answer", "at-once"],
-    );
+    let node = Node::start_by(command, &dir.path().join("data"), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
     let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     phone.call();

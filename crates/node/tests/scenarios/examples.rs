@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
+use tandem_test_kit::{Phone, require, talk, talk_until, until};
 use tempfile::TempDir;
 
 use crate::agents::{ROOT, Worker};
-use crate::support::{Phone, TANDEM, talk, talk_until, until};
-use crate::tool;
+use crate::support::{TANDEM, rtp_ports};
 
 /// A running example, with free ports, this build, and Python packages that are installed already.
 struct Example {
@@ -20,11 +20,10 @@ struct Example {
 }
 
 impl Example {
-    fn start(name: &str, rtp: &str) -> Option<Self> {
+    fn start(name: &str) -> Self {
         let python = format!("{ROOT}/target/tools/agents/bin/python");
-        if !tool(&python) || !tool("espeak-ng") {
-            return None;
-        }
+        require(&python);
+        require("espeak-ng");
         let readme =
             std::fs::read_to_string(format!("{ROOT}/examples/{name}/README.md")).expect("readable");
         let program = readme
@@ -36,7 +35,7 @@ impl Example {
         let processes = Worker::run(
             Command::new(format!("{ROOT}/{program}"))
                 .args(["http", "grpc", "sip", "webrtc"].map(|port| format!("--{port}-port=0")))
-                .args(["--rtp-ports", rtp])
+                .args(["--rtp-ports", &rtp_ports(data.path())])
                 .env("TANDEM", TANDEM)
                 .env("PYTHON", python)
                 .env("CALLS", data.path())
@@ -47,11 +46,11 @@ impl Example {
             let line = output.lines().find(|line| line.starts_with("  SIP "))?;
             line.rsplit(' ').next()?.parse().ok()
         });
-        Some(Self {
+        Self {
             sip,
             processes,
             _data: data,
-        })
+        }
     }
 
     /// Calls 100, and waits for speech or music.
@@ -66,10 +65,9 @@ impl Example {
 }
 
 #[test]
+#[ignore = "needs eSpeak and Python"]
 fn voice_agent_speaks_and_hangs_up() {
-    let Some(example) = Example::start("voice-agent", "50200-50299") else {
-        return;
-    };
+    let example = Example::start("voice-agent");
     let mut caller = example.caller("anna", 440.0);
     caller.dial("#");
     talk_until("the agent hangs up", &mut [&mut caller], |phones| {
@@ -80,10 +78,9 @@ fn voice_agent_speaks_and_hangs_up() {
 }
 
 #[test]
+#[ignore = "needs eSpeak and Python"]
 fn queue_is_served_in_order() {
-    let Some(example) = Example::start("queue", "50900-50919") else {
-        return;
-    };
+    let example = Example::start("queue");
     let mut first = example.caller("zoe", 600.0);
     let mut second = example.caller("anna", 1000.0);
     let mut person = Phone::new(example.sip, "bert", "200", Codec::Pcmu, 2500.0);
@@ -106,10 +103,9 @@ fn queue_is_served_in_order() {
 }
 
 #[test]
+#[ignore = "needs eSpeak and Python"]
 fn recorder_saves_a_call() {
-    let Some(example) = Example::start("recorder", "29220-29239") else {
-        return;
-    };
+    let example = Example::start("recorder");
     let mut caller = Phone::new(example.sip, "anna", "100", Codec::Pcmu, 440.0);
     caller.call();
     talk(&mut [&mut caller], Duration::from_secs(1));

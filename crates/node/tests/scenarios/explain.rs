@@ -7,8 +7,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde_json::{Value, json};
 use tandem_sip_proto::{Limits, Message};
+use tandem_test_kit::until;
 
-use crate::support::{Node, until};
+use crate::support::{Node, reserve_rtp_ports};
 
 /// Number of calls; the environment variable can raise it.
 const CALLS: usize = 1000;
@@ -210,12 +211,8 @@ fn explain_matches_real_calls() {
     let more = std::env::var(MORE_CALLS).ok();
     let count = more.and_then(|count| count.parse().ok()).unwrap_or(CALLS);
     // An answered call takes two ports, and keeps them for two more seconds.
-    let ports = if count > CALLS {
-        "19000-31999"
-    } else {
-        "19000-20999"
-    };
-    let node = Node::start(data.path(), ports, &["--answer", "at-once"]);
+    reserve_rtp_ports(data.path(), if count > CALLS { 13_000 } else { 2_000 });
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let mut random = Random(1);
     let callers = SOURCES.map(Caller::at);
     let mut verdicts = HashMap::new();

@@ -6,11 +6,12 @@ use std::net::{SocketAddr, TcpStream};
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
+use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, Phone, read_response, send, talk_until, until};
+use crate::support::{Node, read_response, send};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
 
 fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
@@ -37,13 +38,7 @@ fn expect_echo(phone: &mut Phone) {
 #[test]
 fn restarted_node_continues_its_calls() {
     let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
-    let start = || {
-        Node::start(
-            data.path(),
-            "28770-28789",
-            &["--webhook-url", &receiver.url()],
-        )
-    };
+    let start = || Node::start(data.path(), &["--webhook-url", &receiver.url()]);
     let node = start();
     node.sip_api("CreateSIPDispatchRule", &direct("echo", "12"));
     let [mut anna, mut ended] =
@@ -102,14 +97,14 @@ fn repeated_request_joins_a_continued_call() {
             .map(|call| call["sip_call_id"].clone())
             .collect::<Vec<_>>()
     };
-    let node = Node::start(data.path(), "7390-7399", &[]);
+    let node = Node::start(data.path(), &[]);
     place(&node);
     carrier.accept();
     expect_copies(node.http, "owner", 1);
     let before = call_ids(&node);
     drop(node);
 
-    let node = Node::start(data.path(), "7390-7399", &[]);
+    let node = Node::start(data.path(), &[]);
     until("the call is back", || {
         (call_ids(&node) == before).then_some(())
     });

@@ -17,10 +17,9 @@ fn answered(testbed: &Testbed, call: &OutboundCall<'_>, lines: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn requested_caller_name_and_number() {
-    let Some(testbed) = Testbed::new("48700-48719") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     for (more, from) in [
         (json!({}), "\"+4930111\" <sip:+4930111@127.0.0.1>;tag="),
@@ -43,10 +42,9 @@ fn requested_caller_name_and_number() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn hidden_phone_number() {
-    let Some(testbed) = Testbed::new("48720-48739") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let hidden = json!({"hide_phone_number": true, "participant_identity": "", "participant_name": "",
         "wait_until_answered": false});
@@ -69,10 +67,9 @@ fn hidden_phone_number() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn headers_and_attributes() {
-    let Some(testbed) = Testbed::new("48740-48759") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let trunk = json!({"trunk": {"name": "t", "address": callee.address.to_string(), "numbers": ["+4930111"],
         "headers": {"X-Trunk": "trunk", "X-Both": "trunk"}, "headers_to_attributes": {"X-Answer": "answer"},
@@ -113,10 +110,9 @@ fn headers_and_attributes() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn max_call_duration() {
-    let Some(testbed) = Testbed::new("48760-48779") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let call = OutboundCall::with(&testbed, &callee, &json!({"max_call_duration": "2s"}));
     answered(&testbed, &call, "");

@@ -6,9 +6,10 @@ use std::net::SocketAddr;
 use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
+use tandem_test_kit::until;
 
 use crate::cluster::Cluster;
-use crate::support::{Node, TANDEM, post, until};
+use crate::support::{Node, TANDEM, post};
 
 /// The command line and the API of one node.
 #[derive(Clone, Copy)]
@@ -182,7 +183,7 @@ fn every_revision_is_read_and_restored_on_three_nodes() {
 #[test]
 fn rollback_names_later_claims_and_changes() {
     let dir = tempfile::tempdir().expect("a folder");
-    let node = Node::start(dir.path(), "29400-29409", &[]);
+    let node = Node::start(dir.path(), &[]);
     let operator = Operator(node.http);
     let first = operator.trunk("+15550001");
     operator.renumber(&first, "+15550002");
@@ -240,7 +241,7 @@ fn rollback_names_later_claims_and_changes() {
 #[test]
 fn watch_and_export() {
     let dir = tempfile::tempdir().expect("a folder");
-    let node = Node::start(&dir.path().join("data"), "29410-29419", &[]);
+    let node = Node::start(&dir.path().join("data"), &[]);
     let operator = Operator(node.http);
     let trunk = operator.trunk("+15550001");
     let file = dir.path().join("history.jsonl");

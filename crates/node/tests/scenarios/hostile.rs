@@ -14,9 +14,10 @@ use tandem_audio::{EDGE_FRAME, Encoder};
 use tandem_rtp_proto::{Codec, RtpHeader};
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
+use tandem_test_kit::{Phone, TIMEOUT, talk, talk_until, until};
 
 use crate::outbound::Testbed;
-use crate::support::{Node, Phone, TIMEOUT, talk, talk_until, until};
+use crate::support::Node;
 use crate::trace::traced_messages;
 use crate::{direct, reason, trace};
 
@@ -160,10 +161,9 @@ fn to_tag(message: &Message) -> String {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn second_answer_gets_bye() {
-    let Some(testbed) = Testbed::new("50000-50099") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let more = json!({"wait_until_answered": false});
     let (status, info) = testbed.call(callee.address, &more);
@@ -201,8 +201,8 @@ fn second_answer_gets_bye() {
 }
 
 /// Starts a node that answers at once, with one rule.
-fn node(data: &Path, rtp: &str) -> Node {
-    let node = Node::start(data, rtp, &["--answer", "at-once"]);
+fn node(data: &Path) -> Node {
+    let node = Node::start(data, &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     node
 }
@@ -219,7 +219,7 @@ pub(crate) fn ended(node: &Node, count: usize) -> Value {
 #[test]
 fn missing_ack_ends_call() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50100-50199");
+    let node = node(data.path());
     let mut bert = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 1000.0);
     bert.call();
     let anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
@@ -246,7 +246,7 @@ fn missing_ack_ends_call() {
 #[test]
 fn replayed_credentials_refused() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50200-50299");
+    let node = node(data.path());
     let trunk = json!({"trunk": {"name": "t", "numbers": ["100"], "auth_username": "u", "auth_password": "p"}});
     node.sip_api("CreateSIPInboundTrunk", &trunk);
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
@@ -348,32 +348,30 @@ impl Stranger {
     }
 }
 
-impl Phone {
-    /// Waits until the phone hears its partner while a stranger sends to `port`. The stranger must never be heard.
-    fn hears_only_partner(
-        &mut self,
-        stranger: &mut Stranger,
-        port: SocketAddr,
-        partner: &mut Self,
-    ) {
-        until("the stranger is not heard", || {
-            self.clear_audio();
-            for _ in 0..50 {
-                stranger.send_audio(port);
-                talk(&mut [&mut *partner, &mut *self], Duration::from_millis(20));
-            }
-            // This holds even while the machine is too busy for the partner's audio.
-            let (power, max_power) = (self.power(2000.0), 8000_f32.powi(2) / 4.0);
-            assert!(power < max_power / 100.0, "{power} of {max_power}");
-            (self.louder(440.0, 2000.0) >= 20.0).then_some(())
-        });
-    }
+/// Waits until the phone hears its partner while a stranger sends to `port`. The stranger must never be heard.
+fn hears_only_partner(
+    phone: &mut Phone,
+    stranger: &mut Stranger,
+    port: SocketAddr,
+    partner: &mut Phone,
+) {
+    until("the stranger is not heard", || {
+        phone.clear_audio();
+        for _ in 0..50 {
+            stranger.send_audio(port);
+            talk(&mut [&mut *partner, &mut *phone], Duration::from_millis(20));
+        }
+        // This holds even while the machine is too busy for the partner's audio.
+        let (power, max_power) = (phone.power(2000.0), 8000_f32.powi(2) / 4.0);
+        assert!(power < max_power / 100.0, "{power} of {max_power}");
+        (phone.louder(440.0, 2000.0) >= 20.0).then_some(())
+    });
 }
 
 #[test]
 fn foreign_and_late_media_dropped() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50300-50399");
+    let node = node(data.path());
     let mut bert = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 1000.0);
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     bert.call();
@@ -384,7 +382,7 @@ fn foreign_and_late_media_dropped() {
     });
     let port = anna.media_target();
     let mut stranger = Stranger::new();
-    bert.hears_only_partner(&mut stranger, port, &mut anna);
+    hears_only_partner(&mut bert, &mut stranger, port, &mut anna);
     // The stranger continues to send while the call ends, until the trace reports it.
     let is_reported = AtomicBool::new(false);
     let source = stranger.socket.local_addr().expect("bound");
@@ -433,7 +431,7 @@ fn foreign_and_late_media_dropped() {
     let mut cora = Phone::new(node.sip, "cora", "100", Codec::Pcmu, 440.0);
     cora.call();
     assert_ne!(cora.media_target(), port);
-    bert.hears_only_partner(&mut stranger, port, &mut cora);
+    hears_only_partner(&mut bert, &mut stranger, port, &mut cora);
     cora.bye();
     bert.bye();
     node.wait_until_rooms_close();

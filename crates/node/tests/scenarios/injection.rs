@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::Node;
+use crate::support::{Node, reserve_rtp_ports};
 use crate::toll_fraud::{CREATE, Carrier};
 
 /// The JSON pointers of all strings in a value.
@@ -19,7 +19,8 @@ fn strings(value: &Value, at: &str) -> Vec<String> {
 #[test]
 fn no_field_adds_a_header() {
     let (data, carrier) = (tempfile::tempdir().expect("a folder"), Carrier::new());
-    let node = Node::start(data.path(), "7500-7699", &[]);
+    reserve_rtp_ports(data.path(), 200);
+    let node = Node::start(data.path(), &[]);
     let uri = format!("sip:bob@{}", carrier.address());
     let plain = json!({
         "trunk": {

@@ -6,9 +6,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{HeaderName, Limits, Message};
+use tandem_test_kit::{Phone, TIMEOUT};
 
 use crate::direct;
-use crate::support::{Node, Phone, TIMEOUT};
+use crate::support::Node;
 use crate::torture::Talkers;
 
 /// Section, request line, sent-by of Via, further header lines, body, and expected final status.
@@ -156,7 +157,7 @@ fn rfc5118_messages() {
         "--answer",
         "at-once",
     ];
-    let node = Node::start(data.path(), "51800-51899", &both);
+    let node = Node::start(data.path(), &both);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let own = node.listener("UDP", true);
     let phone = |name, tone| Phone::new(own, name, "100", Codec::Pcmu, tone);

@@ -3,7 +3,9 @@
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::{SocketAddr, TcpStream};
 
-use crate::support::{Node, TIMEOUT, write_node_config};
+use tandem_test_kit::TIMEOUT;
+
+use crate::support::{Node, write_node_config};
 
 const UPGRADE: &str = "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n\
                        Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Protocol: sip\r\n";
@@ -29,7 +31,7 @@ fn dev_serves_only_local_and_named_sites() {
         "--allow-origin",
         "https://app.example",
     ];
-    let node = Node::start(data.path(), "60250-60259", &flags);
+    let node = Node::start(data.path(), &flags);
     for (server, start) in [
         (node.http, "POST /twirp/livekit.SIP/ListSIPOutboundTrunk"),
         (node.http, "OPTIONS /v2/rooms"),
@@ -57,7 +59,7 @@ fn dev_serves_only_local_and_named_sites() {
 #[test]
 fn serve_accepts_every_site() {
     let dir = tempfile::tempdir().expect("a folder");
-    let node = Node::serve(&write_node_config(dir.path(), "60260-60269", "", ""));
+    let node = Node::serve(&write_node_config(dir.path(), "", ""));
     assert!(!is_forbidden(
         node.http,
         "GET /",

@@ -1,7 +1,5 @@
 //! Real nodes, real SIP and real audio, from the API request to the audible call.
 
-#![expect(clippy::print_stdout, reason = "a skipped test says so")]
-
 mod addresses;
 mod agents;
 mod api_limits;
@@ -70,9 +68,10 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use support::{Node, Phone, post, talk, talk_until, until};
+use support::{Node, post, reserve_rtp_ports};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Message;
+use tandem_test_kit::{Phone, require, talk, talk_until, until};
 
 fn direct(room: &str, pin: &str) -> Value {
     json!({"dispatch_rule": {"name": "r", "rule": {"dispatchRuleDirect": {"roomName": room, "pin": pin}}}})
@@ -85,7 +84,7 @@ fn reason(message: &Message) -> String {
 #[test]
 fn two_callers_hear_each_other() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12000-12099", &[]);
+    let node = Node::start(data.path(), &[]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     for codecs in [[Codec::Pcmu, Codec::Pcmu], [Codec::G722, Codec::Pcma]] {
         let mut anna = Phone::new(node.sip, "anna", "100", codecs[0], 440.0);
@@ -118,7 +117,7 @@ fn two_callers_hear_each_other() {
 #[test]
 fn removed_participant_gets_bye() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12100-12199", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     anna.call();
@@ -146,7 +145,7 @@ fn removed_participant_gets_bye() {
 #[test]
 fn pin_dialogue() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12200-12299", &[]);
+    let node = Node::start(data.path(), &[]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", "1234"));
     let mut right = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     let mut wrong = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 600.0);
@@ -194,7 +193,7 @@ fn pin_dialogue() {
 #[test]
 fn echo_room_per_caller() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "14300-14399", &[]);
+    let node = Node::start(data.path(), &[]);
     node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
     let tones = [440.0, 1000.0];
     let phone = |hertz| Phone::new(node.sip, "anna", "100", Codec::Pcmu, hertz);
@@ -211,7 +210,7 @@ fn echo_room_per_caller() {
 #[test]
 fn inband_dtmf_needs_trunk_setting() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "14400-14499", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", "1234"));
     for (number, listens) in [("100", true), ("200", false)] {
         let trunk = json!({"trunk": {
@@ -243,7 +242,7 @@ fn inband_dtmf_needs_trunk_setting() {
 #[test]
 fn refusal_reasons() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12300-12399", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let mut anna = Phone::new(node.sip, "anna", "+4930222", Codec::Pcmu, 440.0);
     anna.invite(1, "");
     let refused = anna.expect_status(404);
@@ -316,7 +315,7 @@ fn refusal_reasons() {
 #[test]
 fn draining_node_refuses_new_calls() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12400-12499", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     anna.call();
@@ -353,7 +352,7 @@ fn acknowledged_writes_survive_kill() {
     let data = tempfile::tempdir().expect("a folder");
     let mut acknowledged: Vec<String> = Vec::new();
     for round in 0..6 {
-        let node = Node::start(data.path(), "12500-12599", &[]);
+        let node = Node::start(data.path(), &[]);
         let listed = node.sip_api("ListSIPInboundTrunk", &json!({}));
         let names: Vec<&str> = listed["items"]
             .as_array()
@@ -402,22 +401,6 @@ fn acknowledged_writes_survive_kill() {
     }
 }
 
-/// Returns whether a program is installed. Without it, the test prints that it is skipped, and fails in CI.
-fn tool(name: &str) -> bool {
-    let is_there = Command::new("sh")
-        .args(["-c", &format!("command -v {name}")])
-        .output()
-        .is_ok_and(|out| out.status.success());
-    assert!(
-        is_there || std::env::var_os("CI").is_none(),
-        "{name} is missing"
-    );
-    if !is_there {
-        println!("SKIPPED: {name} is missing; tests/setup installs it");
-    }
-    is_there
-}
-
 /// Runs SIPp's built-in caller; no call may fail.
 fn sipp(folder: &Path, target: SocketAddr, transport: &str, load: [&str; 4]) {
     let own = if target.is_ipv4() {
@@ -453,10 +436,9 @@ fn sipp(folder: &Path, target: SocketAddr, transport: &str, load: [&str; 4]) {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn udp_and_tcp_over_both_ip_families() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let data = tempfile::tempdir().expect("a folder");
     let both = [
         "--bind",
@@ -466,7 +448,8 @@ fn udp_and_tcp_over_both_ip_families() {
         "--answer",
         "at-once",
     ];
-    let node = Node::start(data.path(), "17000-18999", &both);
+    reserve_rtp_ports(data.path(), 2_000);
+    let node = Node::start(data.path(), &both);
     let rule =
         json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
     node.sip_api("CreateSIPDispatchRule", &rule);
@@ -481,12 +464,12 @@ fn udp_and_tcp_over_both_ip_families() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn sipp_calls_release_all_resources() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "61000-64999", &["--answer", "at-once"]);
+    reserve_rtp_ports(data.path(), 4_000);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let rule =
         json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
     node.sip_api("CreateSIPDispatchRule", &rule);
@@ -519,24 +502,16 @@ fn sipp_calls_release_all_resources() {
 }
 
 /// Runs a script of an official SDK against a node. `setup` is a path that `tests/setup` installs.
-fn run_sdk(program: &str, script: &str, setup: &str, rtp: &str) {
+fn run_sdk(program: &str, script: &str, setup: &str) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let setup = root.join("target/tools").join(setup);
-    let is_there = setup.exists();
-    assert!(
-        is_there || std::env::var_os("CI").is_none(),
-        "{} is missing",
-        setup.display()
-    );
-    if !is_there {
-        println!(
-            "SKIPPED: {} is missing; tests/setup installs it",
-            setup.display()
-        );
-        return;
-    }
+    require(if program.is_empty() {
+        setup.to_str().expect("text")
+    } else {
+        program
+    });
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), rtp, &[]);
+    let node = Node::start(data.path(), &[]);
     let program = if program.is_empty() {
         setup.clone()
     } else {
@@ -561,24 +536,25 @@ fn run_sdk(program: &str, script: &str, setup: &str, rtp: &str) {
 }
 
 #[test]
+#[ignore = "needs an SDK"]
 fn livekit_python_sdk() {
-    run_sdk("", "livekit_api.py", "python/bin/python", "12600-12699");
+    run_sdk("", "livekit_api.py", "python/bin/python");
 }
 
 #[test]
+#[ignore = "needs an SDK"]
 fn livekit_node_sdk() {
     run_sdk(
         "node",
         "server_sdk.mjs",
         "node/node_modules/livekit-server-sdk",
-        "12700-12799",
     );
 }
 
 #[test]
 fn request_body_forms() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "12800-12899", &[]);
+    let node = Node::start(data.path(), &[]);
     let flat = json!({"name": "My trunk", "numbers": ["+15105550100"]});
     let trunk = node.sip_api("CreateSIPInboundTrunk", &flat);
     assert_eq!(

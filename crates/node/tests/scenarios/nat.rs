@@ -4,11 +4,12 @@ use std::net::SocketAddr;
 
 use serde_json::json;
 use tandem_sip_proto::{HeaderName, Message};
+use tandem_test_kit::until;
 
 use crate::direct;
 use crate::hostile::{Callee, SDP, Stranger, ended};
 use crate::outbound::Testbed;
-use crate::support::{Node, until, write_node_config};
+use crate::support::{Node, rtp_ports, write_node_config};
 
 /// The node's own address, which peers on its side of the NAT receive.
 const OWN: &str = "127.0.0.1";
@@ -22,10 +23,11 @@ const PEERS: [(&str, &str, &str); 3] = [
     ("127.0.0.3", "192.0.2.7", "192.0.2.7"),
 ];
 
-fn node(data: &std::path::Path, rtp: &str) -> Node {
+fn node(data: &std::path::Path) -> Node {
+    let rtp = rtp_ports(data);
     let setting = "advertised_ip = \"203.0.113.7\"\n";
     let sections = format!("{NETWORKS}[rtp]\nports = \"{rtp}\"\nadvertised_ip = \"203.0.113.8\"\n");
-    let file = write_node_config(data, rtp, setting, "");
+    let file = write_node_config(data, setting, "");
     let text = std::fs::read_to_string(&file).expect("written");
     let text = text.replace(&format!("[rtp]\nports = \"{rtp}\"\n"), "") + &sections;
     std::fs::write(&file, text).expect("written");
@@ -62,7 +64,7 @@ fn media_port(message: &Message) -> u16 {
 #[test]
 fn advertised_address_per_network() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50800-50899");
+    let node = node(data.path());
     for (number, (peer, sip, media)) in PEERS.into_iter().enumerate() {
         let wanted = (sip.to_owned(), media.to_owned());
         let peer = Callee::at(peer.parse().expect("an address"));

@@ -3,9 +3,9 @@
 use serde_json::json;
 use tandem_audio::ComfortNoise;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, talk_until};
 
 use crate::cluster::{Cluster, call_one_room, create_rule_everywhere, wait_until_rooms_close};
-use crate::support::{Phone, talk_until};
 
 /// Minimum effect of the noise suppression in decibels.
 const MIN_SUPPRESSION_DB: u8 = 6;

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use serde_json::{Value, json};
+use tandem_test_kit::{free_ports, require, until};
 
-use crate::support::{Node, free_ports, has_udp, post_without_reading, until};
-use crate::tool;
+use crate::support::{Node, has_udp, post_without_reading};
 
 /// The ports of SIPp's media: audio and video, each with RTCP.
 const MEDIA_PORTS: u16 = 4;
@@ -87,13 +87,11 @@ pub(crate) struct Testbed {
 }
 
 impl Testbed {
-    pub(crate) fn new(rtp: &str) -> Option<Self> {
-        if !tool("sipp") {
-            return None;
-        }
+    pub(crate) fn new() -> Self {
+        require("sipp");
         let data = tempfile::tempdir().expect("a folder");
-        let node = Node::start(data.path(), rtp, &["--answer", "at-once"]);
-        Some(Self { data, node })
+        let node = Node::start(data.path(), &["--answer", "at-once"]);
+        Self { data, node }
     }
 
     pub(crate) fn provider(&self, scenario: &str, words: &[(&str, &str)]) -> Provider {
@@ -174,10 +172,9 @@ impl Testbed {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn refusal_status_in_api_error() {
-    let Some(testbed) = Testbed::new("43000-43099") else {
-        return;
-    };
+    let testbed = Testbed::new();
     for (status, more, http, code, reason) in [
         ("486 Busy Here", "X-A: 1", 429, "resource_exhausted", "busy"),
         (
@@ -253,10 +250,9 @@ fn checks(wanted: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn requested_sip_uris() {
-    let Some(testbed) = Testbed::new("44100-44199") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let (udp, tcp) = ("SIP_TRANSPORT_UDP", "SIP_TRANSPORT_TCP");
     for (more, wanted) in [
         (
@@ -333,10 +329,9 @@ fn requested_sip_uris() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn longer_session_interval() {
-    let Some(testbed) = Testbed::new("44300-44399") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("session", &[]);
     let (status, error) = testbed.create(&provider, &json!({}));
     assert_eq!(
@@ -348,10 +343,9 @@ fn longer_session_interval() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn redirections_stay_at_provider() {
-    let Some(testbed) = Testbed::new("44200-44299") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let busy = testbed.provider(
         "checked",
         &[("checks", &checks(&["INVITE sip:b@{host} SIP"]))],
@@ -385,10 +379,9 @@ fn redirections_stay_at_provider() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn answered_call_joins_room() {
-    let Some(testbed) = Testbed::new("43100-43199") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("answer", &[]);
     let more = json!({
         "participant_attributes": {"color": "red"}, "participant_metadata": "m",
@@ -428,10 +421,9 @@ fn answered_call_joins_room() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn callee_hangs_up() {
-    let Some(testbed) = Testbed::new("43200-43299") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("hangup", &[]);
     let (status, info) = testbed.create(&provider, &json!({"hide_phone_number": true}));
     assert_eq!(status, 200, "{info}");
@@ -445,10 +437,9 @@ fn callee_hangs_up() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn ringing_call_cancelled() {
-    let Some(testbed) = Testbed::new("43300-43399") else {
-        return;
-    };
+    let testbed = Testbed::new();
     // The ringing times out.
     let provider = testbed.provider("ring", &[]);
     let (status, error) = testbed.create(&provider, &json!({"ringing_timeout": "1s"}));
@@ -474,10 +465,9 @@ fn ringing_call_cancelled() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn client_disconnect_cancels_call() {
-    let Some(testbed) = Testbed::new("44400-44499") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("ring", &[]);
     let path = "/twirp/livekit.SIP/CreateSIPParticipant";
     let request = Testbed::request(provider.address, &json!({}));
@@ -490,10 +480,9 @@ fn client_disconnect_cancels_call() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn provider_challenges() {
-    let Some(testbed) = Testbed::new("43400-43499") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let participant_id = json!({"room": "meeting", "identity": "callee"});
     // SIPp's `verifyauth` ignores Proxy-Authorization.
     let judge = "<verifyauth assign_to=\"proved\" username=\"user\" password=\"secret\"/>";
@@ -528,7 +517,7 @@ fn provider_challenges() {
 #[test]
 fn line_breaks_in_request_refused() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "43500-43599", &[]);
+    let node = Node::start(data.path(), &[]);
     let good = json!({"sip_call_to": "+4930222", "sip_number": "+4930111", "room_name": "meeting",
         "trunk": {"hostname": "127.0.0.1:9"}});
     for end in ["\r", "\n", "\0", "\r\nX-Evil: 1"] {
@@ -579,7 +568,7 @@ fn line_breaks_in_request_refused() {
 #[test]
 fn unresolvable_trunk() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "43600-43699", &[]);
+    let node = Node::start(data.path(), &[]);
     let request = json!({"sip_call_to": "1", "sip_number": "2", "room_name": "meeting",
         "trunk": {"hostname": "nowhere.invalid"}});
     let path = "/twirp/livekit.SIP/CreateSIPParticipant";

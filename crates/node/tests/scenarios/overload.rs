@@ -3,8 +3,10 @@
 use std::fs;
 use std::time::Duration;
 
+use tandem_test_kit::{talk, until};
+
 use crate::sip_threads::{await_metric, node, phone};
-use crate::support::{Node, talk, until};
+use crate::support::Node;
 
 /// A field of each thread's `stat`, counted from its state, for threads whose name begins with `prefix`.
 fn thread_stat(node: &Node, prefix: &str, field: usize) -> Vec<String> {
@@ -26,11 +28,7 @@ fn thread_stat(node: &Node, prefix: &str, field: usize) -> Vec<String> {
 #[test]
 fn late_invites_get_503_and_calls_go_on() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(
-        data.path(),
-        "8700-8799",
-        "[sip.limits]\nqueue_delay = \"1s\"\n",
-    );
+    let node = node(data.path(), "[sip.limits]\nqueue_delay = \"1s\"\n");
     let mut anna = phone(&node, "anna");
     anna.call();
     let nice = |name| thread_stat(&node, name, 16).pop().expect("a thread");

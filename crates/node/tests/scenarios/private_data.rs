@@ -53,7 +53,7 @@ fn only_the_owner_reads_data_and_backups() {
     let dir = tempfile::tempdir().expect("a folder");
     let data = dir.path().join("data");
     let none: Vec<String> = Vec::new();
-    let node = Node::start_by(open_command(), &data, "14600-14699", &[]);
+    let node = Node::start_by(open_command(), &data, &[]);
     let trunk = json!({"trunk": {"name": "a", "numbers": ["+4930222"]}});
     node.sip_api("CreateSIPInboundTrunk", &trunk);
     assert_eq!(open_to_others(&data), none, "as the node made it");
@@ -74,6 +74,6 @@ fn only_the_owner_reads_data_and_backups() {
     let key = data.join("vault.key");
     open_all(&data);
     fs::set_permissions(&key, Permissions::from_mode(0o600)).expect("set");
-    let _node = Node::start_by(open_command(), &data, "14600-14699", &[]);
+    let _node = Node::start_by(open_command(), &data, &[]);
     assert_eq!(open_to_others(&data), none, "as the node found it");
 }

@@ -23,7 +23,7 @@ const READS: [&str; 7] = [
 #[test]
 fn no_method_exceeds_its_role() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "7700-7719", &[]);
+    let node = Node::start(data.path(), &[]);
     let pool = DescriptorPool::decode(tandem_wire::DESCRIPTORS).expect("descriptors");
     let body = json!({"room": "r", "room_name": "r", "participant_identity": "i"});
     let mut wrong = Vec::new();
@@ -55,7 +55,7 @@ fn no_method_exceeds_its_role() {
 #[test]
 fn tokens_fit_only_their_api() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "7720-7739", &[]);
+    let node = Node::start(data.path(), &[]);
     let statuses = |(key, secret): (&str, &str), algorithm, (claim, value): (&str, Value)| {
         let mut claims = json!({
             "iss": key, "apikey": key, "exp": 4_000_000_000_u64, "sip": {"admin": true}, "permissions": ["allow_join"],
@@ -93,10 +93,9 @@ fn tokens_fit_only_their_api() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn call_grant_replaces_nobody() {
-    let Some(testbed) = Testbed::new("29320-29339") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let first = testbed.provider("answer", &[]);
     assert_eq!(testbed.create(&first, &json!({})).0, 200);
 
@@ -120,10 +119,9 @@ fn call_grant_replaces_nobody() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn no_attribute_ties_a_participant_to_another_call() {
-    let Some(testbed) = Testbed::new("29340-29359") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("answer", &[]);
     for name in ["sip.callID", "sip.bridgeID", "sip.referrerCallID"] {
         let (status, error) = testbed.create(

@@ -4,15 +4,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
+use tandem_test_kit::until;
 
 use crate::outbound::Testbed;
-use crate::support::until;
 
 /// A provider, PBX or phone, and the call that is expected of it.
 struct Caller {
     /// Name of the page and of the file with the INVITE.
     name: &'static str,
-    rtp: &'static str,
     codec: &'static str,
     /// An attribute of the participant in the room.
     attribute: (&'static str, &'static str),
@@ -21,13 +20,11 @@ struct Caller {
 const CALLERS: [Caller; 8] = [
     Caller {
         name: "twilio",
-        rtp: "48000-48019",
         codec: "PCMU",
         attribute: ("sip.twilio.callSid", "CA00000000000000000000000000000001"),
     },
     Caller {
         name: "telnyx",
-        rtp: "48020-48039",
         codec: "G722",
         attribute: (
             "sip.telnyx.callLegID",
@@ -36,37 +33,31 @@ const CALLERS: [Caller; 8] = [
     },
     Caller {
         name: "plivo",
-        rtp: "48040-48059",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
     Caller {
         name: "vonage",
-        rtp: "48060-48079",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "14155550111"),
     },
     Caller {
         name: "asterisk",
-        rtp: "48080-48099",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
     Caller {
         name: "freeswitch",
-        rtp: "48100-48119",
         codec: "G722",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
     Caller {
         name: "kamailio",
-        rtp: "48120-48139",
         codec: "PCMU",
         attribute: ("sip.phoneNumber", "+14155550111"),
     },
     Caller {
         name: "desk-phone",
-        rtp: "48140-48159",
         codec: "G722",
         attribute: ("sip.phoneNumber", "desk302"),
     },
@@ -119,11 +110,10 @@ fn scenario(name: &str, trunk: &Value) -> (&'static str, Vec<(&'static str, Stri
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn documented_trunks_accept_calls() {
     for caller in CALLERS {
-        let Some(testbed) = Testbed::new(caller.rtp) else {
-            return;
-        };
+        let testbed = Testbed::new();
         check(&testbed, &caller);
     }
 }
@@ -193,10 +183,9 @@ const CHALLENGES: [(&str, &str, &str, &str); 2] = [
 ];
 
 #[test]
+#[ignore = "needs SIPp"]
 fn documented_trunks_answer_challenges() {
-    let Some(testbed) = Testbed::new("48160-48199") else {
-        return;
-    };
+    let testbed = Testbed::new();
     for (name, status, challenge, judge) in CHALLENGES {
         println!("{name} asks");
         let outbound = &trunks(name)[1]["trunk"];

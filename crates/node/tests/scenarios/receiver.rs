@@ -8,8 +8,7 @@ use std::sync::mpsc::{Receiver as EventReceiver, SyncSender, sync_channel};
 use std::thread::{JoinHandle, spawn};
 
 use serde_json::Value;
-
-use crate::support::TIMEOUT;
+use tandem_test_kit::TIMEOUT;
 
 /// More events than any test causes.
 const MAX_EVENTS: usize = 1_000;

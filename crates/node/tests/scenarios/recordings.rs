@@ -9,16 +9,16 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{
+    ChildProcess, Phone, free_port, free_ports, require, talk, talk_until, until,
+};
 use tempfile::{TempDir, tempdir};
 
 use crate::agents::ROOT;
 use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{
-    ChildProcess, Node, Phone, TANDEM, free_port, free_ports, post, talk, talk_until, until,
-    write_node_config,
-};
-use crate::{direct, tool};
+use crate::support::{Node, TANDEM, post, write_node_config};
 
 const PYTHON: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
@@ -178,30 +178,28 @@ fn call(sip: SocketAddr, from: &str, to: &str, codec: Codec) -> Phone {
 }
 
 /// Starts a node that records all calls, with these lines in `[recordings]`.
-fn recording_node(dir: &Path, rtp: &str, room: &str, lines: &str) -> Node {
-    let node = restarted(dir, rtp, lines);
+fn recording_node(dir: &Path, room: &str, lines: &str) -> Node {
+    let node = restarted(dir, lines);
     let mut rule = direct(room, "");
     rule["dispatch_rule"]["attributes"] = json!({"sip.recording": "true"});
     node.sip_api("CreateSIPDispatchRule", &rule);
     node
 }
 
-fn restarted(dir: &Path, rtp: &str, lines: &str) -> Node {
+fn restarted(dir: &Path, lines: &str) -> Node {
     Node::serve(&write_node_config(
         dir,
-        rtp,
         "",
         &format!("[recordings]\n{lines}"),
     ))
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn tones_keep_their_second_and_channel_over_pauses() {
-    if !tool(PYTHON) {
-        return;
-    }
+    require(PYTHON);
     let dir = tempdir().expect("a folder");
-    let node = recording_node(dir.path(), "29100-29119", "meeting", "pause_keys = \"*7\"");
+    let node = recording_node(dir.path(), "meeting", "pause_keys = \"*7\"");
     let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
     let id = recording_with(node.http, "status", "EGRESS_ACTIVE")["egress_id"].clone();
     let alone = sing(&mut [&mut anna], &[400.0]);
@@ -245,7 +243,7 @@ fn files_for_speakers_with_announcement_and_webhooks() {
         "layout = 'speakers'\nannouncement = 'recording'\n[webhooks]\nurls = [{:?}]\ninclude_events = ['egress_started', 'egress_ended']",
         receiver.url()
     );
-    let node = recording_node(dir.path(), "29240-29259", "meeting", &lines);
+    let node = recording_node(dir.path(), "meeting", &lines);
     let expect = |name: &str, identity: &str| {
         let event = receiver.next();
         assert_eq!(
@@ -279,7 +277,7 @@ fn announcement_is_pending_again_after_a_move() {
         "announcement = 'recording'\n[webhooks]\nurls = [{:?}]\ninclude_events = ['participant_joined']",
         receiver.url()
     );
-    let node = recording_node(dir.path(), "29300-29319", "meeting", &lines);
+    let node = recording_node(dir.path(), "meeting", &lines);
     let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
     let request = json!({"room": "meeting", "identity": "sip_anna", "destination_room": "office"});
     talk_until("the announcement is over", &mut [&mut anna], |_| {
@@ -295,12 +293,11 @@ fn announcement_is_pending_again_after_a_move() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn waiting_callers_are_not_in_each_others_files() {
-    if !tool(PYTHON) {
-        return;
-    }
+    require(PYTHON);
     let dir = tempdir().expect("a folder");
-    let node = restarted(dir.path(), "29260-29279", "");
+    let node = restarted(dir.path(), "");
     let mut rule = direct("queue", "");
     rule["dispatch_rule"]["attributes"] =
         json!({"sip.recording": "true", "tandem.wait.music": "default"});
@@ -314,18 +311,12 @@ fn waiting_callers_are_not_in_each_others_files() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn files_play_after_a_kill() {
-    if !tool(PYTHON) {
-        return;
-    }
+    require(PYTHON);
     for format in ["wav", "ogg"] {
         let dir = tempdir().expect("a folder");
-        let node = recording_node(
-            dir.path(),
-            "29120-29139",
-            "echo",
-            &format!("format = {format:?}"),
-        );
+        let node = recording_node(dir.path(), "echo", &format!("format = {format:?}"));
         let mut anna = call(node.sip, "anna", "100", Codec::Pcma);
         let info = recording_with(node.http, "status", "EGRESS_ACTIVE");
         let kept = sing(&mut [&mut anna], &[1000.0]);
@@ -343,25 +334,26 @@ fn files_play_after_a_kill() {
             "{format}: the last {} ms are lost",
             killed_at.saturating_sub(written_until) / 1_000_000
         );
-        let node = restarted(dir.path(), "29120-29139", "");
+        let node = restarted(dir.path(), "");
         let info = recording_with(node.http, "status", "EGRESS_COMPLETE");
         assert_eq!(info["details"], "the node stopped during the recording");
     }
 }
 
 #[test]
+#[ignore = "needs Python and rclone"]
 fn encrypted_file_waits_for_its_bucket_and_expires() {
-    if !tool(PYTHON) || !tool(RCLONE) {
-        return;
-    }
-    let (dir, store, rtp) = (tempdir().expect("a folder"), Store::start(), "29140-29159");
+    require(PYTHON);
+    require(RCLONE);
+    let dir = tempdir().expect("a folder");
+    let store = Store::start();
     let lines = |secret: &str| {
         format!(
             "encrypt = true\n[recordings.s3]\nendpoint = {:?}\nbucket = \"calls\"\naccess_key = \"key\"\nsecret = {secret:?}\n",
             store.endpoint
         )
     };
-    let node = recording_node(dir.path(), rtp, "meeting", &lines("wrong"));
+    let node = recording_node(dir.path(), "meeting", &lines("wrong"));
     let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
     recording_with(node.http, "status", "EGRESS_ACTIVE");
     let sung = sing(&mut [&mut anna], &[1000.0]);
@@ -374,7 +366,7 @@ fn encrypted_file_waits_for_its_bucket_and_expires() {
     assert_eq!(waiting["status"], "EGRESS_ENDING");
     drop(node);
 
-    let node = restarted(dir.path(), rtp, &lines("right"));
+    let node = restarted(dir.path(), &lines("right"));
     let info = recording_with(node.http, "status", "EGRESS_COMPLETE");
     until("the local file is removed", || {
         (!Path::new(text(&waiting["file"]["location"])).exists()).then_some(())
@@ -412,7 +404,6 @@ fn encrypted_file_waits_for_its_bucket_and_expires() {
 
     let node = restarted(
         dir.path(),
-        rtp,
         &format!("retention = \"1s\"\n{}", lines("right")),
     );
     until("it has expired", || {
@@ -424,12 +415,7 @@ fn encrypted_file_waits_for_its_bucket_and_expires() {
 #[test]
 fn call_continues_without_a_directory() {
     let dir = tempdir().expect("a folder");
-    let node = recording_node(
-        dir.path(),
-        "29160-29179",
-        "echo",
-        "dir = \"/dev/null/recordings\"",
-    );
+    let node = recording_node(dir.path(), "echo", "dir = \"/dev/null/recordings\"");
     let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
     recording_with(node.http, "status", "EGRESS_FAILED");
     assert!(run(node.http, TANDEM, &["recording", "list"]).contains("check `recordings.dir`"));
@@ -439,12 +425,12 @@ fn call_continues_without_a_directory() {
 }
 
 #[test]
+#[ignore = "needs Python and rclone"]
 fn egress_of_clients_by_the_python_sdk() {
-    if !tool(PYTHON) || !tool(RCLONE) {
-        return;
-    }
+    require(PYTHON);
+    require(RCLONE);
     let (dir, store) = (tempdir().expect("a folder"), Store::start());
-    let node = Node::start(dir.path(), "29180-29199", &[]);
+    let node = Node::start(dir.path(), &[]);
     output(
         command(node.http, PYTHON, &["tests/interop/livekit_egress.py"])
             .env("S3_ENDPOINT", &store.endpoint),
@@ -454,12 +440,11 @@ fn egress_of_clients_by_the_python_sdk() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn excluded_voices_are_not_recorded() {
-    if !tool(PYTHON) {
-        return;
-    }
+    require(PYTHON);
     let dir = tempdir().expect("a folder");
-    let node = Node::start(dir.path(), "27670-27689", &["--answer", "at-once"]);
+    let node = Node::start(dir.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = call(node.sip, "anna", "100", Codec::Pcmu);
     let mut bert = call(node.sip, "bert", "100", Codec::Pcmu);
@@ -483,10 +468,9 @@ fn excluded_voices_are_not_recorded() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn egress_of_a_rule_over_three_nodes() {
-    if !tool(PYTHON) {
-        return;
-    }
+    require(PYTHON);
     let cluster = Cluster::start();
     // The first node has a room of this name.
     let mut rule = direct("web", "");
@@ -508,12 +492,12 @@ fn egress_of_a_rule_over_three_nodes() {
 }
 
 #[test]
+#[ignore = "needs Node.js and SIPp"]
 fn rule_of_videosdk_records() {
-    if !tool("node") || !tool("sipp") {
-        return;
-    }
+    require("node");
+    require("sipp");
     let dir = tempdir().expect("a folder");
-    let node = Node::start(dir.path(), "29200-29219", &["--answer", "at-once"]);
+    let node = Node::start(dir.path(), &["--answer", "at-once"]);
     output(&mut command(
         node.http,
         "node",

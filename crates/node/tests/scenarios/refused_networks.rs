@@ -4,12 +4,13 @@ use std::net::{SocketAddr, UdpSocket};
 
 use serde_json::json;
 use tandem_sip_proto::HeaderName;
+use tandem_test_kit::until;
 
 use crate::direct;
 use crate::hostile::{Callee, SDP, Stranger, ended, notices};
 use crate::outbound::Testbed;
 use crate::secure::names::{self, NameServer};
-use crate::support::{Node, until, write_node_config};
+use crate::support::{Node, write_node_config};
 use crate::trace;
 
 /// A host in a refused network, which listens for SIP and RTP.
@@ -44,10 +45,10 @@ impl Victim {
 }
 
 /// Starts a node that refuses the victim's network.
-fn node(data: &std::path::Path, rtp: &str) -> Node {
+fn node(data: &std::path::Path) -> Node {
     let refused =
         "[sip.outbound]\nrefused_networks = [\"127.9.0.0/16\"]\nredirect_hosts = [\"127.9.0.1\"]\n";
-    let node = Node::serve(&write_node_config(data, rtp, "", refused));
+    let node = Node::serve(&write_node_config(data, "", refused));
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     node
 }
@@ -71,7 +72,7 @@ fn remove(node: &Node, identity: &str) {
 #[test]
 fn refused_addresses_from_caller() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50500-50599");
+    let node = node(data.path());
     let (caller, victim) = (Callee::new(), Victim::new());
     let contact = format!("Contact: <sip:eve@{}>\r\n", victim.address);
     let lines = format!(
@@ -106,7 +107,7 @@ fn refused_addresses_from_caller() {
 #[test]
 fn refused_addresses_from_callee() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50600-50699");
+    let node = node(data.path());
     let (callee, victim) = (Callee::new(), Victim::new());
     let path = "/twirp/livekit.SIP/CreateSIPParticipant";
     let more = json!({"wait_until_answered": false});
@@ -128,7 +129,7 @@ fn refused_addresses_from_callee() {
 #[test]
 fn redirection_to_refused_network() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "50700-50799");
+    let node = node(data.path());
     let (callee, victim) = (Callee::new(), Victim::new());
     let request = Testbed::request(callee.address, &json!({"wait_until_answered": true}));
     let (status, error) = std::thread::scope(|scope| {
@@ -153,7 +154,7 @@ fn refused_call_targets() {
     let names = NameServer::start(vec![names::host("inner.test")]);
     let lines = format!("name_servers = \"{}\"\n", names.address);
     let refused = "[sip.outbound]\nrefused_networks = [\"127.0.0.1\", \"10.0.0.0/8\"]\n";
-    let file = write_node_config(data.path(), "50400-50499", &lines, refused);
+    let file = write_node_config(data.path(), &lines, refused);
     let node = Node::serve(&file);
     let port = callee.address.port();
     for more in [

@@ -3,9 +3,10 @@
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 
 use crate::explain::Caller;
-use crate::support::{Node, Phone, free_ports, refusing_callee, until};
+use crate::support::{Node, refusing_callee, reserve_rtp_ports};
 use crate::trunkless::serve_with;
 
 const CALLER: &str = "+14155550111";
@@ -32,12 +33,8 @@ fn overlaid(mut base: Value, fields: &Value) -> Value {
 impl Site {
     fn empty() -> Self {
         let folder = tempfile::tempdir().expect("a folder");
-        let first = free_ports(10).next_multiple_of(2);
-        let node = serve_with(
-            folder.path(),
-            &format!("{first}-{}", first + 7),
-            "refusals = \"detailed\"\n",
-        );
+        reserve_rtp_ports(folder.path(), 8);
+        let node = serve_with(folder.path(), "refusals = \"detailed\"\n");
         Self {
             node,
             _folder: folder,

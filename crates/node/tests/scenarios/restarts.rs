@@ -37,7 +37,7 @@ fn write_key(file: &Path, key: &str) {
 #[test]
 fn sighup_does_not_end_serve() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::serve(&write_node_config(folder.path(), "60100-60109", "", ""));
+    let node = Node::serve(&write_node_config(folder.path(), "", ""));
     node.signal("HUP");
     // A process that SIGHUP has ended has no exit code.
     stop(node);
@@ -46,7 +46,7 @@ fn sighup_does_not_end_serve() {
 #[test]
 fn start_needs_the_vault_key_of_the_data() {
     let folder = tempfile::tempdir().expect("a folder");
-    let config = write_node_config(folder.path(), "60110-60119", "", "");
+    let config = write_node_config(folder.path(), "", "");
     let key_file = folder.path().join("data/vault.key");
     stop(Node::serve(&config));
     let key = fs::read_to_string(&key_file).expect("created");
@@ -70,25 +70,19 @@ fn start_needs_the_vault_key_of_the_data() {
     let accepting = "[secrets]\naccept_new_key = true\n";
     stop(Node::serve(&write_node_config(
         folder.path(),
-        "60110-60119",
         "",
         accepting,
     )));
-    stop(Node::serve(&write_node_config(
-        folder.path(),
-        "60110-60119",
-        "",
-        "",
-    )));
+    stop(Node::serve(&write_node_config(folder.path(), "", "")));
 }
 
 #[test]
 fn restored_node_needs_the_key_of_its_backup() {
     let folder = tempfile::tempdir().expect("a folder");
-    let lost = Node::start(&folder.path().join("lost"), "60270-60279", &[]);
+    let lost = Node::start(&folder.path().join("lost"), &[]);
     let trunk = json!({"numbers": ["+4930111"], "auth_username": "ann", "auth_password": "long-enough-password"});
     lost.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
-    let configure = |sections: &str| write_node_config(folder.path(), "60270-60279", "", sections);
+    let configure = |sections: &str| write_node_config(folder.path(), "", sections);
     let config = configure("");
     for arguments in [
         &["backup", "kept"][..],

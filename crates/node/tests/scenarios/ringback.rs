@@ -2,10 +2,11 @@
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, talk_until};
 
 use crate::hostile::Callee;
 use crate::outbound::Testbed;
-use crate::support::{Node, Phone, talk_until};
+use crate::support::Node;
 use crate::transfer::transfer;
 use crate::unusual::OutboundCall;
 use crate::{direct, reason};
@@ -34,10 +35,9 @@ fn caller_in_room(testbed: &Testbed) -> Phone {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn room_hears_the_tone_of_the_called_country() {
-    let Some(testbed) = Testbed::new("27700-27719") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let mut anna = caller_in_room(&testbed);
     let callee = Callee::new();
     let more = json!({"sip_call_to": "+12125550100", "dialtone": "SIP_DIALTONE_AUTO"});
@@ -50,10 +50,9 @@ fn room_hears_the_tone_of_the_called_country() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn transferred_caller_hears_the_requested_tone() {
-    let Some(testbed) = Testbed::new("27720-27739") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let mut anna = caller_in_room(&testbed);
     let more = json!({"participant_identity": "sip_anna", "dialtone": "SIP_DIALTONE_UK"});
     std::thread::scope(|scope| {
@@ -68,7 +67,7 @@ fn transferred_caller_hears_the_requested_tone() {
 #[test]
 fn trunk_chooses_the_status_of_a_call_that_rings_out() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "27740-27759", &[]);
+    let node = Node::start(data.path(), &[]);
     for (number, chosen, expected) in [("100", 503, 503), ("200", 0, 480)] {
         let trunk = json!({"trunk": {"name": number, "numbers": [number], "ringing_timeout": "0.200s",
             "ringing_timeout_status": chosen}});

@@ -5,9 +5,10 @@ use std::process::Command;
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require};
 
 use crate::cluster::Cluster;
-use crate::support::{Node, Phone, write_node_config};
+use crate::support::{Node, reserve_rtp_ports, write_node_config};
 
 const SCRIPT: &str = concat!(
     env!("CARGO_MANIFEST_DIR"),
@@ -19,6 +20,7 @@ fn run_cases(nodes: &[(SocketAddr, SocketAddr, u32)]) {
     let nodes = nodes
         .iter()
         .map(|(http, sip, pid)| format!("{http},{sip},{pid}"));
+    require("python3");
     let ran = Command::new("python3")
         .arg(SCRIPT)
         .args(nodes)
@@ -33,13 +35,16 @@ fn run_cases(nodes: &[(SocketAddr, SocketAddr, u32)]) {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn phones_at_one_gateway() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::serve(&write_node_config(folder.path(), "46400-46699", "", ""));
+    reserve_rtp_ports(folder.path(), 300);
+    let node = Node::serve(&write_node_config(folder.path(), "", ""));
     run_cases(&[(node.http, node.sip, node.pid())]);
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn phones_at_three_gateways() {
     let cluster = Cluster::start();
     run_cases(&[0, 1, 2].map(|node| (cluster.http(node), cluster.sip(node), cluster.pid(node))));
@@ -48,7 +53,7 @@ fn phones_at_three_gateways() {
 #[test]
 fn listed_carrier_gets_404_beside_accounts() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::serve(&write_node_config(folder.path(), "29560-29563", "", ""));
+    let node = Node::serve(&write_node_config(folder.path(), "", ""));
     let trunk = json!({"trunk": {"numbers": ["+15550100"], "allowed_addresses": ["127.0.0.1"]}});
     node.sip_api("CreateSIPInboundTrunk", &trunk);
     let account = json!({"account": {"user": "ann", "password": "correct horse"}});

@@ -2,14 +2,16 @@
 
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::Phone;
 
 use crate::hostile::{ended, notices};
-use crate::support::{Node, Phone, write_node_config};
+use crate::support::{Node, rtp_ports, write_node_config};
 use crate::{direct, reason};
 
 /// Starts a node that checks silent callers after one second.
-fn node(data: &std::path::Path, rtp: &str) -> Node {
-    let file = write_node_config(data, rtp, "", "");
+fn node(data: &std::path::Path) -> Node {
+    let rtp = rtp_ports(data);
+    let file = write_node_config(data, "", "");
     let text = std::fs::read_to_string(&file).expect("written");
     let ports = format!("ports = \"{rtp}\"\n");
     let short = format!("{ports}initial_timeout = \"1s\"\nmedia_timeout = \"1s\"\n");
@@ -26,7 +28,7 @@ fn is_request(message: &Message, method: Method<'static>) -> bool {
 #[test]
 fn silent_and_held_callers_stay() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "51700-51799");
+    let node = node(data.path());
     let mut listener = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     let mut held = ["sendonly", "inactive", "recvonly"].map(|direction| {
         let mut phone = Phone::new(node.sip, direction, "100", Codec::Pcmu, 440.0);

@@ -3,15 +3,16 @@
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::{Phone, require, until};
 
-use crate::support::{Node, Phone, refusing_callee, until, write_node_config};
-use crate::{sipp, tool};
+use crate::sipp;
+use crate::support::{Node, refusing_callee, reserve_rtp_ports, write_node_config};
 
 const REPEATS: usize = 12;
 
 /// Starts a node with a room for each call.
-pub(crate) fn node(folder: &std::path::Path, rtp: &str, sections: &str) -> Node {
-    let node = Node::serve(&write_node_config(folder, rtp, "threads = 3\n", sections));
+pub(crate) fn node(folder: &std::path::Path, sections: &str) -> Node {
+    let node = Node::serve(&write_node_config(folder, "threads = 3\n", sections));
     let rule =
         json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
     node.sip_api("CreateSIPDispatchRule", &rule);
@@ -38,9 +39,11 @@ pub(crate) fn await_metric(node: &Node, line: &str) {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn inbound_outbound_and_replaced_calls() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(data.path(), "8000-8599", "");
+    reserve_rtp_ports(data.path(), 600);
+    let node = node(data.path(), "");
     let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
     node.sip_api("CreateSIPInboundTrunk", &listed);
     for _ in 0..REPEATS {
@@ -67,15 +70,14 @@ fn inbound_outbound_and_replaced_calls() {
         assert_eq!(refusal["meta"]["sip_status_code"], "486", "{refusal}");
         callee.join().expect("no panic");
     }
-    if tool("sipp") {
-        for (transport, mode) in [("UDP", "u1"), ("TCP", "t1"), ("TCP", "tn")] {
-            sipp(
-                data.path(),
-                node.listener(transport, true),
-                mode,
-                ["-r", "100", "-m", "40"],
-            );
-        }
+    require("sipp");
+    for (transport, mode) in [("UDP", "u1"), ("TCP", "t1"), ("TCP", "tn")] {
+        sipp(
+            data.path(),
+            node.listener(transport, true),
+            mode,
+            ["-r", "100", "-m", "40"],
+        );
     }
     // A call ends when the report of its media leg has reached its thread.
     await_metric(&node, "tandem_calls_active 0");
@@ -84,11 +86,7 @@ fn inbound_outbound_and_replaced_calls() {
 #[test]
 fn limit_and_shutdown_cover_all_threads() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = node(
-        data.path(),
-        "8600-8699",
-        &format!("[limits]\ncalls = {REPEATS}\n"),
-    );
+    let node = node(data.path(), &format!("[limits]\ncalls = {REPEATS}\n"));
     let mut phones: Vec<_> = (0..REPEATS).map(|_| phone(&node, "anna")).collect();
     phones.iter_mut().for_each(Phone::call);
     let late = phone(&node, "bert");

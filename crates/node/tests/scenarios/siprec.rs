@@ -6,16 +6,17 @@ use std::time::Duration;
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, refusing_socket, require, talk, talk_until, until};
 
+use crate::direct;
 use crate::hostile::{ended, notices};
 use crate::outbound::Provider;
-use crate::support::{Node, Phone, refusing_socket, talk, talk_until, until, write_node_config};
+use crate::support::{Node, write_node_config};
 use crate::waiting::expect_notice;
-use crate::{direct, tool};
 
-fn start(folder: &Path, rtp: &str, recorder: SocketAddr, all_calls: bool) -> Node {
+fn start(folder: &Path, recorder: SocketAddr, all_calls: bool) -> Node {
     let section = format!("[siprec]\nuri = \"sip:srs@{recorder}\"\nall_calls = {all_calls}\n");
-    Node::serve(&write_node_config(folder, rtp, "", &section))
+    Node::serve(&write_node_config(folder, "", &section))
 }
 
 fn expect_outcome(node: &Node, outcome: &str) {
@@ -30,10 +31,9 @@ fn expect_outcome(node: &Node, outcome: &str) {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn each_direction_has_its_stream() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let data = tempfile::tempdir().expect("a folder");
     // These phones only decode the recorder's audio.
     let mut streams = [Codec::Pcmu, Codec::Pcma]
@@ -46,7 +46,7 @@ fn each_direction_has_its_stream() {
         "recorder",
         &[("first", &first), ("second", &second)],
     );
-    let node = start(data.path(), "50960-50979", recorder.address, false);
+    let node = start(data.path(), recorder.address, false);
     let mut rule = direct("meeting", "");
     node.sip_api("CreateSIPDispatchRule", &rule);
     rule["dispatch_rule"]["numbers"] = json!(["100"]);
@@ -72,10 +72,9 @@ fn each_direction_has_its_stream() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn calls_outlive_failing_recorders() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let folder = tempfile::tempdir().expect("a folder");
     let play = |scenario| {
         Provider::play(
@@ -94,7 +93,7 @@ fn calls_outlive_failing_recorders() {
         (absent.local_addr().expect("an address"), "unreachable"),
     ] {
         let data = tempfile::tempdir().expect("a folder");
-        let node = start(data.path(), "50980-50999", recorder, true);
+        let node = start(data.path(), recorder, true);
         node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
         let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
         caller.call();

@@ -5,12 +5,13 @@ use std::net::SocketAddr;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::HeaderName;
+use tandem_test_kit::{Phone, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
 use crate::hostile::Callee;
 use crate::outbound::Testbed;
-use crate::support::{Phone, post, until};
+use crate::support::post;
 use crate::unusual::text;
 
 const CALLER: &str = "+4930777";
@@ -57,10 +58,9 @@ fn source_call_at_another_node() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn source_call_must_be_live_and_match_from() {
-    let Some(testbed) = Testbed::new("27760-27779") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let http = testbed.node.http;
     testbed
         .node
@@ -94,10 +94,9 @@ fn source_call_must_be_live_and_match_from() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn hidden_numbers_are_not_passed_on() {
-    let Some(testbed) = Testbed::new("27780-27799") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     for (called, hide_phone_number, headers) in
         [("100", true, ""), ("200", false, "Privacy: id\r\n")]

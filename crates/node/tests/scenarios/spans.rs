@@ -17,6 +17,7 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value as AnyValue;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, TIMEOUT, require, until};
 use tokio::runtime::Runtime;
 use tonic::transport::server::TcpIncoming;
 use tonic::{Request, Response, Status};
@@ -25,8 +26,7 @@ use crate::cluster::{
     Cluster, call_one_room, call_out, create_rule_everywhere, hang_up, placement,
 };
 use crate::outbound::Provider;
-use crate::support::{Phone, TIMEOUT, twirp_write, until};
-use crate::tool;
+use crate::support::twirp_write;
 
 /// A received span and the id of its node.
 type NodeSpan = (String, Span);
@@ -149,10 +149,9 @@ fn node_of<'a>(trace: &'a str, span: &str) -> Option<&'a str> {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn traces_over_two_nodes() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let (collector, _runtime, address) = Collector::start();
     let cluster = Cluster::start_with(vec![
         ("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{address}")),

@@ -7,13 +7,14 @@ use std::net::{Ipv4Addr, SocketAddr, TcpStream, UdpSocket};
 use serde_json::{Value, json};
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
+use tandem_test_kit::{TIMEOUT, until};
 use tempfile::TempDir;
 
 use crate::hostile::{Callee, SDP, ended};
 use crate::reason;
 use crate::receiver::Receiver;
 use crate::sip_threads::await_metric;
-use crate::support::{Node, TIMEOUT, until, write_node_config};
+use crate::support::{Node, write_node_config};
 
 const OPEN: &str = "100";
 /// Only for the host [`CARRIER`].
@@ -23,11 +24,10 @@ const UNASSIGNED: &str = "400";
 const CARRIER: u8 = 77;
 
 /// Starts a node with further lines of `[sip]` and further sections.
-fn start(rtp: &str, sip: &str, sections: &str) -> (TempDir, Node) {
+fn start(sip: &str, sections: &str) -> (TempDir, Node) {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::serve(&write_node_config(
         data.path(),
-        rtp,
         &format!("threads = 1\n{sip}"),
         sections,
     ));
@@ -148,7 +148,7 @@ impl Peer {
 
 #[test]
 fn strangers_get_one_uniform_refusal() {
-    let (_data, node) = start("9400-9409", "trusted_networks = [\"127.0.0.8\"]\n", "");
+    let (_data, node) = start("trusted_networks = [\"127.0.0.8\"]\n", "");
     let stranger = Peer::new(&node, 9);
     let wrong = stranger.credentials("wrong");
     let attempts = [
@@ -178,7 +178,7 @@ fn strangers_get_one_uniform_refusal() {
 
 #[test]
 fn no_method_serves_or_amplifies_a_stranger() {
-    let (_data, node) = start("9410-9419", "", "");
+    let (_data, node) = start("", "");
     let stranger = Peer::new(&node, 9);
     let wrong = stranger.credentials("wrong");
     let methods = "INVITE OPTIONS BYE CANCEL UPDATE INFO PRACK REFER NOTIFY \
@@ -229,7 +229,7 @@ fn guessing_locks_out_only_the_guesser() {
         "[sip.per_source]\nauth_failures = 4\n[webhooks]\nurls = [\"{}\"]\n",
         receiver.url()
     );
-    let (_data, node) = start("9420-9429", "", &sections);
+    let (_data, node) = start("", &sections);
     let [guesser, honest] = [9, 10].map(|host| Peer::new(&node, host));
     for _ in 0..6 {
         // A forger has only nonces for its own address.
@@ -258,7 +258,7 @@ fn guessing_locks_out_only_the_guesser() {
 
 #[test]
 fn stranger_without_acks_leaves_calls_for_others() {
-    let (_data, node) = start("9440-9539", "", "");
+    let (_data, node) = start("", "");
     let greedy = Peer::new(&node, 9);
     let refusal = until("the share is used up", || {
         Some(greedy.invite(OPEN, "")).filter(|response| response.status() == 503)
@@ -269,11 +269,7 @@ fn stranger_without_acks_leaves_calls_for_others() {
 
 #[test]
 fn only_strangers_have_a_request_rate() {
-    let (_data, node) = start(
-        "9430-9439",
-        "",
-        "[sip.per_source]\nrequests_per_second = 2\n",
-    );
+    let (_data, node) = start("", "[sip.per_source]\nrequests_per_second = 2\n");
     let [stranger, caller, carrier] = [9, 10, CARRIER].map(|host| Peer::new(&node, host));
     assert_eq!(caller.call(OPEN), 200);
     let options = |peer: &Peer| peer.request("OPTIONS", "<sip:node>", "");
@@ -292,7 +288,7 @@ fn only_strangers_have_a_request_rate() {
 
 #[test]
 fn flood_leaves_the_records_of_known_peers() {
-    let (_data, node) = start("9540-9549", "", "[limits]\nrefused_calls = 400\n");
+    let (_data, node) = start("", "[limits]\nrefused_calls = 400\n");
     let [stranger, carrier] = [9, CARRIER].map(|host| Peer::new(&node, host));
     let flood = |count| (0..count).for_each(|_| drop(stranger.invite(UNASSIGNED, "")));
     flood(600);
@@ -305,7 +301,7 @@ fn flood_leaves_the_records_of_known_peers() {
 
 #[test]
 fn silent_and_flooding_connections_are_closed() {
-    let (_data, node) = start("9550-9559", "", "[sip.limits]\nmessage_timeout = \"1s\"\n");
+    let (_data, node) = start("", "[sip.limits]\nmessage_timeout = \"1s\"\n");
     for keep_alives in [0, 2000] {
         let mut stream = TcpStream::connect(node.listener("TCP", true)).expect("connected");
         stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
@@ -326,8 +322,7 @@ fn outbound_trunk(node: &Node, address: SocketAddr, for_transfers: &Value) -> Va
 
 #[test]
 fn loop_between_two_nodes_ends() {
-    let [(_first_data, first), (_second_data, second)] =
-        ["9560-9569", "9570-9579"].map(|rtp| start(rtp, "", ""));
+    let [(_first_data, first), (_second_data, second)] = [start("", ""), start("", "")];
     for (node, next) in [(&first, &second), (&second, &first)] {
         let attributes = json!({
             "tandem.wait.timeout": "1s",
@@ -345,7 +340,7 @@ fn loop_between_two_nodes_ends() {
 
 #[test]
 fn chain_of_transfers_ends() {
-    let ((_data, node), callee) = (start("9600-9639", "", ""), Callee::new());
+    let ((_data, node), callee) = (start("", ""), Callee::new());
     let trunk = (0..12).fold(Value::Null, |next, _| {
         outbound_trunk(&node, callee.address, &next)
     });

@@ -1,51 +1,40 @@
-//! A separate node for each test, and phones that call it.
+//! A separate node for each test, and requests to its API.
 
-mod phone;
-
+use std::cell::RefCell;
+use std::collections::HashMap;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
-use std::ops::RangeInclusive;
+use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
-use tandem_sip_proto::{HeaderName, Limits, Message};
-
-pub(crate) use self::phone::{Phone, talk, talk_until};
+use tandem_sip_proto::{Limits, Message};
+use tandem_test_kit::{MEDIA_PORTS_PER_NODE, TIMEOUT, media_ports, response, until};
 
 pub(crate) const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 
-/// Timeout for every step; far longer than a busy machine needs.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
-
-/// Addresses 127.77.x.1 to .253, reserved for this test until dropped.
-pub(crate) struct Net {
-    third: u8,
-    /// This bound socket reserves the addresses.
-    _claim: TcpListener,
+thread_local! {
+    static RTP_PORTS_BY_FOLDER: RefCell<HashMap<PathBuf, String>> = RefCell::default();
 }
 
-impl Net {
-    pub(crate) fn claim() -> Self {
-        let mut nets = (0..=u8::MAX).rev().filter_map(|third| {
-            let claim = TcpListener::bind((Ipv4Addr::new(127, 77, third, 254), 7880)).ok()?;
-            Some(Self {
-                third,
-                _claim: claim,
-            })
-        });
-        nets.next().expect("a free network")
-    }
+/// The RTP ports of the node in `folder`, as `first-last`. They stay the same, so that calls continue after a restart.
+pub(crate) fn rtp_ports(folder: &Path) -> String {
+    reserve_rtp_ports(folder, MEDIA_PORTS_PER_NODE)
+}
 
-    pub(crate) fn ip(&self, host: u8) -> IpAddr {
-        IpAddr::from([127, 77, self.third, host])
-    }
+/// Gives the node in `folder` more ports than usual. Call it before the node starts.
+pub(crate) fn reserve_rtp_ports(folder: &Path, count: u16) -> String {
+    RTP_PORTS_BY_FOLDER.with_borrow_mut(|by_folder| {
+        let reserved = by_folder.entry(folder.to_owned()).or_insert_with(|| {
+            let ports = media_ports(count);
+            format!("{}-{}", ports.start(), ports.end())
+        });
+        reserved.clone()
+    })
 }
 
 /// A running node.
@@ -59,12 +48,12 @@ pub(crate) struct Node {
 }
 
 impl Node {
-    pub(crate) fn start(data: &Path, rtp: &str, more: &[&str]) -> Self {
-        Self::start_by(Command::new(TANDEM), data, rtp, more)
+    pub(crate) fn start(data: &Path, more: &[&str]) -> Self {
+        Self::start_by(Command::new(TANDEM), data, more)
     }
 
     /// Like [`Self::start`], with a command that executes the node; the node's arguments are appended.
-    pub(crate) fn start_by(mut command: Command, data: &Path, rtp: &str, more: &[&str]) -> Self {
+    pub(crate) fn start_by(mut command: Command, data: &Path, more: &[&str]) -> Self {
         command
             .args([
                 "dev",
@@ -76,11 +65,10 @@ impl Node {
                 "0",
                 "--sip-port",
                 "0",
-                "--rtp-ports",
-                rtp,
                 "--data-dir",
             ])
             .arg(data)
+            .args(["--rtp-ports", &rtp_ports(data)])
             .args(["--sip-threads", &sip_threads()])
             .args(more);
         Self::run(command)
@@ -197,12 +185,13 @@ fn sip_threads() -> String {
 
 /// Writes a configuration for `tandem serve` with free ports, calls answered at once, and further lines of `[sip]` and
 /// further sections.
-pub(crate) fn write_node_config(folder: &Path, rtp: &str, sip: &str, sections: &str) -> PathBuf {
+pub(crate) fn write_node_config(folder: &Path, sip: &str, sections: &str) -> PathBuf {
     let threads = if sip.contains("threads") {
         String::new()
     } else {
         format!("threads = {}\n", sip_threads())
     };
+    let rtp = rtp_ports(folder);
     let dir = folder.display();
     let listener = |transport: &str| {
         format!("[[sip.listeners]]\ntransport = \"{transport}\"\naddress = \"127.0.0.1:0\"\n")
@@ -218,96 +207,12 @@ pub(crate) fn write_node_config(folder: &Path, rtp: &str, sip: &str, sections: &
     file
 }
 
-/// Ports for other programs: outside the system's ephemeral ports and the media ports of all tests.
-const TOOL_PORTS: RangeInclusive<u16> = 2_000..=4_999;
-
-/// A bound port of this address reserves the same port of 127.0.0.1, also in other test processes.
-const CLAIMS: Ipv4Addr = Ipv4Addr::new(127, 78, 0, 1);
-
-/// Returns a port of 127.0.0.1 that is free over UDP and TCP, and reserved for this test.
-pub(crate) fn free_port() -> u16 {
-    free_ports(1)
-}
-
-/// Returns the first of `count` such ports in a row.
-pub(crate) fn free_ports(count: u16) -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(*TOOL_PORTS.start());
-    static CLAIMED: Mutex<Vec<TcpListener>> = Mutex::new(Vec::new());
-    loop {
-        let first = NEXT.fetch_add(count, Ordering::Relaxed);
-        let ports = first..first + count;
-        assert!(ports.end <= *TOOL_PORTS.end(), "no port is left");
-        let claims: Vec<TcpListener> = ports.filter_map(claim).collect();
-        if claims.len() == usize::from(count) {
-            let mut claimed = CLAIMED.lock().expect("no panics");
-            claimed.extend(claims);
-            return first;
-        }
-    }
-}
-
-/// Reserves a port, if it is free.
-fn claim(port: u16) -> Option<TcpListener> {
-    let claim = TcpListener::bind((CLAIMS, port)).ok()?;
-    let own = (Ipv4Addr::LOCALHOST, port);
-    let is_free = UdpSocket::bind(own).is_ok() && TcpListener::bind(own).is_ok();
-    is_free.then_some(claim)
-}
-
-/// Returns a socket that refuses all packets from others, as it is connected to an unused address.
-pub(crate) fn refusing_socket() -> UdpSocket {
-    let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
-    socket.connect((CLAIMS, 9)).expect("loopback");
-    socket
-}
-
 /// Returns whether a UDP socket is bound to this port of 127.0.0.1.
 pub(crate) fn has_udp(port: u16) -> bool {
     let udp = std::fs::read_to_string("/proc/net/udp").expect("Linux");
     let own = format!("0100007F:{port:04X}");
     let mut locals = udp.lines().map(|line| line.split_whitespace().nth(1));
     locals.any(|local| local == Some(&own))
-}
-
-/// A program that ends with the test. SIGTERM lets it end its own child processes, too.
-pub(crate) struct ChildProcess(Child);
-
-impl ChildProcess {
-    pub(crate) fn start(program: &str, arguments: &[&str], folder: &Path) -> Self {
-        let child = Command::new(program)
-            .args(arguments)
-            .current_dir(folder)
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn();
-        Self(child.expect("it runs"))
-    }
-
-    /// Returns whether the program has ended.
-    pub(crate) fn is_over(&mut self) -> bool {
-        self.0.try_wait().expect("a child").is_some()
-    }
-}
-
-impl Drop for ChildProcess {
-    fn drop(&mut self) {
-        // The process may have ended already.
-        let _ = Command::new("kill").arg(self.0.id().to_string()).status();
-        let _ = self.0.wait();
-    }
-}
-
-/// Retries until `attempt` returns a value, with short pauses for other processes.
-pub(crate) fn until<T>(condition: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
-    loop {
-        if let Some(found) = attempt() {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "{condition}: not in {TIMEOUT:?}");
-        std::thread::sleep(Duration::from_millis(5));
-    }
 }
 
 impl Drop for Node {
@@ -423,24 +328,6 @@ pub(crate) fn send(
         body.len()
     )?;
     Ok(stream)
-}
-
-/// Returns a response without a body; `tag` is appended to To, and `lines` are further header lines.
-pub(crate) fn response(request: &Message, status: &str, tag: &str, lines: &str) -> String {
-    let kept = [
-        HeaderName::Via,
-        HeaderName::From,
-        HeaderName::To,
-        HeaderName::CallId,
-        HeaderName::CSeq,
-    ];
-    let kept = kept.map(|name| {
-        let value = String::from_utf8_lossy(request.header(name).unwrap_or_default());
-        let tag = if name == HeaderName::To { tag } else { "" };
-        format!("{}: {value}{tag}\r\n", name.as_str())
-    });
-    let kept = kept.concat();
-    format!("SIP/2.0 {status}\r\n{kept}{lines}Content-Length: 0\r\n\r\n")
 }
 
 /// Starts a callee that refuses one call. The thread ends with the ACK.

@@ -8,15 +8,13 @@ use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Limits, Message};
+use tandem_test_kit::{Phone, TIMEOUT, response, until};
 
 use crate::cluster::Cluster;
 use crate::direct;
 use crate::hostile::SDP;
 use crate::receiver::Receiver;
-use crate::support::{
-    Node, Phone, TANDEM, TIMEOUT, post, response, send_request, twirp_write, until,
-    write_node_config,
-};
+use crate::support::{Node, TANDEM, post, send_request, twirp_write, write_node_config};
 
 pub(crate) const CREATE: &str = "/twirp/livekit.SIP/CreateSIPParticipant";
 const PREMIUM: &str = "+19005550123";
@@ -115,7 +113,7 @@ fn outcome((status, body): (u16, Value)) -> String {
 #[test]
 fn premium_numbers_leave_by_no_field() {
     let (data, carrier) = (tempfile::tempdir().expect("a folder"), Carrier::new());
-    let node = Node::start(data.path(), "7300-7319", &[]);
+    let node = Node::start(data.path(), &[]);
     let (trunk, host) = (carrier.trunk(node.http, &Value::Null), carrier.address());
     let uri = format!("sip:{PREMIUM}@{host}");
     for fields in [
@@ -163,7 +161,7 @@ fn premium_numbers_leave_by_no_field() {
 #[test]
 fn narrowed_tokens() {
     let (data, carrier) = (tempfile::tempdir().expect("a folder"), Carrier::new());
-    let node = Node::start(data.path(), "7320-7339", &[]);
+    let node = Node::start(data.path(), &[]);
     let plain = carrier.trunk(node.http, &Value::Null);
     let premium = carrier.trunk(node.http, &json!({"allowed_destinations": ["+1900"]}));
     for (mut grant, trunk, number, expected) in [
@@ -216,7 +214,7 @@ fn key_usage_survives_a_kill() {
         "[api.key_limits.devkey]\ncalls_per_day = 4\n[webhooks]\nurls = [{:?}]\ninclude_events = [\"new_destination\"]\n",
         receiver.url()
     );
-    let config = write_node_config(data.path(), "7340-7359", "", &sections);
+    let config = write_node_config(data.path(), "", &sections);
     let node = Node::serve(&config);
     let trunk = carrier.trunk(node.http, &Value::Null);
     node.sip_api("CreateSIPParticipant", &request(&trunk, ORDINARY));
@@ -259,7 +257,7 @@ fn key_usage_survives_a_kill() {
 #[test]
 fn inbound_trunk_limits_calls_and_transfers() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "7360-7379", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let trunk = json!({"numbers": ["100"], "limits": {"allowed_destinations": ["DE"]}});
     let trunk = node.sip_api("CreateSIPInboundTrunk", &json!({"trunk": trunk}));
     let id = trunk["sip_trunk_id"].as_str().expect("an id");

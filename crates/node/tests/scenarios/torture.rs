@@ -10,8 +10,9 @@ use rand::{Rng as _, SeedableRng as _};
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{HeaderName, Limits, Message};
+use tandem_test_kit::{Phone, talk, talk_until, until};
 
-use crate::support::{Node, Phone, talk, talk_until, until, write_node_config};
+use crate::support::{Node, reserve_rtp_ports, write_node_config};
 
 /// Altered INVITEs per round.
 const ROUND: usize = 2_000;
@@ -47,7 +48,8 @@ impl Talkers {
 /// Starts a node that keeps few ended calls, with a room for each called number.
 fn node(folder: &Path) -> Node {
     let bounds = "[limits]\nended_calls = 100\n[capture]\ncalls = 100\n";
-    let file = write_node_config(folder, "52000-59999", "", bounds);
+    reserve_rtp_ports(folder, 8_000);
+    let file = write_node_config(folder, "", bounds);
     let node = Node::serve(&file);
     let rule = json!({"dispatch_rule": {"rule": {"dispatchRuleCallee": {"roomPrefix": "n-", "randomize": false}}}});
     node.sip_api("CreateSIPDispatchRule", &rule);

@@ -9,11 +9,11 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_rtp_proto::{Codec, mean_opinion_score};
 use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::{Phone, TIMEOUT, require, talk, until};
 
 use crate::cluster::number;
 use crate::outbound::Testbed;
-use crate::support::{Node, Phone, TIMEOUT, talk, until};
-use crate::tool;
+use crate::support::Node;
 
 /// Runs `tandem call trace`.
 fn trace(node: &Node, call: &str, more: &[&str]) -> Output {
@@ -112,9 +112,8 @@ pub(crate) fn check_except(
     for start in &start_lines {
         assert!(whole.contains(start.as_str()), "{start} is not in {whole}");
     }
-    if tool("tshark") {
-        check_file(file_name, &start_lines);
-    }
+    require("tshark");
+    check_file(file_name, &start_lines);
     ladder
 }
 
@@ -161,9 +160,10 @@ fn rule(room: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs tshark"]
 fn inbound_call_trace() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47100-47199", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let folder = data.path();
 
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
@@ -213,7 +213,7 @@ fn inbound_call_trace() {
 #[test]
 fn replaced_call_is_one_trace() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47600-47699", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
     node.sip_api("CreateSIPInboundTrunk", &listed);
     node.sip_api("CreateSIPDispatchRule", &rule("meeting"));
@@ -247,9 +247,10 @@ fn replaced_call_is_one_trace() {
 }
 
 #[test]
+#[ignore = "needs tshark"]
 fn cancelled_call_trace() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47200-47299", &[]);
+    let node = Node::start(data.path(), &[]);
     node.sip_api("CreateSIPDispatchRule", &rule("meeting"));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     anna.invite(1, "");
@@ -264,10 +265,9 @@ fn cancelled_call_trace() {
 }
 
 #[test]
+#[ignore = "needs SIPp and tshark"]
 fn outbound_call_and_transfer_trace() {
-    let Some(testbed) = Testbed::new("47300-47399") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("transfer", &[("told", "200 OK")]);
     let (status, call) = testbed.create(&provider, &json!({}));
     assert_eq!(status, 200, "{call}");
@@ -302,9 +302,10 @@ fn options(transport: &str, own: SocketAddr, node: SocketAddr, call_id: &str) ->
 }
 
 #[test]
+#[ignore = "needs tshark"]
 fn tcp_message_trace() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47500-47599", &[]);
+    let node = Node::start(data.path(), &[]);
     let target = node.listener("TCP", true);
     let mut stream = TcpStream::connect(target).expect("it listens");
     stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
@@ -318,9 +319,10 @@ fn tcp_message_trace() {
 }
 
 #[test]
+#[ignore = "needs tshark"]
 fn trace_outside_calls_masks_digests() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47400-47499", &[]);
+    let node = Node::start(data.path(), &[]);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
     socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
     let own = socket.local_addr().expect("bound");
@@ -342,7 +344,7 @@ fn trace_outside_calls_masks_digests() {
 #[test]
 fn header_fields_in_json() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "47700-47799", &[]);
+    let node = Node::start(data.path(), &[]);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
     socket.set_read_timeout(Some(TIMEOUT)).expect("a socket");
     let own = socket.local_addr().expect("bound");

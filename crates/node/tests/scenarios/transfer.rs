@@ -3,9 +3,10 @@
 use serde_json::{Value, json};
 
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 
 use crate::outbound::Testbed;
-use crate::support::{Node, Phone, until};
+use crate::support::Node;
 
 pub(crate) fn transfer(testbed: &Testbed, more: &Value) -> (u16, Value) {
     let mut request = json!({"room_name": "meeting", "participant_identity": "callee",
@@ -17,10 +18,9 @@ pub(crate) fn transfer(testbed: &Testbed, more: &Value) -> (u16, Value) {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn successful_transfer_ends_call() {
-    let Some(testbed) = Testbed::new("43700-43799") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("transfer", &[("told", "200 OK")]);
     assert_eq!(testbed.create(&provider, &json!({})).0, 200);
     let (status, answer) = transfer(&testbed, &json!({"play_dialtone": true}));
@@ -42,10 +42,9 @@ fn successful_transfer_ends_call() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn failed_transfer_keeps_call() {
-    let Some(testbed) = Testbed::new("43800-43899") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let refused = ("transfer-refused", "603 Decline", 403, "permission_denied");
     for (scenario, status_line, http, code) in [
         ("transfer", "486 Busy Here", 429, "resource_exhausted"),
@@ -68,10 +67,9 @@ fn failed_transfer_keeps_call() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn participant_moves_to_another_room() {
-    let Some(testbed) = Testbed::new("44500-44599") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("answer", &[]);
     let (status, info) = testbed.create(
         &provider,
@@ -111,10 +109,9 @@ fn participant_moves_to_another_room() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn invalid_transfers() {
-    let Some(testbed) = Testbed::new("43900-43999") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let (status, error) = transfer(&testbed, &json!({}));
     assert_eq!((status, &error["code"]), (404, &json!("not_found")));
     for (more, field) in [
@@ -141,10 +138,9 @@ fn invalid_transfers() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn late_offer() {
-    let Some(testbed) = Testbed::new("44000-44099") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let rule = json!({"dispatch_rule": {"name": "r",
         "rule": {"dispatchRuleDirect": {"roomName": "meeting"}}}});
     testbed.node.sip_api("CreateSIPDispatchRule", &rule);
@@ -168,10 +164,9 @@ fn live(node: &Node, to: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn replaces_ringing_call() {
-    let Some(testbed) = Testbed::new("44820-44839") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let listed = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
     testbed.node.sip_api("CreateSIPInboundTrunk", &listed);
     let provider = testbed.provider("ring", &[]);
@@ -200,8 +195,8 @@ fn replaces_ringing_call() {
 #[test]
 fn attended_transfer() {
     let folders = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
-    let caller = Node::start(folders[0].path(), "44840-44859", &["--answer", "at-once"]);
-    let called = Node::start(folders[1].path(), "44860-44879", &["--answer", "at-once"]);
+    let caller = Node::start(folders[0].path(), &["--answer", "at-once"]);
+    let called = Node::start(folders[1].path(), &["--answer", "at-once"]);
     let address = called.sip.to_string();
     let trunk = json!({"trunk": {"name": "self", "address": address, "numbers": ["+4930111"]}});
     let own = called.sip_api("CreateSIPOutboundTrunk", &trunk);

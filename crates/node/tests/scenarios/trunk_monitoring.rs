@@ -12,12 +12,12 @@ use bytes::Bytes;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{HeaderName, Limits, Message};
+use tandem_test_kit::{Phone, refusing_socket, require, response, until};
 
 use crate::outbound::Testbed;
 use crate::peers::{KAMAILIO, start_kamailio};
 use crate::secure::names::{NameServer, host, srv};
-use crate::support::{Node, Phone, refusing_socket, response, until};
-use crate::tool;
+use crate::support::{Node, rtp_ports};
 
 /// A peer that records requests. It answers OPTIONS and REGISTER with 200 and INVITE with 486, or nothing at all.
 pub(crate) struct Peer {
@@ -150,7 +150,7 @@ fn metrics(node: &Node) -> String {
 #[test]
 fn target_health() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = &Node::start(data.path(), "44700-44719", &[]);
+    let node = &Node::start(data.path(), &[]);
     let provider = Peer::start(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &json!({"health_interval": "1s"}));
@@ -215,9 +215,10 @@ fn down_target_tried_last() {
     let names = NameServer::start(records);
     let folder = tempfile::tempdir().expect("a folder");
     let dir = folder.path().display();
+    let rtp = rtp_ports(folder.path());
     let config = format!(
         "[http]\nlisten = \"127.0.0.1:0\"\n[grpc]\nlisten = \"127.0.0.1:0\"\n[storage]\ndir = \"{dir}/data\"\n\
-         [rtp]\nports = \"44720-44739\"\n[api.keys]\ndevkey = \"secret\"\n[sip]\nname_servers = \"{}\"\n\
+         [rtp]\nports = \"{rtp}\"\n[api.keys]\ndevkey = \"secret\"\n[sip]\nname_servers = \"{}\"\n\
          [[sip.listeners]]\ntransport = \"udp\"\naddress = \"127.0.0.1:0\"\n",
         names.address
     );
@@ -277,10 +278,9 @@ pub(crate) fn registering(more: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn registration_lifecycle() {
-    let Some(testbed) = Testbed::new("44740-44759") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let provider = testbed.provider("register", &[]);
     let node = &testbed.node;
     let id = trunk(
@@ -309,7 +309,7 @@ fn registration_lifecycle() {
 #[test]
 fn invalid_registrations_and_removal_at_drain() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "44760-44779", &[]);
+    let node = Node::start(data.path(), &[]);
     for (trunk, field) in [
         (
             json!({"registration": {"enabled": true}}),
@@ -353,13 +353,12 @@ fn invalid_registrations_and_removal_at_drain() {
 }
 
 #[test]
+#[ignore = "needs Kamailio"]
 fn registration_at_kamailio() {
-    if !tool(KAMAILIO) {
-        return;
-    }
+    require(KAMAILIO);
     let data = tempfile::tempdir().expect("a folder");
     let registrar = start_kamailio(data.path(), include_str!("upkeep.cfg"));
-    let node = Node::start(data.path(), "44780-44799", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let mut more = registering(&json!({}));
     more["from_host"] = json!(registrar.address.ip().to_string());
     more["health_interval"] = json!("1s");
@@ -394,7 +393,7 @@ fn registration_at_kamailio() {
 #[test]
 fn silent_registrar_retried() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = &Node::start(data.path(), "44800-44819", &[]);
+    let node = &Node::start(data.path(), &[]);
     let closed = refusing_socket();
     let address = closed.local_addr().expect("bound");
     trunk(node, &address.to_string(), &registering(&json!({})));
@@ -410,7 +409,7 @@ fn silent_registrar_retried() {
 #[test]
 fn replaced_trunk_keeps_registration() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = &Node::start(data.path(), "44880-44899", &[]);
+    let node = &Node::start(data.path(), &[]);
     let provider = Peer::start(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &registering(&json!({})));

@@ -11,8 +11,8 @@ use crate::support::{ADMIT_CALLS_WITHOUT_TRUNK, Node, write_node_config};
 const OF_NO_TRUNK: [&str; 2] = ["+15559999999", "x"];
 
 /// Starts a node with this setting for calls without a trunk.
-pub(crate) fn serve_with(folder: &std::path::Path, rtp: &str, setting: &str) -> Node {
-    let file = write_node_config(folder, rtp, "", "");
+pub(crate) fn serve_with(folder: &std::path::Path, setting: &str) -> Node {
+    let file = write_node_config(folder, "", "");
     let text = fs::read_to_string(&file).expect("written");
     assert!(text.contains(ADMIT_CALLS_WITHOUT_TRUNK));
     fs::write(&file, text.replace(ADMIT_CALLS_WITHOUT_TRUNK, setting)).expect("written");
@@ -20,8 +20,8 @@ pub(crate) fn serve_with(folder: &std::path::Path, rtp: &str, setting: &str) -> 
 }
 
 /// Starts a node with this setting, a trunk that admits only 127.0.0.77, and a rule for all trunks.
-fn serve(folder: &std::path::Path, rtp: &str, setting: &str) -> Node {
-    let node = serve_with(folder, rtp, setting);
+fn serve(folder: &std::path::Path, setting: &str) -> Node {
+    let node = serve_with(folder, setting);
     let trunk = json!({"numbers": ["+15550002001"], "allowed_addresses": ["127.0.0.77"]});
     node.sip_api("CreateSIPInboundTrunk", &json!({ "trunk": trunk }));
     let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
@@ -37,7 +37,7 @@ fn explain(node: &Node, to: &str, source: &str) -> Value {
 #[test]
 fn stranger_refused_by_default() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = serve(folder.path(), "51600-51619", "");
+    let node = serve(folder.path(), "");
     let stranger = Caller::at("127.0.0.9");
     for to in OF_NO_TRUNK {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 403);
@@ -57,7 +57,7 @@ fn stranger_refused_by_default() {
 #[test]
 fn setting_admits_calls_without_trunk() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = serve(folder.path(), "51620-51639", "calls_without_trunk = true\n");
+    let node = serve(folder.path(), "calls_without_trunk = true\n");
     let stranger = Caller::at("127.0.0.9");
     for to in OF_NO_TRUNK {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 200);
@@ -68,7 +68,7 @@ fn setting_admits_calls_without_trunk() {
 #[test]
 fn dev_admits_only_loopback_calls() {
     let folder = tempfile::tempdir().expect("a folder");
-    let node = Node::start(folder.path(), "51640-51659", &["--answer", "at-once"]);
+    let node = Node::start(folder.path(), &["--answer", "at-once"]);
     let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
     node.sip_api("CreateSIPDispatchRule", &json!({ "dispatch_rule": rule }));
     let caller = Caller::at("127.0.0.9");

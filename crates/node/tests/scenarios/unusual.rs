@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 
 use serde_json::{Value, json};
 use tandem_sip_proto::{HeaderName, Message};
+use tandem_test_kit::until;
 
 use crate::hostile::{Callee, SDP, notices};
 use crate::outbound::Testbed;
-use crate::support::until;
 use crate::trace;
 use crate::transfer::transfer;
 
@@ -102,10 +102,9 @@ fn ladder(testbed: &Testbed, record: &Value) -> String {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn forked_call_with_one_answer() {
-    let Some(testbed) = Testbed::new("48800-48819") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let call = OutboundCall::new(&testbed, &callee);
     call.answer(180, "a", "");
@@ -132,10 +131,9 @@ fn forked_call_with_one_answer() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn update_before_answer() {
-    let Some(testbed) = Testbed::new("48820-48839") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     // Either the branch with the updates answers and repeats its first description, or another branch answers.
     for (number, (answers, media)) in [("a", 4002), ("b", 4003)].into_iter().enumerate() {
@@ -172,10 +170,9 @@ fn update_before_answer() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn answer_crosses_cancel() {
-    let Some(testbed) = Testbed::new("48840-48859") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let call = OutboundCall::new(&testbed, &callee);
     call.answer(180, "a", "");
@@ -198,10 +195,9 @@ fn answer_crosses_cancel() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn loose_and_strict_routes() {
-    let Some(testbed) = Testbed::new("48860-48879") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let own = callee.address;
     let far = "<sip:far.example.test;lr>";
@@ -241,10 +237,9 @@ fn loose_and_strict_routes() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn compact_and_lowercase_headers() {
-    let Some(testbed) = Testbed::new("48880-48899") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let call = OutboundCall::new(&testbed, &callee);
     let (invite, node) = &call.invite;
@@ -275,10 +270,9 @@ fn compact_and_lowercase_headers() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn latin1_headers_returned_unchanged() {
-    let Some(testbed) = Testbed::new("48200-48219") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let callee = Callee::new();
     let call = OutboundCall::new(&testbed, &callee);
     let (invite, node) = &call.invite;
@@ -335,11 +329,10 @@ enum Step {
 type Case<'a> = (&'a [Step], Result<&'a str, (u16, &'a str)>);
 
 #[test]
+#[ignore = "needs SIPp"]
 fn refer_outcomes() {
     use Step::{Answer, HangUp, Notify};
-    let Some(testbed) = Testbed::new("48780-48799") else {
-        return;
-    };
+    let testbed = Testbed::new();
     let active = "active;expires=60";
     let over = "Terminated;reason=noresource";
     let trying = "SIP/2.0 100 Trying\r\n";

@@ -7,10 +7,11 @@ use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
 
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, until};
 
 use crate::receiver::Receiver;
-use crate::support::{Node, Phone, refusing_callee, until};
-use crate::{run_sdk, tool};
+use crate::run_sdk;
+use crate::support::{Node, refusing_callee};
 
 /// Default duration and seed of the fuzzer; `FUZZ_SECONDS` and `FUZZ_SEED` override them.
 const FUZZ_SECONDS: &str = "20";
@@ -34,42 +35,37 @@ pub(crate) fn manager() -> String {
 }
 
 #[test]
+#[ignore = "needs an SDK"]
 fn videosdk_node_sdk() {
     run_sdk(
         "node",
         "videosdk_server_sdk.mjs",
         "node/node_modules/@videosdk.live/server-sdk",
-        "13600-13699",
     );
 }
 
 #[test]
+#[ignore = "needs an SDK"]
 fn livekit_python_sdk_with_videosdk_api() {
-    run_sdk(
-        "",
-        "videosdk_and_livekit.py",
-        "python/bin/python",
-        "14000-14099",
-    );
+    run_sdk("", "videosdk_and_livekit.py", "python/bin/python");
 }
 
 #[test]
+#[ignore = "needs an SDK"]
 fn livekit_node_sdk_with_videosdk_sdk() {
     run_sdk(
         "node",
         "videosdk_and_livekit.mjs",
         "node/node_modules/livekit-server-sdk",
-        "14100-14199",
     );
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn inbound_call_by_routing_rule() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "13700-13799", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let token = manager();
     let v2 = |path: &str, body: Value| node.post_as(&token, &format!("/v2/sip/{path}"), &body);
     let number = "+14155551234";
@@ -116,7 +112,7 @@ fn inbound_call_by_routing_rule() {
 #[test]
 fn refused_call_status_is_not_retried() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "14920-14939", &[]);
+    let node = Node::start(data.path(), &[]);
     let token = manager();
     for (refusal, code) in [
         ("486 Busy Here", "busy"),
@@ -142,7 +138,7 @@ fn refused_call_status_is_not_retried() {
 #[test]
 fn switch_room() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "13900-13999", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     let token = manager();
     let number = "+14155551235";
     for (path, body) in [
@@ -206,14 +202,13 @@ fn switch_room() {
 }
 
 #[test]
+#[ignore = "needs Schemathesis"]
 fn responses_match_api_description() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let program = root.join("target/tools/python/bin/schemathesis");
-    if !tool(&program.to_string_lossy()) {
-        return;
-    }
+    require(&program.to_string_lossy());
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "13800-13899", &[]);
+    let node = Node::start(data.path(), &[]);
     let set = |name: &str, usual: &str| std::env::var(name).unwrap_or_else(|_| usual.to_owned());
     let (seconds, seed) = (
         set("FUZZ_SECONDS", FUZZ_SECONDS),

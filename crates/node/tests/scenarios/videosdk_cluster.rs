@@ -3,12 +3,12 @@
 use std::net::SocketAddr;
 
 use serde_json::{Value, json};
+use tandem_test_kit::{require, until};
 
 use crate::cluster::Cluster;
 use crate::outbound::Provider;
 use crate::receiver::Receiver;
-use crate::support::{send_request, twirp_write, until, write_with_retry};
-use crate::tool;
+use crate::support::{send_request, twirp_write, write_with_retry};
 use crate::videosdk::manager;
 
 const NUMBERS: [&str; 2] = ["+14155551234", "+14155555678"];
@@ -115,10 +115,9 @@ fn routing_rule_changed_through_follower() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn call_managed_through_another_node() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let cluster = Cluster::start();
     let (at, far) = (cluster.http(0), cluster.http(1));
     let folder = cluster.folder(0);

@@ -8,13 +8,14 @@ use jsonwebtoken::{EncodingKey, Header};
 use serde_json::{Value, json};
 use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, talk, talk_until, until};
 
 use crate::agents::{ECHO, Worker, listed};
 use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::direct;
 use crate::hostile::notices;
 use crate::outbound::Provider;
-use crate::support::{Node, Phone, TANDEM, post, talk, talk_until, until};
-use crate::{direct, tool};
+use crate::support::{Node, TANDEM, post};
 
 /// Far above the notes of the built-in music.
 const VOICE: f32 = 2500.0;
@@ -74,7 +75,6 @@ fn own_music_and_warnings() {
     write_tone(&music, 700.0);
     let node = Node::start(
         &data.path().join("data"),
-        "50920-50939",
         &["--sound", &music.to_string_lossy()],
     );
     let create = |wait: &[(&str, &str)]| {
@@ -113,6 +113,7 @@ fn own_music_and_warnings() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn fallbacks_from_a_room_at_another_node() {
     let cluster = Cluster::start();
     let wait = |fallback| {
@@ -127,9 +128,7 @@ fn fallbacks_from_a_room_at_another_node() {
     caller.call();
     expect_music(&mut caller);
     expect_notice(cluster.http(1), "no-agent-worker");
-    let Some(_worker) = Worker::start(cluster.http(2), ECHO, "parrot") else {
-        return;
-    };
+    let _worker = Worker::start(cluster.http(2), ECHO, "parrot");
     talk_until("the other agent answers", &mut [&mut caller], |phones| {
         hears(phones[0], VOICE)
     });
@@ -158,12 +157,10 @@ fn fallbacks_from_a_room_at_another_node() {
 }
 
 /// Lets a phone ring until SIPp is called as its fallback number.
-fn with_fallback_number(scenario: &str, rtp: &str, test: impl FnOnce(&Node, Phone)) {
-    if !tool("sipp") {
-        return;
-    }
+fn with_fallback_number(scenario: &str, test: impl FnOnce(&Node, Phone)) {
+    require("sipp");
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), rtp, &[]);
+    let node = Node::start(data.path(), &[]);
     let callee = Provider::play(
         data.path(),
         scenario,
@@ -188,8 +185,9 @@ fn with_fallback_number(scenario: &str, rtp: &str, test: impl FnOnce(&Node, Phon
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn fallback_number_replaces_the_agent() {
-    with_fallback_number("answer", "50940-50949", |node, mut caller| {
+    with_fallback_number("answer", |node, mut caller| {
         caller.answered(1);
         listed(node.http, "jobs", 0);
         expect_notice(node.http, "wait-timeout");
@@ -198,8 +196,9 @@ fn fallback_number_replaces_the_agent() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn busy_fallback_number_leaves_the_caller_ringing() {
-    with_fallback_number("refuse", "50950-50959", |node, caller| {
+    with_fallback_number("refuse", |node, caller| {
         expect_notice(node.http, "fallback-failed");
         listed(node.http, "jobs", 1);
         caller.cancel(1);
@@ -208,8 +207,9 @@ fn busy_fallback_number_leaves_the_caller_ringing() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn moved_caller_outlives_its_fallback_and_waits_again() {
-    with_fallback_number("answer", "50960-50969", |node, mut caller| {
+    with_fallback_number("answer", |node, mut caller| {
         caller.answered(1);
         let request = json!({"room": "web", "identity": "sip_anna", "destination_room": "desk"});
         let grants = json!({"roomAdmin": true, "room": "web", "destinationRoom": "desk"});

@@ -10,12 +10,11 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{ChildProcess, Phone, free_port, free_ports, require, talk_until, until};
 
 use crate::cluster::Cluster;
-use crate::support::{
-    ChildProcess, Node, Phone, free_port, free_ports, talk_until, twirp_write, until,
-};
-use crate::{direct, secure, tool};
+use crate::support::{Node, twirp_write};
+use crate::{direct, secure};
 
 /// The time for a whole script. Each of its steps has a timeout of its own, with a better message.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(180);
@@ -28,8 +27,8 @@ pub(crate) struct Script {
 }
 
 impl Script {
-    /// Starts a script of `tests/interop` in a room; `None` if one of its tools is not installed.
-    fn start(node: &Node, folder: &Path, name: &str, room: &str) -> Option<Self> {
+    /// Starts a script of `tests/interop` in a room.
+    fn start(node: &Node, folder: &Path, name: &str, room: &str) -> Self {
         Self::start_behind(node.http, node.http, folder, name, room)
     }
 
@@ -40,7 +39,7 @@ impl Script {
         folder: &Path,
         name: &str,
         room: &str,
-    ) -> Option<Self> {
+    ) -> Self {
         Self::start_at(proxy, &[node], folder, name, room)
     }
 
@@ -51,7 +50,7 @@ impl Script {
         folder: &Path,
         name: &str,
         room: &str,
-    ) -> Option<Self> {
+    ) -> Self {
         let urls: Vec<_> = nodes.iter().map(|node| format!("ws://{node}")).collect();
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let tools = root.join("target/tools");
@@ -62,9 +61,7 @@ impl Script {
             name if name.ends_with(".py") => vec![&*python],
             _ => vec!["node", "chromium", "sipp"],
         };
-        if !needed.iter().all(|name| tool(name)) {
-            return None;
-        }
+        needed.iter().copied().for_each(require);
         let log = folder.join(format!("{name}.log"));
         // Separate files, because the logs of native threads would break into the printed lines.
         let errors = log.with_extension("errors");
@@ -81,11 +78,11 @@ impl Script {
             .stdout(File::create(&log).expect("made"))
             .stderr(File::create(&errors).expect("made"))
             .spawn();
-        Some(Self {
+        Self {
             child: child.expect("it runs"),
             log,
             errors,
-        })
+        }
     }
 
     /// Whether the script has printed a line. Fails if the script has.
@@ -132,13 +129,12 @@ impl Drop for Script {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn clients_and_caller_talk() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "49500-49599", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("web", ""));
-    let Some(mut clients) = Script::start(&node, data.path(), "livekit_room.py", "web") else {
-        return;
-    };
+    let mut clients = Script::start(&node, data.path(), "livekit_room.py", "web");
     let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     caller.call();
     let tones = [700.0, 1000.0, 1300.0, 1700.0];
@@ -165,13 +161,12 @@ fn clients_and_caller_talk() {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn node_clients_and_caller_talk() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "50000-50099", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("web", ""));
-    let Some(clients) = Script::start(&node, data.path(), "livekit_node.mjs", "web") else {
-        return;
-    };
+    let clients = Script::start(&node, data.path(), "livekit_node.mjs", "web");
     let mut caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     caller.call();
     let clients = std::cell::RefCell::new(clients);
@@ -183,12 +178,11 @@ fn node_clients_and_caller_talk() {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn browser_page_and_caller() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "49600-49699", &["--answer", "at-once"]);
-    let Some(mut page) = Script::start(&node, data.path(), "page.mjs", "lobby") else {
-        return;
-    };
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    let mut page = Script::start(&node, data.path(), "page.mjs", "lobby");
     until("the page admits calls", || {
         page.has_printed("ready").then_some(())
     });
@@ -223,7 +217,7 @@ fn browser_page_and_caller() {
 #[test]
 fn permissions_of_a_caller() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "50300-50399", &["--answer", "at-once"]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     let mut bert = Phone::new(node.sip, "bert", "100", Codec::Pcmu, 700.0);
@@ -248,41 +242,45 @@ fn permissions_of_a_caller() {
 /// Runs a script that needs no caller.
 fn run_alone(name: &str) {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "49700-49799", &[]);
-    if let Some(script) = Script::start(&node, data.path(), name, "web") {
-        script.wait();
-    }
+    let node = Node::start(data.path(), &[]);
+    Script::start(&node, data.path(), name, "web").wait();
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn go_client_returns_voice_and_messages() {
     run_alone("livekit_go.py");
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn room_service_from_python() {
     run_alone("livekit_room_service.py");
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn room_service_from_node() {
     run_alone("livekit_room_service.mjs");
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn clients_see_videos() {
     run_alone("livekit_video.py");
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn hostile_clients_disturb_no_others() {
     run_alone("livekit_hostile.py");
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn browsers_connect_over_tcp_and_turn() {
     let folder = secure::signed();
-    let file = secure::write_config(folder.path(), "49900-49999", None);
+    let file = secure::write_config(folder.path(), None);
     let turn = "[webrtc.turn]\nlisten = \"127.0.0.1:0\"\ntls_listen = \"127.0.0.1:0\"\n";
     std::fs::write(
         &file,
@@ -290,9 +288,7 @@ fn browsers_connect_over_tcp_and_turn() {
     )
     .expect("written");
     let node = Node::serve(&file);
-    if let Some(script) = Script::start(&node, folder.path(), "livekit_firewall.mjs", "web") {
-        script.wait();
-    }
+    Script::start(&node, folder.path(), "livekit_firewall.mjs", "web").wait();
 }
 
 /// A TCP proxy whose connections can be interrupted.
@@ -356,15 +352,14 @@ impl Proxy {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn interrupted_client_returns() {
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "49800-49899", &[]);
+    let node = Node::start(data.path(), &[]);
     let proxy = Proxy::start(node.http);
     let name = "livekit_resume.py";
     let client = Script::start_behind(proxy.address, node.http, data.path(), name, "web");
-    let Some(mut client) = client else {
-        return;
-    };
+    let mut client = client;
     client.wait_for("talking");
     proxy.interrupt();
     proxy.repair();
@@ -378,6 +373,7 @@ fn interrupted_client_returns() {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn browser_and_callers_at_three_nodes() {
     let cluster = Cluster::start();
     let path = "/twirp/livekit.SIP/CreateSIPDispatchRule";
@@ -389,9 +385,7 @@ fn browser_and_callers_at_three_nodes() {
     // The first node has a room of this name, so the client's signalling and one caller's audio are relayed.
     let (folder, name) = (cluster.path(), "livekit_browser.mjs");
     let http = cluster.http(2);
-    let Some(client) = Script::start_behind(http, http, folder, name, "web") else {
-        return;
-    };
+    let client = Script::start_behind(http, http, folder, name, "web");
     let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
     let mut bert = Phone::new(cluster.sip(1), "bert", "100", Codec::Pcma, 2100.0);
     anna.call();

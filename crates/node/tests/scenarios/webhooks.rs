@@ -4,11 +4,12 @@ use std::process::Command;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, talk_until, until};
 
+use crate::direct;
 use crate::receiver::Receiver;
-use crate::support::{Node, Phone, TANDEM, talk_until, until};
+use crate::support::{Node, TANDEM};
 use crate::videosdk::manager;
-use crate::{direct, tool};
 
 /// Expects exactly these events next, and returns the last one.
 fn expect(receiver: &Receiver, names: &[&str]) -> Value {
@@ -23,11 +24,7 @@ fn expect(receiver: &Receiver, names: &[&str]) -> Value {
 #[test]
 fn call_with_pin_and_keys() {
     let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
-    let node = Node::start(
-        data.path(),
-        "28100-28149",
-        &["--webhook-url", &receiver.url()],
-    );
+    let node = Node::start(data.path(), &["--webhook-url", &receiver.url()]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", "1234"));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     anna.call();
@@ -56,7 +53,7 @@ fn call_with_pin_and_keys() {
 #[test]
 fn killed_node_ends_videosdk_calls() {
     let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
-    let start = || Node::start(data.path(), "28150-28199", &["--answer", "at-once"]);
+    let start = || Node::start(data.path(), &["--answer", "at-once"]);
     let node = start();
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let webhook = json!({"url": receiver.url(), "events": ["call-answered", "call-hangup"]});
@@ -80,14 +77,13 @@ fn killed_node_ends_videosdk_calls() {
 }
 
 #[test]
+#[ignore = "needs prlimit"]
 fn failing_disk_loses_no_event() {
-    if !tool("prlimit") {
-        return;
-    }
+    require("prlimit");
     let (data, receiver) = (tempfile::tempdir().expect("a folder"), Receiver::start());
     let options = ["--webhook-url", &receiver.url()];
     let command = crate::disk::shell("trap '' XFSZ; exec \"$@\"", data.path());
-    let node = Node::start_by(command, data.path(), "28200-28249", &options);
+    let node = Node::start_by(command, data.path(), &options);
     let limit_files = |option: &str| {
         let status = Command::new("prlimit")
             .args(["--pid", &node.pid().to_string(), option])
@@ -114,7 +110,7 @@ fn failing_disk_loses_no_event() {
     wait_for_metric("\ntandem_webhook_storage_failed 0");
     drop(node);
 
-    let _node = Node::start(data.path(), "28200-28249", &options);
+    let _node = Node::start(data.path(), &options);
     let finished = until("the end", || {
         Some(receiver.next()).filter(|next| next["event"] == "room_finished")
     });
@@ -122,12 +118,12 @@ fn failing_disk_loses_no_event() {
 }
 
 #[test]
+#[ignore = "needs Node.js and Python"]
 fn sdks_accept_all_events_across_restarts() {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
     let python = format!("{root}/target/tools/python/bin/python");
-    if !tool(&python) || !tool("node") {
-        return;
-    }
+    require(&python);
+    require("node");
     let ran = Command::new(python)
         .args([
             &format!("{root}/tests/interop/webhook_restarts.py"),
@@ -147,12 +143,11 @@ fn sdks_accept_all_events_across_restarts() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn replayed_webhook_fails_sample_verifier() {
-    if !tool("node") {
-        return;
-    }
+    require("node");
     let data = tempfile::tempdir().expect("a folder");
-    let node = Node::start(data.path(), "7740-7759", &[]);
+    let node = Node::start(data.path(), &[]);
     let script = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../../tests/interop/webhook_replay.mjs"

@@ -2,24 +2,26 @@
 
 use std::process::Command;
 
+use tandem_test_kit::{free_ports, require};
+
 use crate::agents::ROOT;
-use crate::support::{Node, free_ports};
-use crate::{secure, tool};
+use crate::secure;
+use crate::support::{Node, rtp_ports};
 
 #[test]
+#[ignore = "needs baresip, Chromium, Node.js and SIPp"]
 fn jssip_and_sip_js() {
-    if !["node", "chromium", "sipp", "baresip"]
+    ["node", "chromium", "sipp", "baresip"]
         .into_iter()
-        .all(tool)
-    {
-        return;
-    }
+        .for_each(require);
     let folder = secure::signed();
-    let file = secure::write_config(folder.path(), "15700-15799", None);
+    let file = secure::write_config(folder.path(), None);
     let config = std::fs::read_to_string(&file).expect("readable");
+    let ports = rtp_ports(folder.path());
+    let (first_port, _) = ports.split_once('-').expect("a range");
     let mut config = config.replace(
         "[rtp]\n",
-        "[rtp]\nshared_port = 15700\nadvertised_ip = \"127.0.0.9\"\n",
+        &format!("[rtp]\nshared_port = {first_port}\nadvertised_ip = \"127.0.0.9\"\n"),
     );
     for transport in ["ws", "wss"] {
         config +=

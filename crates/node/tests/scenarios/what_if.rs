@@ -1,10 +1,11 @@
 //! What-if and policy tests on three nodes, through the command line.
 
 use serde_json::{Value, json};
+use tandem_test_kit::until;
 
 use crate::cluster::Cluster;
 use crate::explain::Caller;
-use crate::support::{post, until};
+use crate::support::post;
 
 const ROUTING: &str = "\
 inbound_trunks:

@@ -8,11 +8,12 @@ use std::sync::{Arc, Barrier};
 
 use support::{
     Membership, Node, Phone, Sink, audio, hear_each_other, join, known, nodes, room, room_owned_by,
-    set_alive, wait_until,
+    set_alive,
 };
 use tandem_model::{ReasonCode, RoomConfig, Timestamp};
 use tandem_rooms::{Entering, NotEntered, RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::wait_until;
 
 fn rooms_of(nodes: &[Node]) -> Vec<usize> {
     nodes

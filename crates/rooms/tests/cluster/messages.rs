@@ -8,8 +8,9 @@ use tandem_rooms::{
     RpcRequest,
 };
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::wait_until;
 
-use crate::support::{Membership, Phone, Sink, join, nodes, room_owned_by, wait_until};
+use crate::support::{Membership, Phone, Sink, join, nodes, room_owned_by};
 
 #[test]
 fn rpc_reaches_the_gateway_and_is_answered() {

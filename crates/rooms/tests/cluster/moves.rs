@@ -3,11 +3,10 @@
 use tandem_model::{BRIDGE_ATTRIBUTE, RoomName, Timestamp};
 use tandem_rooms::{RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::wait_until;
 
 use crate::rooms_of;
-use crate::support::{
-    Node, Phone, hear_each_other, join, known, nodes, room_owned_by, set_alive, wait_until,
-};
+use crate::support::{Node, Phone, hear_each_other, join, known, nodes, room_owned_by, set_alive};
 
 /// A caller whose call has the same id at every gateway.
 fn caller(node: &Node, room: &RoomName, hertz: f32, unix_nanos: u64) -> Phone {

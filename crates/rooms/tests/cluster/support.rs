@@ -1,7 +1,6 @@
 //! Several nodes with rooms in one process, connected by gRPC and relayed audio over the loopback interface.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -19,13 +18,12 @@ use tandem_rtp_io::{
 };
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
+use tandem_test_kit::{media_ports, wait_until};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
-/// First port of the next node. Each node uses 100.
-static PORTS: AtomicU16 = AtomicU16::new(26_000);
 
 /// Ignores media events: these tests check the received audio.
 struct IgnoreEvents;
@@ -52,9 +50,8 @@ impl Node {
             .enable_all()
             .build()
             .expect("a runtime");
-        let first = PORTS.fetch_add(100, Ordering::Relaxed);
         let config = MediaConfig {
-            ports: PortRange(first..=first + 99),
+            ports: PortRange(media_ports(100)),
             quarantine: Duration::ZERO,
             ..MediaConfig::default()
         };
@@ -364,15 +361,6 @@ fn talk(phones: &mut [&mut Phone], time: Duration) {
         }
         next += Duration::from_millis(20);
         std::thread::sleep(next.saturating_duration_since(Instant::now()));
-    }
-}
-
-/// Waits up to 60 s for a condition; `what` describes it in the failure message.
-pub(crate) fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let deadline = Instant::now() + Duration::from_secs(60);
-    while !is_so() {
-        assert!(Instant::now() < deadline, "{what}: not true within 60 s");
-        std::thread::sleep(Duration::from_millis(2));
     }
 }
 

@@ -9,6 +9,7 @@ use rand::{Rng, SeedableRng};
 use tandem_audio::Prompt;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
+use tandem_test_kit::media_ports;
 
 use super::*;
 use crate::player::Clip;
@@ -45,11 +46,11 @@ struct Shards {
 }
 
 impl Shards {
-    fn new(ports: std::ops::RangeInclusive<u16>) -> Self {
+    fn new() -> Self {
         let (senders, inboxes): (Vec<_>, Vec<_>) = (0..SHARDS)
             .map(|_| bounded(QUEUE).expect("a queue"))
             .unzip();
-        let ports = Ports::new(&PortRange(ports), Duration::ZERO);
+        let ports = Ports::new(&PortRange(media_ports(100)), Duration::ZERO);
         let (closed, counters) = (Arc::new(Closed::default()), Arc::new(Counters::default()));
         let engine = |inbox| {
             let events: Arc<dyn MediaEvents> = closed.clone();
@@ -184,7 +185,7 @@ fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng)
 fn moving_legs_lose_no_command() {
     for seed in 0..200 {
         let mut random = StdRng::seed_from_u64(seed);
-        let mut world = Shards::new(24_000..=24_099);
+        let mut world = Shards::new();
         let mut expected: BTreeMap<LegId, Expected> = BTreeMap::new();
         let (mut next, mut closed) = (0, Vec::new());
         for _ in 0..400 {
@@ -237,7 +238,7 @@ fn moving_legs_lose_no_command() {
 
 #[test]
 fn last_of_several_moves_wins() {
-    let mut world = Shards::new(24_100..=24_109);
+    let mut world = Shards::new();
     let leg = LegId(0);
     world.open(leg);
     for mix in [1, 0, 1] {
@@ -252,7 +253,7 @@ fn last_of_several_moves_wins() {
 
 #[test]
 fn leg_closed_during_a_move_closes_once() {
-    let mut world = Shards::new(24_110..=24_119);
+    let mut world = Shards::new();
     let leg = LegId(0);
     world.open(leg);
     world.router.join(leg, MixId(1));
@@ -269,7 +270,7 @@ fn leg_closed_during_a_move_closes_once() {
 fn stop_during_moves_closes_every_leg() {
     for seed in 0..50 {
         let mut random = StdRng::seed_from_u64(seed);
-        let mut world = Shards::new(24_200..=24_299);
+        let mut world = Shards::new();
         for leg in 0..8 {
             world.make_room();
             world.open(LegId(leg));

@@ -8,6 +8,7 @@ use std::time::Duration;
 use tandem_audio::ROOM_FRAME;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::{COMFORT_NOISE, Codec, DialString, RtpHeader, RtpPacket};
+use tandem_test_kit::media_ports;
 
 use super::*;
 use crate::media::{LegConfig, LegId, MediaConfig};
@@ -39,7 +40,7 @@ struct Packet {
 impl Room {
     fn new(codec: Codec) -> Self {
         let start = Instant::now();
-        let ports = Ports::new(&PortRange(24_300..=24_399), Duration::ZERO);
+        let ports = Ports::new(&PortRange(media_ports(100)), Duration::ZERO);
         let phones = [0, 1].map(|_| UdpSocket::bind((HOST, 0)).expect("a socket"));
         let legs = [0, 1].map(|index: u64| {
             let phone = &phones[usize::try_from(index).expect("small")];

@@ -17,9 +17,7 @@ use tandem_rtp_io::{
 };
 use tandem_rtp_proto::sdp::{AudioStream, PayloadTypes};
 use tandem_rtp_proto::{COMFORT_NOISE, Codec, RtpHeader, RtpPacket};
-
-/// The timeout of any wait: far longer than a busy machine needs.
-pub(crate) const TIMEOUT: Duration = Duration::from_secs(60);
+use tandem_test_kit::{MEDIA_PORTS_PER_NODE, TIMEOUT, media_ports, wait_until};
 
 /// A loopback address that no other test process uses, because all use the same ports.
 pub(crate) static HOST: LazyLock<IpAddr> = LazyLock::new(|| {
@@ -61,14 +59,11 @@ impl Events {
     }
 }
 
-/// Starts an engine with a range of ports.
-pub(crate) fn engine(
-    ports: std::ops::RangeInclusive<u16>,
-    change: impl FnOnce(&mut MediaConfig),
-) -> (Media, MediaOwner, Arc<Events>) {
+/// Starts an engine with ports of its own.
+pub(crate) fn engine(change: impl FnOnce(&mut MediaConfig)) -> (Media, MediaOwner, Arc<Events>) {
     let events = Arc::new(Events::default());
     let mut config = MediaConfig {
-        ports: PortRange(ports),
+        ports: PortRange(media_ports(MEDIA_PORTS_PER_NODE)),
         ..MediaConfig::default()
     };
     change(&mut config);
@@ -224,15 +219,6 @@ pub(crate) fn stream(codec: Codec, remote: SocketAddr) -> AudioStream {
         receives: types,
         remote_rtcp: SocketAddr::new(remote.ip(), 9),
         ..AudioStream::plain(codec, remote)
-    }
-}
-
-/// Waits for a condition; `what` describes it in the failure message.
-pub(crate) fn wait_until(what: &str, mut is_so: impl FnMut() -> bool) {
-    let deadline = Instant::now() + TIMEOUT;
-    while !is_so() {
-        assert!(Instant::now() < deadline, "{what}: not true within 60 s");
-        std::thread::sleep(Duration::from_millis(2));
     }
 }
 

@@ -6,8 +6,9 @@ use tandem_rtp_io::{LegConfig, LegId, LegReport, Media, MediaEvent, Reservation}
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector, Unprotector};
 use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
+use tandem_test_kit::TIMEOUT;
 
-use super::{Events, HOST, TIMEOUT};
+use super::{Events, HOST};
 
 /// A peer that follows the negotiated session. `ends` has the SRTP state, if the session is encrypted.
 pub(crate) struct Peer {

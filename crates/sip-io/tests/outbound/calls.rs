@@ -4,6 +4,7 @@ use std::process::{Child, Command, Stdio};
 
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrStorage, bind, socket};
 use tandem_sip_proto::{Failure, Transport, UacPolicy};
+use tandem_test_kit::require;
 
 use crate::TIMEOUT;
 use crate::peer::{over_tcp, over_udp};
@@ -112,7 +113,8 @@ fn port_without_listener_fails_at_once() {
 struct Sipp(Child, SocketAddr);
 
 impl Sipp {
-    fn start(arguments: &[&str]) -> Option<Self> {
+    fn start(arguments: &[&str]) -> Self {
+        require("sipp");
         let free = UdpSocket::bind("127.0.0.1:0").expect("bound");
         let address = free.local_addr().expect("an address");
         drop(free);
@@ -124,15 +126,7 @@ impl Sipp {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(Stdio::null());
-        match command.spawn() {
-            Ok(child) => Some(Self(child, address)),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                assert!(std::env::var_os("CI").is_none(), "sipp is missing");
-                println!("SKIPPED: sipp is missing; tests/setup installs it");
-                None
-            }
-            Err(error) => panic!("SIPp does not start: {error}"),
-        }
+        Self(command.spawn().expect("SIPp starts"), address)
     }
 
     /// Waits for the exit status; 0 means that the call followed the scenario.
@@ -152,12 +146,11 @@ impl Sipp {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn call_to_sipp() {
     let caller = Caller::new();
     for (mode, transport) in [("u1", Transport::Udp), ("t1", Transport::Tcp)] {
-        let Some(sipp) = Sipp::start(&["-sn", "uas", "-t", mode]) else {
-            return;
-        };
+        let sipp = Sipp::start(&["-sn", "uas", "-t", mode]);
         let target = caller.flow(transport, sipp.1);
         // The connection is refused until SIPp listens.
         let rings = loop {

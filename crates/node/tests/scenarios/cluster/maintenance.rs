@@ -2,10 +2,11 @@
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 
 use super::room_loss::{call_past_host, hear_each_other, only_room};
 use super::{Cluster, make_rule, number};
-use crate::support::{Phone, post, twirp_write, until};
+use crate::support::{post, twirp_write};
 
 #[test]
 fn drained_node_keeps_calls_until_undrained() {

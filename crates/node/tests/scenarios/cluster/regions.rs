@@ -1,11 +1,11 @@
 //! The gateways that place calls and register trunks.
 
 use serde_json::{Value, json};
+use tandem_test_kit::{require, until};
 
 use super::{Cluster, call_out, hang_up, number, placement};
 use crate::outbound::Provider;
-use crate::support::{post, twirp_write, until};
-use crate::tool;
+use crate::support::{post, twirp_write};
 use crate::trunk_monitoring::{Peer, registering};
 
 #[test]
@@ -59,10 +59,9 @@ fn placed_by(cluster: &Cluster, node: usize) -> usize {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn outbound_call_leaves_from_region_of_country() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let mut cluster = Cluster::start();
     let provider = |cluster: &Cluster| Provider::play(cluster.dir.path(), "answer", &[]);
     let pinned = ["--regions", "region-1", "--never-leave"];

@@ -22,19 +22,19 @@ fn reconfigure(cluster: &mut Cluster, node: usize, from: &str, to: &str) {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn each_node_serves_its_clients() {
     let mut cluster = Cluster::start();
     let [host, near, far] = nodes_of_room(&cluster);
     let proxy = Proxy::start(cluster.http(far));
     let nodes = [host, near, far].map(|node| cluster.http(node));
-    let script = Script::start_at(
+    let mut script = Script::start_at(
         proxy.address,
         &nodes,
         cluster.path(),
         "livekit_nodes.py",
         "web",
     );
-    let Some(mut script) = script else { return };
     script.wait_for("talking");
     proxy.switch_to(cluster.http(near));
     proxy.interrupt();
@@ -45,22 +45,23 @@ fn each_node_serves_its_clients() {
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn videos_cross_nodes() {
     let cluster = Cluster::start();
     let [host, near, far] = nodes_of_room(&cluster).map(|node| cluster.http(node));
     // The last client joins a node that has the video already, so only its own request can bring it a keyframe.
-    if let Some(script) = Script::start_at(
+    Script::start_at(
         host,
         &[near, far, far],
         cluster.path(),
         "livekit_video.py",
         "web",
-    ) {
-        script.wait();
-    }
+    )
+    .wait();
 }
 
 #[test]
+#[ignore = "needs LiveKit's SDKs"]
 fn relay_can_be_turned_off() {
     let mut cluster = Cluster::start();
     for node in 0..3 {
@@ -72,9 +73,5 @@ fn relay_can_be_turned_off() {
         );
     }
     let [host, near, _] = nodes_of_room(&cluster).map(|node| cluster.http(node));
-    if let Some(script) =
-        Script::start_at(near, &[host], cluster.path(), "livekit_direct.py", "web")
-    {
-        script.wait();
-    }
+    Script::start_at(near, &[host], cluster.path(), "livekit_direct.py", "web").wait();
 }

@@ -8,16 +8,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use serde_json::json;
+use tandem_test_kit::{TIMEOUT, require, until};
 
 use super::{Cluster, create_rule, make_rule};
-use crate::support::{TIMEOUT, post, twirp_write, until};
-use crate::{sipp, tool};
+use crate::sipp;
+use crate::support::{post, twirp_write};
 
 #[test]
+#[ignore = "needs SIPp"]
 fn rule_applies_at_every_gateway() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let mut cluster = Cluster::start();
     let everyone =
         json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
@@ -60,10 +60,9 @@ fn sipp_from(cluster: &Cluster, node: usize) {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn rolling_restart_under_load() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let mut cluster = Cluster::start();
     make_rule(&cluster, 0, "900");
     for node in 0..3 {

@@ -5,10 +5,11 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, talk, talk_until, until};
 
 use super::{Cluster, create_rule_everywhere};
 use crate::direct;
-use crate::support::{Node, Phone, talk, talk_until, until};
+use crate::support::Node;
 
 pub(super) fn hear_each_other(condition: &str, anna: &mut Phone, bert: &mut Phone) {
     // Lets the audio from before the last fault arrive.
@@ -105,7 +106,7 @@ fn room_outlives_its_node() {
 #[test]
 fn backlog_of_a_pause_is_dropped() {
     let dir = tempfile::tempdir().expect("a folder");
-    let node = Node::start(dir.path(), "12930-12939", &["--answer", "at-once"]);
+    let node = Node::start(dir.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
     let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
     phone.call();

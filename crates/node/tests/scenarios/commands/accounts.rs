@@ -27,7 +27,7 @@ fn expect(user: &User, steps: &[(&str, i32, &str)]) {
 
 #[test]
 fn commands_and_history() {
-    let user = User::new("29540-29543");
+    let user = User::new();
     let ann = user.run_json("account create ann --number 101 --allowed-destinations de,us");
     assert_eq!(text(&ann, "password").len(), 12);
     let server = format!("{} over UDP", user.node.listener("UDP", true));
@@ -59,7 +59,7 @@ fn commands_and_history() {
 
 #[test]
 fn documented_file_applies_and_exports() {
-    let user = User::new("29544-29547");
+    let user = User::new();
     let mut blocks = include_str!("../../../../../docs/accounts.md").split("```");
     let example = blocks.find_map(|block| block.strip_prefix("yaml"));
     fs::write(
@@ -92,7 +92,7 @@ fn documented_file_applies_and_exports() {
 
 #[test]
 fn both_apis_share_accounts_and_page() {
-    let user = User::new("29548-29551");
+    let user = User::new();
     let rest = |method, path: &str, body: Value| {
         let path = format!("/v2/sip/accounts{path}");
         send_request(user.node.http, method, &path, &manager(), &body.to_string())
@@ -153,7 +153,7 @@ fn both_apis_share_accounts_and_page() {
 
 #[test]
 fn guessable_passwords_are_refused() {
-    let user = User::new("29552-29555");
+    let user = User::new();
     expect(
         &user,
         &[
@@ -198,7 +198,7 @@ fn guessable_passwords_are_refused() {
 
 #[test]
 fn limits_change_one_by_one() {
-    let user = User::new("29556-29559");
+    let user = User::new();
     user.run_json("account create ann --calls-per-day 7 --calls-at-once 2");
     let ann = user.run_json("account update ann --calls-at-once 0 --minutes-per-day 9");
     let limits = ["calls_per_day", "minutes_per_day", "calls_at_once"]

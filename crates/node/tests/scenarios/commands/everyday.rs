@@ -6,10 +6,11 @@ use std::process::Child;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 
 use super::{User, is, live_call, succeeded, text};
 use crate::cluster::{Cluster, create_rule_everywhere};
-use crate::support::{Phone, refusing_callee, until};
+use crate::support::refusing_callee;
 
 /// Runs a command that must fail, and returns its error.
 fn error(user: &User, line: &str) -> Value {
@@ -58,7 +59,7 @@ impl Drop for Running {
 
 #[test]
 fn file_replaces_and_options_patch() {
-    let user = User::new("14940-14949");
+    let user = User::new();
     let rule = user.run_json(
         "rule create --name desk --individual call- --pin 0123 --agent clerk --metadata m",
     );
@@ -103,7 +104,7 @@ fn file_replaces_and_options_patch() {
 
 #[test]
 fn errors_for_programs() {
-    let user = User::new("14950-14959");
+    let user = User::new();
     let file = "trunk:\n  numbers: [+4930222]\n  allowed_adresses: [10.0.0.0/8]\n";
     fs::write(user.folder.path().join("in.yaml"), file).expect("written");
     let mistake = &error(&user, "trunk in create in.yaml")["mistakes"][0];
@@ -134,7 +135,7 @@ fn errors_for_programs() {
 
 #[test]
 fn contexts_and_tokens() {
-    let user = User::new("14960-14969");
+    let user = User::new();
     user.run("context add stale --api-secret wrong");
     user.run("context add dev");
     assert!(!user.run("context list -o yaml").contains("wrong"));
@@ -175,7 +176,7 @@ fn contexts_and_tokens() {
 
 #[test]
 fn follow_a_caller_through_rooms() {
-    let user = User::new("14970-14989");
+    let user = User::new();
     user.run("rule create --direct desk");
     let calls = Running::start(&user, "call list --follow --from anna");
     let rooms = Running::start(&user, "room list --watch");

@@ -6,7 +6,7 @@ use super::User;
 
 #[test]
 fn new_objects_replace_no_others() {
-    let user = User::new("8800-8809");
+    let user = User::new();
     let rule = |number: &str| json!({"dispatch_rules": [{"name": "desk", "numbers": [number], "rule": {"dispatch_rule_direct": {"room_name": "r"}}}]});
     user.write("a.json", &rule("+4930111"));
     user.run("apply -f a.json");
@@ -29,7 +29,7 @@ fn new_objects_replace_no_others() {
 
 #[test]
 fn rollback_refuses_unintended_deletions() {
-    let user = User::new("8810-8819");
+    let user = User::new();
     let objects = json!({
         "outbound_trunks": [{"id": "desk", "address": "192.0.2.1", "numbers": ["+4930111"]}],
         "dispatch_rules": [{

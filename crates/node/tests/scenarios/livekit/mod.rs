@@ -8,23 +8,24 @@ use std::time::Instant;
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
+use tandem_test_kit::{Phone, require, talk_until, until};
 
 use self::server::{Server, free_address};
 use crate::agents::{ECHO, Worker};
 use crate::outbound::Testbed;
-use crate::support::{Node, Phone, talk_until, until, write_node_config};
+use crate::support::{Node, write_node_config};
 use crate::transfer::transfer;
-use crate::{direct, reason, tool};
+use crate::{direct, reason};
 
 const SECRET: &str = "api_secret = \"secret\"\n";
 
 /// A node that answers calls when they are heard. `more` are lines of `[rooms.livekit]`.
-fn gateway(server: SocketAddr, rtp: &str, more: &str) -> Testbed {
+fn gateway(server: SocketAddr, more: &str) -> Testbed {
     let data = tempfile::tempdir().expect("a folder");
     let rooms = format!(
         "[rooms]\nbackend = \"livekit\"\n[rooms.livekit]\nurl = \"ws://{server}\"\napi_key = \"devkey\"\n{more}"
     );
-    let file = write_node_config(data.path(), rtp, "", &rooms);
+    let file = write_node_config(data.path(), "", &rooms);
     let text = std::fs::read_to_string(&file).expect("readable");
     std::fs::write(&file, text.replace("at-once", "when-heard")).expect("written");
     Testbed {
@@ -70,7 +71,7 @@ fn expect_end(phone: &Phone, code: &str) {
 #[test]
 fn callers_talk_until_the_server_removes_them() {
     let server = Server::start(free_address());
-    let gateway = gateway(server.http, "60000-60019", SECRET);
+    let gateway = gateway(server.http, SECRET);
     let (mut anna, mut bert) = two_callers(&server, &gateway.node);
     let shown = server.await_status("sip_anna", "active");
     assert_eq!(shown["kind"], "SIP");
@@ -104,7 +105,7 @@ fn callers_talk_until_the_server_removes_them() {
 fn calls_survive_a_lost_websocket_a_restart_and_a_move() {
     let (server, address) = (Server::start(free_address()), free_address());
     let proxy = server.proxy(address);
-    let gateway = gateway(address, "60020-60039", SECRET);
+    let gateway = gateway(address, SECRET);
     let (mut anna, mut bert) = two_callers(&server, &gateway.node);
     let change = json!({"room": "meeting", "identity": "sip_anna", "attributes": {"color": "red"}});
     let sid = server.await_status("sip_anna", "active")["sid"].take();
@@ -149,12 +150,11 @@ fn calls_survive_a_lost_websocket_a_restart_and_a_move() {
 }
 
 #[test]
+#[ignore = "needs SIPp"]
 fn outbound_call_and_transfer() {
-    if !tool("sipp") {
-        return;
-    }
+    require("sipp");
     let server = Server::start(free_address());
-    let gateway = gateway(server.http, "60040-60059", SECRET);
+    let gateway = gateway(server.http, SECRET);
     assert_eq!(transfer(&gateway, &json!({})).0, 404);
     let provider = gateway.provider("transfer", &[("told", "200 OK")]);
     let (status, created) = gateway.create(&provider, &json!({}));
@@ -172,7 +172,7 @@ fn failures_name_their_cause() {
     let server = Server::start(free_address());
     let mut rule = direct("meeting", "");
     rule["dispatch_rule"]["roomConfig"] = json!({"maxParticipants": 1});
-    let stranger = gateway(server.http, "60060-60069", "api_secret = \"wrong\"\n");
+    let stranger = gateway(server.http, "api_secret = \"wrong\"\n");
     stranger.node.sip_api("CreateSIPDispatchRule", &rule);
     expect_end(&invite(&stranger.node, "anna", 440.0), "livekit-refused");
     let (status, error) = stranger
@@ -186,7 +186,6 @@ fn failures_name_their_cause() {
 
     let gateway = gateway(
         server.http,
-        "60070-60089",
         &format!("{SECRET}reconnect_timeout = \"1s\"\n"),
     );
     gateway.node.sip_api("CreateSIPDispatchRule", &rule);
@@ -203,9 +202,10 @@ fn failures_name_their_cause() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn late_fallback_agent_ends_the_music() {
     let server = Server::start(free_address());
-    let gateway = gateway(server.http, "60090-60099", SECRET);
+    let gateway = gateway(server.http, SECRET);
     let mut rule = direct("meeting", "");
     rule["dispatch_rule"]["roomConfig"] =
         json!({"agents": [{"agentName": "absent", "metadata": "hello"}]});
@@ -224,9 +224,7 @@ fn late_fallback_agent_ends_the_music() {
             && all[0]["metadata"] == "hello"
             && all[1].is_null()
     });
-    let Some(_worker) = Worker::start(server.http, ECHO, "parrot") else {
-        return;
-    };
+    let _worker = Worker::start(server.http, ECHO, "parrot");
     talk_until("the agent returns the tone", &mut [&mut anna], |phones| {
         phones[0].power(1000.0) > 1e6 && phones[0].louder(1000.0, 440.0) >= 20.0
     });

@@ -4,11 +4,12 @@ use std::net::SocketAddr;
 use std::process::{Child, Command, Stdio};
 
 use serde_json::{Value, json};
+use tandem_test_kit::{free_port, until};
 use tempfile::TempDir;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;
 
-use crate::support::{TANDEM, free_port, post, until};
+use crate::support::{TANDEM, post};
 
 const CONFIG: &str = include_str!("../../../../../tests/long/livekit.yaml");
 

@@ -6,12 +6,11 @@ use serde_json::{Value, json};
 use tandem_audio::Encoder;
 use tandem_audio::tone::Sine;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, require, talk_until, until};
 
 use super::{Route, challenging_sippy, kamailio, sippy};
 use crate::baresip::{Baresip, PhoneSettings};
 use crate::outbound::Testbed;
-use crate::support::{Phone, talk_until, until};
-use crate::tool;
 use crate::trace::{check, check_except, traced_messages};
 
 /// Messages of a call that is answered and hung up.
@@ -20,15 +19,14 @@ const ANSWERED: [&str; 6] = ["INVITE", "180", "200", "ACK", "BYE", "200"];
 /// Enough time for the phone to ring, even through other programs on a busy machine.
 const LONG_ENOUGH_TO_RING: &str = "4s";
 
-/// Returns all routes to a callee for which this machine has the programs.
+/// Returns all routes to a callee.
 fn routes(testbed: &Testbed, callee: SocketAddr) -> Vec<Route> {
     let folder = testbed.folder();
-    let proxy = kamailio(folder).map(Route::Kamailio);
-    let agent = sippy(folder, callee).map(Route::Sippy);
-    [Some(Route::Direct), proxy, agent]
-        .into_iter()
-        .flatten()
-        .collect()
+    vec![
+        Route::Direct,
+        Route::Kamailio(kamailio(folder)),
+        Route::Sippy(sippy(folder, callee)),
+    ]
 }
 
 pub(super) fn name(route: &Route) -> &'static str {
@@ -65,11 +63,12 @@ pub(super) fn call(
 }
 
 /// Returns a testbed whose room `meeting` also takes callers.
-pub(super) fn testbed(rtp: &str) -> Option<Testbed> {
-    let testbed = Testbed::new(rtp).filter(|_| tool("baresip"))?;
+pub(super) fn testbed() -> Testbed {
+    require("baresip");
+    let testbed = Testbed::new();
     let rule = json!({"dispatch_rule": {"rule": {"dispatchRuleDirect": {"roomName": "meeting"}}}});
     testbed.node.sip_api("CreateSIPDispatchRule", &rule);
-    Some(testbed)
+    testbed
 }
 
 pub(super) fn phone(testbed: &Testbed, answers: &str) -> Baresip {
@@ -95,10 +94,9 @@ pub(super) fn wait_until_heard(listener: &mut Phone) {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio, SIPp, sippy and tshark"]
 fn answered_call_ended_by_either_side() {
-    let Some(testbed) = testbed("49000-49099") else {
-        return;
-    };
+    let testbed = testbed();
     let phone = phone(&testbed, "auto");
     let mut ended = 0;
     for route in routes(&testbed, phone.plain) {
@@ -125,10 +123,9 @@ fn answered_call_ended_by_either_side() {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio, SIPp and sippy"]
 fn cancelled_and_rejected_calls() {
-    let Some(testbed) = testbed("49100-49199") else {
-        return;
-    };
+    let testbed = testbed();
     let phone = phone(&testbed, "manual");
     let mut ended = 0;
     for route in routes(&testbed, phone.plain) {
@@ -204,10 +201,9 @@ fn encoded_tone() -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio, SIPp and sippy"]
 fn early_media() {
-    let Some(testbed) = testbed("49200-49299") else {
-        return;
-    };
+    let testbed = testbed();
     std::fs::write(testbed.folder().join("tone.pcma"), encoded_tone()).expect("written");
     // SIPp takes only one call, so each route needs a new callee.
     let callee = || testbed.provider("early", &[("rings", "5000")]);
@@ -237,13 +233,10 @@ fn early_media() {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio, SIPp and tshark"]
 fn kamailio_responses() {
-    let Some(testbed) = testbed("49300-49399") else {
-        return;
-    };
-    let Some(proxy) = kamailio(testbed.folder()) else {
-        return;
-    };
+    let testbed = testbed();
+    let proxy = kamailio(testbed.folder());
     let phone = phone(&testbed, "auto");
     let answers = [
         ("busy", 429, "busy", "486", "Busy Here"),
@@ -296,10 +289,9 @@ fn kamailio_responses() {
 const ELSEWHERE: &str = "Contact: <sip:a@192.0.2.1>";
 
 #[test]
+#[ignore = "needs baresip, SIPp and sippy"]
 fn callee_status_through_b2bua() {
-    let Some(testbed) = testbed("49400-49499") else {
-        return;
-    };
+    let testbed = testbed();
     for (status, http, reason) in [
         ("486 Busy Here", 429, "busy"),
         ("603 Decline", 403, "declined"),
@@ -310,9 +302,7 @@ fn callee_status_through_b2bua() {
         ("503 Service Unavailable", 412, "trunk-failed"),
     ] {
         let callee = testbed.provider("refuse", &[("status", status), ("more", ELSEWHERE)]);
-        let Some(agent) = sippy(testbed.folder(), callee.address) else {
-            return;
-        };
+        let agent = sippy(testbed.folder(), callee.address);
         let (answered, error) = testbed.call(agent.address, &json!({}));
         assert_eq!(
             (answered, &error["meta"]["reason"]),
@@ -326,14 +316,11 @@ fn callee_status_through_b2bua() {
 }
 
 #[test]
+#[ignore = "needs baresip and SIPp"]
 fn b2bua_challenges() {
-    let Some(testbed) = testbed("48900-48999") else {
-        return;
-    };
+    let testbed = testbed();
     let phone = phone(&testbed, "auto");
-    let Some(agent) = challenging_sippy(testbed.folder(), phone.plain) else {
-        return;
-    };
+    let agent = challenging_sippy(testbed.folder(), phone.plain);
     let trunk = |password: &str| json!({"hostname": agent.address.to_string(), "auth_username": "user", "auth_password": password});
     let nobody = json!({"hostname": agent.address.to_string()});
     let mut ended = 0;

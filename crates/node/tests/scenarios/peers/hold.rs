@@ -2,11 +2,11 @@
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, talk_until, until};
 
 use super::callees::{phone, testbed};
 use crate::baresip::{Baresip, PhoneSettings};
 use crate::outbound::Testbed;
-use crate::support::{Phone, talk_until, until};
 use crate::trace::check;
 
 /// Tone of each party, in Hz.
@@ -58,10 +58,9 @@ fn expected_messages(provisional: &[&'static str]) -> Vec<&'static str> {
 }
 
 #[test]
+#[ignore = "needs baresip, SIPp and tshark"]
 fn called_phone_holds_and_resumes() {
-    let Some(testbed) = testbed("49500-49599") else {
-        return;
-    };
+    let testbed = testbed();
     let phone = phone(&testbed, "auto");
     let mut room = room_with_music(&testbed);
     let (status, info) = testbed.call(phone.plain, &json!({"sip_call_to": "anna"}));
@@ -79,10 +78,9 @@ fn called_phone_holds_and_resumes() {
 }
 
 #[test]
+#[ignore = "needs baresip, SIPp and tshark"]
 fn calling_phone_holds_and_resumes() {
-    let Some(testbed) = testbed("49800-49899") else {
-        return;
-    };
+    let testbed = testbed();
     let target = format!("sip:100@{}", testbed.node.sip);
     let settings = PhoneSettings {
         calls: Some(&target),

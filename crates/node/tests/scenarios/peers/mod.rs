@@ -10,9 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-
-use crate::support::{ChildProcess, free_port, until};
-use crate::tool;
+use tandem_test_kit::{ChildProcess, free_port, require, until};
 
 /// An absolute path, as `/usr/sbin` is not in every user's `PATH`.
 pub(crate) const KAMAILIO: &str = "/usr/sbin/kamailio";
@@ -69,9 +67,10 @@ fn responds(server: SocketAddr) -> bool {
     sent.and_then(|_| socket.recv(&mut [0; 2048])).is_ok()
 }
 
-/// Starts Debian's Kamailio, if it is installed.
-pub(crate) fn kamailio(folder: &Path) -> Option<Server> {
-    tool(KAMAILIO).then(|| start_kamailio(folder, include_str!("kamailio.cfg")))
+/// Starts Debian's Kamailio.
+pub(crate) fn kamailio(folder: &Path) -> Server {
+    require(KAMAILIO);
+    start_kamailio(folder, include_str!("kamailio.cfg"))
 }
 
 /// Starts Kamailio with a configuration, in which `{port}` stands for its port.
@@ -87,19 +86,20 @@ pub(crate) fn start_kamailio(folder: &Path, configuration: &str) -> Server {
     })
 }
 
-/// Starts sippy's B2BUA in front of a callee, if it is installed.
-pub(crate) fn sippy(folder: &Path, callee: SocketAddr) -> Option<Server> {
+/// Starts sippy's B2BUA in front of a callee.
+pub(crate) fn sippy(folder: &Path, callee: SocketAddr) -> Server {
     let program = python_tool("b2bua_simple");
-    tool(&program).then(|| start_sippy(&program, &[], folder, callee))
+    require(&program);
+    start_sippy(&program, &[], folder, callee)
 }
 
 /// The same, with a challenge for calls to some users.
-fn challenging_sippy(folder: &Path, callee: SocketAddr) -> Option<Server> {
+fn challenging_sippy(folder: &Path, callee: SocketAddr) -> Server {
     let program = folder.join("sippy_asks.py");
     std::fs::write(&program, include_str!("sippy_asks.py")).expect("written");
     let program = program.display().to_string();
-    tool(&python_tool("b2bua_simple"))
-        .then(|| start_sippy(&python_tool("python"), &[&program], folder, callee))
+    require(&python_tool("b2bua_simple"));
+    start_sippy(&python_tool("python"), &[&program], folder, callee)
 }
 
 fn python_tool(name: &str) -> String {

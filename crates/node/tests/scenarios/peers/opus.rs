@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, talk, until};
 
 use super::callees::{testbed, wait_until_heard};
 use crate::baresip::{Baresip, PhoneSettings};
 use crate::outbound::Testbed;
-use crate::support::{Phone, talk, until};
 
 /// Packet lengths that the phone requests, and that both sides then use.
 const LENGTHS_MS: [u16; 4] = [10, 20, 40, 60];
@@ -40,10 +40,9 @@ fn check_audio_both_ways(testbed: &Testbed, mut phone: Baresip, ended: usize) {
 }
 
 #[test]
+#[ignore = "needs baresip and SIPp"]
 fn inbound_opus_packet_lengths() {
-    let Some(testbed) = testbed("49600-49699") else {
-        return;
-    };
+    let testbed = testbed();
     let (_, rules) = testbed
         .node
         .post("/twirp/livekit.SIP/ListSIPDispatchRule", &json!({}));
@@ -72,10 +71,9 @@ fn inbound_opus_packet_lengths() {
 }
 
 #[test]
+#[ignore = "needs baresip and SIPp"]
 fn outbound_opus_packet_lengths() {
-    let Some(testbed) = testbed("49700-49799") else {
-        return;
-    };
+    let testbed = testbed();
     for (calls, ms) in (0..).zip(LENGTHS_MS) {
         println!("{ms} ms");
         let settings = PhoneSettings {

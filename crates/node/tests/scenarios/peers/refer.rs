@@ -1,17 +1,16 @@
 //! baresip is transferred by REFER, directly and through a proxy that stays in the dialog.
 
 use serde_json::{Value, json};
+use tandem_test_kit::until;
 
 use super::callees::{call, name, phone, testbed};
 use super::{Route, kamailio};
 use crate::baresip::Baresip;
 use crate::outbound::Testbed;
-use crate::support::until;
 
 /// Returns the routes on which a REFER reaches the phone. A back-to-back user agent would handle it itself.
 fn routes(testbed: &Testbed) -> Vec<Route> {
-    let proxy = kamailio(testbed.folder()).map(Route::Kamailio);
-    [Some(Route::Direct), proxy].into_iter().flatten().collect()
+    vec![Route::Direct, Route::Kamailio(kamailio(testbed.folder()))]
 }
 
 /// Transfers the callee to another phone, which may ring for `ringing`.
@@ -22,10 +21,9 @@ fn transfer(testbed: &Testbed, to: &Baresip, ringing: &str) -> (u16, Value) {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio and SIPp"]
 fn successful_transfer_releases_phone() {
-    let Some(testbed) = testbed("51900-51999") else {
-        return;
-    };
+    let testbed = testbed();
     let boss = phone(&testbed, "auto");
     for (number, route) in routes(&testbed).iter().enumerate() {
         println!("{}", name(route));
@@ -45,10 +43,9 @@ fn successful_transfer_releases_phone() {
 }
 
 #[test]
+#[ignore = "needs baresip, Kamailio and SIPp"]
 fn rejected_and_unanswered_transfers() {
-    let Some(testbed) = testbed("49900-49999") else {
-        return;
-    };
+    let testbed = testbed();
     for (number, route) in routes(&testbed).iter().enumerate() {
         println!("{}", name(route));
         let (first, boss) = (phone(&testbed, "auto"), phone(&testbed, "manual"));

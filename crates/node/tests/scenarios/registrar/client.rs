@@ -2,8 +2,7 @@ use std::net::{SocketAddr, UdpSocket};
 
 use md5::{Digest as _, Md5};
 use tandem_sip_proto::{Limits, Message, Method};
-
-use crate::support::{TIMEOUT, response};
+use tandem_test_kit::{TIMEOUT, response, until};
 
 /// A phone behind NAT, with the weakest digest: MD5 without `qop`.
 pub(super) struct Client {
@@ -61,7 +60,7 @@ impl Client {
 
     /// Waits for a message, and answers NOTIFYs meanwhile.
     pub(super) fn expect(&self, is_wanted: impl Fn(&Message) -> bool) -> Message {
-        crate::support::until("the message arrives", || {
+        until("the message arrives", || {
             let message = Message::parse(self.receive().into(), &Limits::default()).ok()?;
             if message.is_request() && message.method() == Method::Notify {
                 self.send(response(&message, "200 OK", "", "").as_bytes());

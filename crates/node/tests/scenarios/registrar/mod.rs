@@ -9,8 +9,9 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::cluster::{Cluster, number};
-use crate::support::{Node, post, response, twirp_write, until, write_node_config};
+use crate::support::{Node, post, twirp_write, write_node_config};
 use client::{Client, field, text};
+use tandem_test_kit::{response, until};
 
 const PASSWORD: &str = "correct horse";
 
@@ -71,12 +72,7 @@ fn await_gateways(http: SocketAddr, expected: &[u64]) {
 fn start(sections: &str) -> (TempDir, Node, [Client; 2]) {
     let data = tempfile::tempdir().expect("a folder");
     // These tests have no calls, so they open no media ports.
-    let node = Node::serve(&write_node_config(
-        data.path(),
-        "12000-12099",
-        "threads = 3\n",
-        sections,
-    ));
+    let node = Node::serve(&write_node_config(data.path(), "threads = 3\n", sections));
     let phones = ["ann", "bob"].map(|user| {
         create(node.http, user);
         Client::new(node.listener("UDP", true), user)

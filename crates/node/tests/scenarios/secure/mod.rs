@@ -10,10 +10,11 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::baresip::Baresip;
-use crate::support::{ChildProcess, Node, free_port, until, write_node_config};
+use crate::sipp;
+use crate::support::{Node, write_node_config};
 use crate::trace::check;
-use crate::{sipp, tool};
 use names::NameServer;
+use tandem_test_kit::{ChildProcess, free_port, require, until};
 
 const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 const ALLOW: &str = "SIP_MEDIA_ENCRYPT_ALLOW";
@@ -53,23 +54,19 @@ pub(crate) fn signed() -> tempfile::TempDir {
     folder
 }
 
-pub(crate) fn write_config(
-    folder: &Path,
-    rtp: &str,
-    names: Option<SocketAddr>,
-) -> std::path::PathBuf {
+pub(crate) fn write_config(folder: &Path, names: Option<SocketAddr>) -> std::path::PathBuf {
     let names = names.map(|address| format!("name_servers = \"{address}\"\n"));
     let dir = folder.display();
     let tls = format!(
         "[sip.tls]\nlisten = \"127.0.0.1:0\"\ncert = \"{dir}/sip.pem\"\nkey = \"{dir}/sip.key\"\nca = \"{dir}/ca.pem\"\n"
     );
-    write_node_config(folder, rtp, &names.unwrap_or_default(), &tls)
+    write_node_config(folder, &names.unwrap_or_default(), &tls)
 }
 
 impl Testbed {
-    fn new(rtp: &str, names: Option<SocketAddr>) -> Self {
+    fn new(names: Option<SocketAddr>) -> Self {
         let folder = signed();
-        let node = Node::serve(&write_config(folder.path(), rtp, names));
+        let node = Node::serve(&write_config(folder.path(), names));
         Self { node, folder }
     }
 
@@ -173,11 +170,10 @@ fn packets_received(record: &Value) -> u64 {
 }
 
 #[test]
+#[ignore = "needs baresip"]
 fn inbound_tls_call_during_certificate_change() {
-    if !tool("baresip") {
-        return;
-    }
-    let testbed = Testbed::new("45000-45099", None);
+    require("baresip");
+    let testbed = Testbed::new(None);
     testbed.rule(REQUIRE);
     let target = |testbed: &Testbed| format!("sip:100@{}", testbed.node.listener("TLS", true));
     let mut phone = testbed.phone("tls", "srtp-mand", Some(&target(&testbed)));
@@ -230,15 +226,14 @@ fn show_certificate(server: SocketAddr, ca: &Path) -> Output {
 }
 
 #[test]
+#[ignore = "needs baresip"]
 fn outbound_tls_call() {
-    if !tool("baresip") {
-        return;
-    }
+    require("baresip");
     let names = NameServer::start(vec![
         names::host("phone.example.test"),
         names::host("other.example.test"),
     ]);
-    let testbed = Testbed::new("45100-45199", Some(names.address));
+    let testbed = Testbed::new(Some(names.address));
     let phone = testbed.phone("tls", "srtp-mand", None);
     let trunk = |host: &str| {
         json!({"address": format!("{host}:{}", phone.secure.port()), "transport": "SIP_TRANSPORT_TLS",
@@ -270,10 +265,9 @@ fn outbound_tls_call() {
 }
 
 #[test]
+#[ignore = "needs baresip"]
 fn naptr_picks_tls() {
-    if !tool("baresip") {
-        return;
-    }
+    require("baresip");
     let folder = signed();
     let phone = Baresip::start(folder.path(), "tls", "srtp", None);
     let names = NameServer::start(vec![
@@ -303,11 +297,7 @@ fn naptr_picks_tls() {
         ),
         names::host("host.example.test"),
     ]);
-    let node = Node::serve(&write_config(
-        folder.path(),
-        "45200-45299",
-        Some(names.address),
-    ));
+    let node = Node::serve(&write_config(folder.path(), Some(names.address)));
     let testbed = Testbed { node, folder };
     let trunk = json!({"address": "phone.example.test", "media_encryption": ALLOW});
     let record = testbed.call_out(&trunk, 1);
@@ -320,11 +310,10 @@ fn naptr_picks_tls() {
 }
 
 #[test]
+#[ignore = "needs baresip"]
 fn media_encryption_settings() {
-    if !tool("baresip") {
-        return;
-    }
-    let testbed = Testbed::new("45300-45399", None);
+    require("baresip");
+    let testbed = Testbed::new(None);
     let target = format!("sip:100@{}", testbed.node.listener("UDP", true));
     let mut count = 0;
     // The phone's `mediaenc`, the rule's encryption, the transport, and the expected outcome.
@@ -391,9 +380,10 @@ fn media_encryption_settings() {
 }
 
 #[test]
+#[ignore = "needs tshark"]
 fn config_check_reads_certificates() {
     let folder = signed();
-    let config = write_config(folder.path(), "45400-45499", None);
+    let config = write_config(folder.path(), None);
     let check = || {
         let checked = Command::new(TANDEM)
             .args(["config", "check"])
@@ -439,10 +429,9 @@ fn source(record: &Value) -> &str {
 }
 
 #[test]
+#[ignore = "needs baresip"]
 fn dead_target_skipped() {
-    if !tool("baresip") {
-        return;
-    }
+    require("baresip");
     let folder = signed();
     let phone = || Baresip::start(folder.path(), "udp", "", None);
     let (first, second) = (phone(), phone());
@@ -459,11 +448,7 @@ fn dead_target_skipped() {
         srv("_sip._udp.silent.test", 2, second.plain),
         names::host("host.test"),
     ]);
-    let node = Node::serve(&write_config(
-        folder.path(),
-        "45500-45599",
-        Some(names.address),
-    ));
+    let node = Node::serve(&write_config(folder.path(), Some(names.address)));
     let testbed = Testbed { node, folder };
     let call = |host: &str, count| {
         let start = Instant::now();
@@ -497,11 +482,11 @@ fn dead_target_skipped() {
 
 /// Debian's SIPp is built without TLS, so `socat` adds it.
 #[test]
+#[ignore = "needs SIPp and socat"]
 fn sipp_over_tls() {
-    if !tool("sipp") || !tool("socat") {
-        return;
-    }
-    let testbed = Testbed::new("45600-45699", None);
+    require("sipp");
+    require("socat");
+    let testbed = Testbed::new(None);
     let folder = testbed.folder.path();
     testbed.rule(ALLOW);
     let (enter, port) = (free_port(), testbed.node.listener("TLS", true).port());
@@ -556,9 +541,10 @@ fn sipp_over_tls() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn https_and_grpc_use_the_certificates_of_sip() {
     let folder = signed();
-    let config = write_config(folder.path(), "49900-49999", None);
+    let config = write_config(folder.path(), None);
     let text = std::fs::read_to_string(&config).expect("readable");
     let text = text.replace("[http]\n", "[http]\ntls = true\n");
     let text = text.replace("[grpc]\n", "[grpc]\ntls = true\n");
@@ -581,6 +567,7 @@ fn https_and_grpc_use_the_certificates_of_sip() {
     let refused = list(&stranger.path().join("ca.pem"));
     assert!(!refused.status.success(), "{refused:?}");
     // A gRPC server answers every path with status 200 over HTTP/2.
+    require("curl");
     let answer = Command::new("curl")
         .args([
             "-s",

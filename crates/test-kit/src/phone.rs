@@ -9,36 +9,36 @@ use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME, Encoder, Signal, SignalTon
 use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 
-use super::{TIMEOUT, response, until};
+use crate::{TIMEOUT, response, until};
 
 /// A phone with one call.
-pub(crate) struct Phone {
+pub struct Phone {
     sip: UdpSocket,
     rtp: UdpSocket,
     node: SocketAddr,
     from: String,
     to: String,
     call_id: String,
-    pub(crate) codec: Codec,
+    pub codec: Codec,
     target: Option<SocketAddr>,
     to_tag: String,
     remote_cseq: u32,
     sequence: u16,
     timestamp: u32,
-    pub(crate) sine: Sine,
+    pub sine: Sine,
     /// Sent instead of the tone.
     key: Option<SignalTone>,
     /// Sent instead of the tone.
-    pub(crate) noise: Option<ComfortNoise>,
+    pub noise: Option<ComfortNoise>,
     encoder: Encoder,
     decoder: Decoder,
     received_audio: Vec<i16>,
     /// The code of the last telephone event that has arrived.
-    pub(crate) last_key: Option<u8>,
+    pub last_key: Option<u8>,
 }
 
 impl Phone {
-    pub(crate) fn new(node: SocketAddr, from: &str, to: &str, codec: Codec, hertz: f32) -> Self {
+    pub fn new(node: SocketAddr, from: &str, to: &str, codec: Codec, hertz: f32) -> Self {
         let socket = || {
             let socket = UdpSocket::bind("127.0.0.1:0").expect("a socket");
             socket.set_nonblocking(true).expect("a socket");
@@ -94,12 +94,12 @@ impl Phone {
             .expect("loopback takes it");
     }
 
-    pub(crate) fn invite(&self, cseq: u32, more: &str) {
+    pub fn invite(&self, cseq: u32, more: &str) {
         self.invite_with(cseq, more, "");
     }
 
     /// Holds or resumes the call with a re-INVITE for this direction.
-    pub(crate) fn hold(&mut self, cseq: u32, direction: &str) {
+    pub fn hold(&mut self, cseq: u32, direction: &str) {
         self.invite_with(cseq, "", &format!("a={direction}\r\n"));
         self.answered(cseq);
     }
@@ -124,7 +124,7 @@ impl Phone {
     }
 
     /// Returns the first received message that `wanted` accepts, and drops those before it.
-    pub(crate) fn received(&self, wanted: impl Fn(&Message) -> bool) -> Option<Message> {
+    pub fn received(&self, wanted: impl Fn(&Message) -> bool) -> Option<Message> {
         let mut buffer = [0; 4096];
         while let Ok((count, source)) = self.sip.recv_from(&mut buffer) {
             let octets = Bytes::copy_from_slice(&buffer[..count]);
@@ -142,7 +142,7 @@ impl Phone {
     }
 
     /// Waits for the next message that `wanted` accepts.
-    pub(crate) fn expect(&self, expected: &str, wanted: impl Fn(&Message) -> bool) -> Message {
+    pub fn expect(&self, expected: &str, wanted: impl Fn(&Message) -> bool) -> Message {
         let until = Instant::now() + TIMEOUT;
         loop {
             if let Some(message) = self.received(&wanted) {
@@ -153,18 +153,18 @@ impl Phone {
         }
     }
 
-    pub(crate) fn expect_status(&self, status: u16) -> Message {
+    pub fn expect_status(&self, status: u16) -> Message {
         self.expect(&status.to_string(), |message| message.status() == status)
     }
 
     /// Calls, and acknowledges the answer.
-    pub(crate) fn call(&mut self) {
+    pub fn call(&mut self) {
         self.invite(1, "");
         self.answered(1);
     }
 
     /// Waits for the 200, and acknowledges it.
-    pub(crate) fn answered(&mut self, cseq: u32) {
+    pub fn answered(&mut self, cseq: u32) {
         let answer = self.expect_status(200);
         let tag = answer.to().expect("To").tag().expect("a tag");
         self.to_tag = String::from_utf8_lossy(tag).into_owned();
@@ -173,7 +173,7 @@ impl Phone {
     }
 
     /// Waits for the re-INVITE of a take-over, accepts it, and returns the address in its Contact.
-    pub(crate) fn follow_reinvite(&mut self) -> SocketAddr {
+    pub fn follow_reinvite(&mut self) -> SocketAddr {
         let invite = self.expect("a re-INVITE", |message| {
             message.is_request()
                 && message.method() == Method::Invite
@@ -204,21 +204,21 @@ impl Phone {
     }
 
     /// Returns the node's address for the media of this call.
-    pub(crate) fn media_target(&self) -> SocketAddr {
+    pub fn media_target(&self) -> SocketAddr {
         self.target.expect("answered")
     }
 
     /// Returns the port at which the phone receives audio.
-    pub(crate) fn media_port(&self) -> u16 {
+    pub fn media_port(&self) -> u16 {
         self.rtp.local_addr().expect("an address").port()
     }
 
-    pub(crate) fn call_id(&self) -> &str {
+    pub fn call_id(&self) -> &str {
         &self.call_id
     }
 
     /// Cancels the INVITE with this CSeq number.
-    pub(crate) fn cancel(&self, cseq: u32) {
+    pub fn cancel(&self, cseq: u32) {
         // A CANCEL has the branch of its INVITE (RFC 3261 §9.1).
         let cancel = self.request("CANCEL", cseq, "", "").replace(
             &format!("{cseq}CANCEL;rport"),
@@ -227,7 +227,7 @@ impl Phone {
         self.send(&cancel);
     }
 
-    pub(crate) fn bye(&self) {
+    pub fn bye(&self) {
         self.send(&self.request("BYE", 9, "", ""));
         self.expect("the answer to BYE", |message| {
             message.status() == 200
@@ -238,23 +238,23 @@ impl Phone {
     }
 
     /// Returns the header line with which another phone's INVITE takes over this call (RFC 3891).
-    pub(crate) fn replaces(&self) -> String {
+    pub fn replaces(&self) -> String {
         let (id, ours) = (&self.call_id, &self.to_tag);
         format!("Replaces: {id};to-tag={ours};from-tag=f{id}\r\n")
     }
 
     /// Returns the phone's SIP address.
-    pub(crate) fn sip_address(&self) -> SocketAddr {
+    pub fn sip_address(&self) -> SocketAddr {
         self.sip.local_addr().expect("an address")
     }
 
     /// Answers a request of the node with 200.
-    pub(crate) fn answer_ok(&self, request: &Message) {
+    pub fn answer_ok(&self, request: &Message) {
         self.send(&response(request, "200 OK", "", ""));
     }
 
     /// Acknowledges a refusal.
-    pub(crate) fn acknowledge(&mut self, refusal: &Message, cseq: u32) {
+    pub fn acknowledge(&mut self, refusal: &Message, cseq: u32) {
         let tag = refusal.to().expect("To").tag().expect("a tag").to_vec();
         self.to_tag = String::from_utf8_lossy(&tag).into_owned();
         // The ACK of a refusal has the branch of its INVITE (RFC 3261 §17.1.1.3).
@@ -296,7 +296,7 @@ impl Phone {
         self.timestamp += 160;
     }
 
-    pub(crate) fn receive_audio(&mut self) {
+    pub fn receive_audio(&mut self) {
         let mut buffer = [0; 1500];
         while let Ok((count, _)) = self.rtp.recv_from(&mut buffer) {
             let Ok(packet) = RtpPacket::parse(&buffer[..count]) else {
@@ -315,7 +315,7 @@ impl Phone {
     }
 
     /// Sends DTMF digits as telephone events (RFC 4733).
-    pub(crate) fn dial(&mut self, keys: &str) {
+    pub fn dial(&mut self, keys: &str) {
         for key in keys.chars() {
             let code = u8::try_from("0123456789*#".find(key).expect("a key")).expect("small");
             self.timestamp += 4000;
@@ -329,7 +329,7 @@ impl Phone {
     }
 
     /// Sends DTMF digits as audible tones of 100 ms, each followed by a pause of 100 ms.
-    pub(crate) fn dial_in_band(&mut self, keys: &str) {
+    pub fn dial_in_band(&mut self, keys: &str) {
         let rate = self.codec.sample_rate();
         for key in keys.chars() {
             let sound = SignalTone::new(Signal::Key(key), rate);
@@ -344,7 +344,7 @@ impl Phone {
     }
 
     /// Returns the level difference in decibels between two tones in the received audio.
-    pub(crate) fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
+    pub fn louder(&self, wanted: f32, unwanted: f32) -> f32 {
         tone::louder(
             &self.received_audio,
             wanted,
@@ -354,23 +354,23 @@ impl Phone {
     }
 
     /// Returns the power of a frequency in the received audio: a quarter of the squared amplitude.
-    pub(crate) fn power(&self, hertz: f32) -> f32 {
+    pub fn power(&self, hertz: f32) -> f32 {
         tone::power(&self.received_audio, hertz, self.codec.sample_rate())
     }
 
     /// Discards the received audio.
-    pub(crate) fn clear_audio(&mut self) {
+    pub fn clear_audio(&mut self) {
         self.receive_audio();
         self.received_audio.clear();
     }
 
     /// Returns the level of the received audio, in decibels below the maximum.
-    pub(crate) fn level_below_max(&self) -> u8 {
+    pub fn level_below_max(&self) -> u8 {
         level_below(&self.received_audio)
     }
 
     /// Returns the loudest received sample.
-    pub(crate) fn loudest(&self) -> u16 {
+    pub fn loudest(&self) -> u16 {
         self.received_audio
             .iter()
             .map(|sample| sample.unsigned_abs())
@@ -383,7 +383,7 @@ impl Phone {
 const TALK_TIME: Duration = Duration::from_millis(800);
 
 /// Lets all phones talk until `is_heard` accepts the received audio. A busy machine only costs time.
-pub(crate) fn talk_until(
+pub fn talk_until(
     condition: &str,
     phones: &mut [&mut Phone],
     is_heard: impl Fn(&[&mut Phone]) -> bool,
@@ -396,7 +396,7 @@ pub(crate) fn talk_until(
 }
 
 /// Lets all phones send and receive audio in real time.
-pub(crate) fn talk(phones: &mut [&mut Phone], time: Duration) {
+pub fn talk(phones: &mut [&mut Phone], time: Duration) {
     let start = Instant::now();
     let mut next = start;
     while start.elapsed() < time {

@@ -1,0 +1,18 @@
+//! The parts that tests of several crates share: ports, waiting, other programs, and a phone.
+//!
+//! Only tests depend on this crate. Its functions panic where production code would return an error, because a panic
+//! is how a test fails. Read [`until`] and [`Phone`] first.
+
+mod phone;
+mod programs;
+mod reservations;
+mod response;
+mod wait;
+
+pub use phone::{Phone, talk, talk_until};
+pub use programs::{ChildProcess, require};
+pub use reservations::{
+    MEDIA_PORTS_PER_NODE, Net, Turn, free_port, free_ports, media_ports, refusing_socket,
+};
+pub use response::response;
+pub use wait::{TIMEOUT, until, wait_until};

@@ -1,0 +1,82 @@
+//! Runs other programs in the root of the repository.
+
+use std::env;
+use std::io::{self, BufRead as _, BufReader};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+/// The folders into which `tests/setup` installs the programs that the checks use.
+const TOOL_FOLDERS: [&str; 3] = [
+    "target/tools/actionlint/bin",
+    "target/tools/deny/bin",
+    "target/tools/nextest/bin",
+];
+
+pub(crate) fn root() -> &'static Path {
+    let own = Path::new(env!("CARGO_MANIFEST_DIR"));
+    own.ancestors().nth(2).expect("this crate is in crates/")
+}
+
+/// Builds a command from words that single spaces separate. There is no shell, and no quoting.
+pub(crate) fn command(line: &str) -> Command {
+    let mut words = line.split(' ');
+    let program = words.next().unwrap_or_default();
+    let mut command = if program.contains('/') {
+        Command::new(root().join(program))
+    } else {
+        Command::new(program)
+    };
+    command.args(words).current_dir(root());
+
+    let tools = TOOL_FOLDERS.map(|folder| root().join(folder));
+    let path = env::var_os("PATH").unwrap_or_default();
+    let path = env::join_paths(tools.into_iter().chain(env::split_paths(&path)));
+    command.env("PATH", path.expect("no folder has a colon"));
+
+    // `cargo run` has described this package in the environment. The build script of ring watches these variables, so
+    // ring and all that depends on it would be compiled again at each change between xtask and plain cargo.
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        if text.starts_with("CARGO_PKG_") || text.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(&name);
+        }
+    }
+    command
+}
+
+/// Runs a command on this terminal, and returns whether it has succeeded.
+pub(crate) fn run(command: &mut Command) -> bool {
+    match command.status() {
+        Ok(status) => status.success(),
+        Err(error) => {
+            eprintln!("{}", not_started(command, &error));
+            false
+        }
+    }
+}
+
+/// Runs a command, passes each line of both its outputs to `read`, and returns whether it has succeeded.
+pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> bool {
+    let (output, input) = io::pipe().expect("a pipe");
+    command.stdin(Stdio::null());
+    command.stdout(input.try_clone().expect("a pipe"));
+    command.stderr(input);
+    let mut child = match command.spawn() {
+        Ok(child) => child,
+        Err(error) => {
+            read(&not_started(&command, &error));
+            return false;
+        }
+    };
+    // The command holds the pipe open, so the output would never end.
+    drop(command);
+    for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
+        read(&String::from_utf8_lossy(&line));
+    }
+    child.wait().is_ok_and(|status| status.success())
+}
+
+fn not_started(command: &Command, error: &io::Error) -> String {
+    let program = command.get_program().display();
+    format!("{program} does not start: {error}. Run cargo xtask setup.")
+}

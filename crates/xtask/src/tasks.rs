@@ -1,0 +1,339 @@
+//! The table of tasks.
+
+use crate::{checks, shell};
+
+const GROUPS: &[Group] = &[
+    Group {
+        heading: "Every day",
+        tasks: &[
+            Task::script(
+                "setup",
+                "tests/setup",
+                "Installs the tools of all tests on Debian",
+            ),
+            Task::function(
+                "test",
+                checks::test_rust,
+                "The tests that need only Rust; arguments go to nextest, such as a part of a name",
+            ),
+            Task::function(
+                "lint",
+                checks::lint,
+                "Format, clippy, documentation, dependencies and the workflow",
+            ),
+            Task::function(
+                "generate",
+                checks::generate,
+                "Writes the generated code, references and web pages again",
+            ),
+            Task::function(
+                "ci",
+                checks::ci,
+                "Everything that CI runs: set-up, lint and all of the next group",
+            ),
+            Task::script(
+                "package",
+                "cluster/packages/build",
+                "Builds the static binary, the .deb, the image and the chart",
+            ),
+        ],
+    },
+    Group {
+        heading: "Tests with programs that others wrote",
+        tasks: &[
+            Task::function(
+                "test peers",
+                checks::test_peers,
+                "The Rust tests with SIPp, baresip, Kamailio, Chromium and SDKs",
+            ),
+            Task::script(
+                "test phones",
+                "tests/long/run --hold 10",
+                "Short calls with baresip, Linphone, PJSIP, diago and JAIN-SIP",
+            ),
+            Task::script(
+                "test regions",
+                "tests/regions/run",
+                "Clusters in three simulated regions; needs root or sudo",
+            ),
+            Task::script(
+                "test agents",
+                "tests/agents/run",
+                "Calls with livekit-agents for Python and Node",
+            ),
+            Task::script(
+                "test guests",
+                "tests/guests/run",
+                "The attacks of hostile guests, until each meets its limit",
+            ),
+            Task::script(
+                "test compatibility",
+                "tests/compatibility/run",
+                "Compares proto/livekit with LiveKit's packages",
+            ),
+            Task::script(
+                "test packages",
+                "tests/packages",
+                "Installs the packages, and runs nodes from them; needs root or sudo",
+            ),
+        ],
+    },
+    Group {
+        heading: "Long tests",
+        tasks: &[
+            Task::script(
+                "long phones",
+                "tests/long/run",
+                "Calls with five phones of other projects, which hold for two minutes",
+            ),
+            Task::script(
+                "long soak",
+                "loadtest/soak",
+                "An hour of peers that hold, refuse, challenge and vanish; --short takes two minutes",
+            ),
+            Task::script(
+                "long rooms",
+                "tests/long/rooms",
+                "A caller, browsers and programs talk for ten minutes, then lose their network",
+            ),
+            Task::script(
+                "long agents",
+                "tests/long/agents",
+                "Ten cuts of the workers' sockets during 20 calls, then a killed agent",
+            ),
+            Task::script(
+                "long guests",
+                "tests/long/guests",
+                "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
+            ),
+            Task::script(
+                "long firefox",
+                "tests/long/firefox",
+                "The page of `tandem dev` in Firefox: audio, video and data",
+            ),
+            Task::script(
+                "long webhooks",
+                "tests/long/webhooks",
+                "Ten restarts under load, with the receivers of LiveKit's SDKs",
+            ),
+            Task::script(
+                "long apply",
+                "tests/long/apply",
+                "10,000 objects on three nodes, with kill -9 of the leader",
+            ),
+            Task::script(
+                "long failover",
+                "tests/long/failover",
+                "The gaps in 100 calls when gateways die or pause",
+            ),
+            Task::script(
+                "long accounts",
+                "tests/long/accounts",
+                "The time and memory that 100,000 accounts take",
+            ),
+            Task::script(
+                "long room-loss",
+                "tests/long/room-loss",
+                "The gaps in the audio when the node of a room dies or pauses",
+            ),
+            Task::script(
+                "long relay-loss",
+                "tests/long/relay-loss",
+                "WebRTC clients at three nodes, with 10 % loss between the nodes",
+            ),
+            Task::script(
+                "long regions",
+                "tests/long/regions",
+                "Writes, failover and a far join in three regions; needs root or sudo",
+            ),
+            Task::script(
+                "long upgrade",
+                "tests/long/upgrade",
+                "A rolling upgrade from the former release, or from the binary in OLD",
+            ),
+            Task::script(
+                "long history",
+                "tests/long/history",
+                "The time to the first row of the history, with a million envelopes",
+            ),
+            Task::script(
+                "long limits",
+                "tests/long/limits",
+                "Idle connections to each port, and calls that race for a quota",
+            ),
+            Task::script(
+                "long livekit",
+                "tests/long/livekit",
+                "Calls, agents and clients in the rooms of LiveKit's own server",
+            ),
+            Task::script(
+                "long simulation",
+                "tests/long/simulation",
+                "1,000 seeds of the simulation of the log; `faults` plants known faults",
+            ),
+            Task::script(
+                "long explain",
+                "tests/long/explain",
+                "100,000 random calls, compared with their dry runs",
+            ),
+            Task::script(
+                "long fuzz",
+                "tests/long/fuzz",
+                "Five minutes for each fuzz target; `SECONDS TARGET` runs one",
+            ),
+        ],
+    },
+    Group {
+        heading: "Benchmarks",
+        tasks: &[
+            Task::script(
+                "bench calls",
+                "loadtest/run",
+                "Calls and packets beside SIPp; with --peers beside Kamailio and rtpengine",
+            ),
+            Task::script(
+                "bench cluster",
+                "loadtest/cluster-run",
+                "Writes beside etcd",
+            ),
+            Task::script(
+                "bench flood",
+                "loadtest/flood-run",
+                "Calls during floods of requests and connections",
+            ),
+            Task::script(
+                "bench register",
+                "loadtest/register-run",
+                "100,000 registered accounts beside Kamailio",
+            ),
+            Task::script(
+                "bench recording",
+                "loadtest/recording-run",
+                "100 calls with and without recordings",
+            ),
+            Task::script(
+                "bench webrtc",
+                "loadtest/webrtc-run",
+                "Rooms beside LiveKit and str0m",
+            ),
+        ],
+    },
+];
+
+struct Group {
+    heading: &'static str,
+    tasks: &'static [Task],
+}
+
+pub(crate) struct Task {
+    /// One or two words.
+    name: &'static str,
+    action: Action,
+    summary: &'static str,
+}
+
+enum Action {
+    /// A command line. The task's arguments are appended.
+    Script(&'static str),
+    /// Takes the task's arguments, and returns whether it has succeeded.
+    Function(fn(&[&str]) -> bool),
+}
+
+impl Task {
+    const fn script(name: &'static str, line: &'static str, summary: &'static str) -> Self {
+        let action = Action::Script(line);
+        Self {
+            name,
+            action,
+            summary,
+        }
+    }
+
+    const fn function(
+        name: &'static str,
+        function: fn(&[&str]) -> bool,
+        summary: &'static str,
+    ) -> Self {
+        let action = Action::Function(function);
+        Self {
+            name,
+            action,
+            summary,
+        }
+    }
+
+    /// Returns whether the task has succeeded.
+    pub(crate) fn run(&self, arguments: &[&str]) -> bool {
+        match self.action {
+            Action::Script(line) => shell::run(shell::command(line).args(arguments)),
+            Action::Function(function) => function(arguments),
+        }
+    }
+}
+
+fn all() -> impl Iterator<Item = &'static Task> {
+    GROUPS.iter().flat_map(|group| group.tasks)
+}
+
+/// The task with the longest name that `words` begin with, and the remaining words.
+pub(crate) fn find<'a>(words: &'a [&'a str]) -> Option<(&'static Task, &'a [&'a str])> {
+    all()
+        .filter_map(|task| {
+            let name: Vec<_> = task.name.split(' ').collect();
+            Some((task, words.strip_prefix(&name[..])?))
+        })
+        .max_by_key(|(task, _)| task.name.len())
+}
+
+pub(crate) fn list() -> String {
+    let mut text = String::from("Usage: cargo xtask TASK [ARGUMENT...]\n");
+    for group in GROUPS {
+        text += &format!("\n{}\n", group.heading);
+        for task in group.tasks {
+            text += &format!("  {:<19} {}\n", task.name, task.summary);
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::os::unix::fs::PermissionsExt as _;
+
+    use super::*;
+
+    #[test]
+    fn longest_name_wins() {
+        let found = |words| find(words).map(|(task, rest)| (task.name, rest));
+
+        assert_eq!(
+            found(&["test", "peers", "x"]),
+            Some(("test peers", &["x"][..]))
+        );
+        assert_eq!(found(&["test", "hold"]), Some(("test", &["hold"][..])));
+        assert_eq!(found(&["long"]), None);
+    }
+
+    #[test]
+    fn every_long_test_and_benchmark_is_a_task() {
+        let listed: BTreeSet<_> = all()
+            .filter_map(|task| match task.action {
+                Action::Script(line) => line.split(' ').next(),
+                Action::Function(_) => None,
+            })
+            .map(|script| shell::root().join(script))
+            .collect();
+        assert!(listed.iter().all(|script| script.is_file()), "{listed:#?}");
+
+        for folder in ["tests/long", "loadtest"] {
+            for entry in shell::root().join(folder).read_dir().expect("a folder") {
+                let path = entry.expect("an entry").path();
+                let mode = path.metadata().expect("a file").permissions().mode();
+                // `isolated` only wraps other scripts.
+                let is_script = path.is_file() && mode & 0o100 != 0 && !path.ends_with("isolated");
+                assert!(!is_script || listed.contains(&path), "{path:?} is no task");
+            }
+        }
+    }
+}
