@@ -1,150 +1,63 @@
-use std::collections::BTreeSet;
-use std::io;
+//! Builds the services, and starts and stops the servers.
+
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use rustls::ServerConfig;
-use tandem_control_plane::ControlPlane;
+use tandem_api_accounts::{AccountMethods, SipServers};
+use tandem_api_admin::{AdminMethods, Watchers};
+use tandem_api_base::Handles;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::endpoints::Endpoints;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::forward::answer::LocalMethods;
+use tandem_api_base::forward::service::ForwardService;
+use tandem_api_base::listen::grpc::serve_grpc;
+use tandem_api_base::listen::http::serve_http;
+use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::request::RequestLimits;
+use tandem_api_base::secrets::Secrets;
+use tandem_api_base::signer::SigningKeyGenerator;
+use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
+use tandem_api_livekit::{EgressService, LiveKitMethods};
+use tandem_api_videosdk::VideoSdk;
 use tandem_coordination::Coordination;
-use tandem_rooms::{Cluster, Rtc};
-use tandem_sip_proto::{OwnPort, RefusedNetworks};
-use tandem_sip_trace::Capture;
+use tandem_rooms::Cluster;
+use tandem_signalling::{Agents, DispatchService, Signalling};
+use tandem_sip_proto::OwnPort;
 use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_telemetry::instruments::MetricsPage;
-use tandem_webhooks::WebhooksConfig;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
 use tonic_health::pb::health_server::HealthServer;
 
-use crate::Api;
-use crate::access::{AccessConfig, Limiter, limit, sites};
-use crate::accounts::servers::SipServers;
-use crate::admin::ready::Readiness;
-use crate::admin::watch::{WatchBounds, Watchers};
-use crate::agents::Agents;
-use crate::api::WAIT_TIMEOUT;
-use crate::auth::Keys;
-use crate::egress::{Recordings, RecordingsConfig};
-use crate::forward::forwarder::{FORWARD_TIMEOUT, Forwarder};
-use crate::forward::leader_client::LeaderConnection;
-use crate::forward::service::ForwardService;
+use crate::access::limiter::Limiter;
+use crate::access::middleware::limit;
+use crate::access::sites;
+use crate::config::{ApiConfig, Options};
+use crate::error::ServeError;
 use crate::grpc::health::HealthService;
 use crate::grpc::services::{self, Grpc};
-use crate::http::listen::serve_http;
 use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
-use crate::methods::Services;
-use crate::request::RequestLimits;
-use crate::signal::{IceServers, RelayedParticipants, Signal};
-use crate::tls::accept_all;
-use crate::videosdk::{SigningKeyGenerator, VideoSdk, VideoSdkKeys};
-use crate::webhooks::{LiveKitWebhooks, NotifierOwner};
+use crate::methods::NodeMethods;
+use crate::ready::Readiness;
+use crate::webhooks::notifier::NotifierOwner;
 
 /// The interval of keep-alive pings on gRPC connections.
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
 /// The most requests at once on one gRPC connection.
 const MOST_STREAMS: u32 = 256;
-/// The most accepted connections that wait for the gRPC server.
-const MOST_ACCEPTED: usize = 32;
 /// The longest request for health or reflection, in octets. These need no token.
 const LONGEST_PUBLIC_MESSAGE: usize = 4 << 10;
 
 /// The most octets that a forwarded request adds to its body: claims, headers, names.
 const FORWARD_HEADER: usize = 64 << 10;
-
-/// Settings of the servers.
-pub struct ApiConfig {
-    /// The address of Twirp, VideoSDK's API, health and metrics.
-    pub http: SocketAddr,
-    /// The address of gRPC.
-    pub grpc: SocketAddr,
-    /// TLS for HTTP, which must allow `http/1.1`; `None` without.
-    pub http_tls: Option<Arc<ServerConfig>>,
-    /// TLS for gRPC, which must allow `h2`; `None` without.
-    pub grpc_tls: Option<Arc<ServerConfig>>,
-    /// API keys for Twirp and gRPC.
-    pub keys: Keys,
-    /// API keys for VideoSDK's API.
-    pub videosdk_keys: VideoSdkKeys,
-    /// Limits of clients and keys.
-    pub access: AccessConfig,
-    /// The longest request body, in octets; usually 10 MiB.
-    pub max_body: usize,
-    /// The default timeout of a request; usually 30 s.
-    pub timeout: Duration,
-    /// Whether responses contain passwords.
-    pub reveal_secrets: bool,
-    pub recordings: RecordingsConfig,
-    /// SIP traces of calls.
-    pub capture: Capture,
-    /// Storage and delivery of all webhook events.
-    pub webhooks: WebhooksConfig,
-    /// The receivers of webhooks in LiveKit's form.
-    pub livekit_webhooks: LiveKitWebhooks,
-    /// The media of WebRTC clients; `None` if this node has no rooms.
-    pub rtc: Option<Rtc>,
-    /// The participants that use `rtc` although their room is on another node.
-    pub relayed: RelayedParticipants,
-    /// The TURN server of this node, if it has one.
-    pub ice_servers: Option<IceServers>,
-    /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.
-    pub test_phone: Option<SocketAddr>,
-    /// Addresses that outbound trunks must not have, besides those of the servers themselves.
-    pub refused: RefusedNetworks,
-    /// The names of this node's sounds. A rule with another one gets a warning.
-    pub sounds: BTreeSet<String>,
-}
-
-/// Limits of the API, with defaults.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Options {
-    /// Limits of the watch.
-    pub watch: WatchBounds,
-    /// How long a request waits for the revision in `Tandem-Wait-Revision`; 5 s.
-    pub wait_timeout: Duration,
-    /// How long a write looks for a node that decides it; 3 s, as an election takes a fraction of a second.
-    pub forward_timeout: Duration,
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Self {
-            watch: WatchBounds::default(),
-            wait_timeout: WAIT_TIMEOUT,
-            forward_timeout: FORWARD_TIMEOUT,
-        }
-    }
-}
-
-/// Why the servers cannot start.
-#[derive(Debug, thiserror::Error)]
-pub enum ServeError {
-    /// The address cannot be bound.
-    #[error("cannot listen on {address}: {source}")]
-    Bind {
-        address: SocketAddr,
-        /// The error of the operating system.
-        source: io::Error,
-    },
-    /// The file with the webhook events cannot be opened.
-    #[error("cannot open {}: {source}", path.display())]
-    Journal {
-        path: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
-    /// The protobuf descriptors are invalid.
-    #[error("gRPC reflection cannot be served: {0}")]
-    Reflection(#[from] tonic_reflection::server::Error),
-}
 
 /// The running servers.
 pub struct Running {
@@ -159,7 +72,8 @@ pub struct Running {
     /// Serves forwarded requests. Mount it only where other nodes connect, as it trusts their claims.
     pub forward: ForwardServer<ForwardService>,
     /// Keeps `forward` working until shutdown.
-    served: Arc<Services>,
+    served: Arc<dyn LocalMethods>,
+    sip_servers: SipServers,
     is_draining: Arc<AtomicBool>,
     stop: watch::Sender<bool>,
     tasks: JoinSet<()>,
@@ -190,55 +104,104 @@ pub async fn serve_with(
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
-    let plane = coordination.plane().clone();
     let listeners = Listeners::bind(&config).await?;
-    let (http, grpc) = (listeners.http.address(), listeners.grpc.address());
+    let http = listeners.http.address();
+    let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
+
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
-    let watchers = Watchers::new(plane.clone(), options.watch, stopped.clone());
-    let (recordings, recorder) =
-        Recordings::new(&config, http, &plane, &rooms, &notifier, &stopped);
-    tasks.spawn(recorder);
-    let forwarder = start_forwarder(plane, options.forward_timeout, &mut tasks);
-    let api = new_api(
-        &config,
-        coordination,
-        forwarder,
-        rooms,
-        recordings,
-        [http, grpc],
-        &notifier,
-        options,
+    let (forwarder, leader_connection) =
+        Forwarder::new(coordination.plane().clone(), options.forward_timeout);
+    tasks.spawn(leader_connection);
+    let agents = Agents::new(
+        rooms.here().clone(),
+        config.keys.clone(),
+        notifier.livekit_events(),
     );
-    let (signal, signal_owner) = Signal::new(&config, &api, &stopped);
-    let videosdk = VideoSdk::new(api.clone(), config.videosdk_keys.clone());
+    let handles = handles(
+        &config,
+        options,
+        [http, grpc],
+        coordination,
+        rooms,
+        forwarder,
+        &agents,
+    );
+
+    let scheme = if config.http_tls.is_some() {
+        "https"
+    } else {
+        "http"
+    };
+    let (egress, recorder) = EgressService::new(
+        &handles,
+        &config.recordings,
+        &format!("{scheme}://{http}"),
+        notifier.events.clone(),
+        stopped.clone(),
+    );
+    tasks.spawn(recorder);
+    let (signalling, signalling_tasks) = Signalling::new(
+        &handles,
+        config.signalling(),
+        agents.clone(),
+        stopped.clone(),
+    );
+    for task in signalling_tasks {
+        tasks.spawn(task);
+    }
+    let sip_servers = SipServers::default();
+    let dispatcher = Arc::new(Dispatcher::new(
+        &handles,
+        vec![
+            Box::new(LiveKitMethods::new(&handles, egress.clone())),
+            Box::new(DispatchService::new(&handles, agents)),
+            Box::new(AccountMethods::new(&handles, sip_servers.clone())),
+            Box::new(AdminMethods::new(
+                &handles,
+                config.capture.clone(),
+                notifier.webhooks.clone(),
+            )),
+        ],
+    ));
+    let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
+
     let is_draining = Arc::new(AtomicBool::new(false));
-    let readiness = Readiness::new(api.clone(), Arc::clone(&is_draining));
-    let served = Arc::new(Services {
-        api: api.clone(),
-        videosdk: videosdk.clone(),
-        signal: signal.clone(),
-    });
-    let forward = forward_service(&served, config.max_body);
     let state = Http {
-        api,
-        videosdk,
-        watchers,
+        plane: handles.plane.clone(),
+        commands: handles.commands,
+        dispatcher: Arc::clone(&dispatcher),
+        egress,
+        videosdk: videosdk.clone(),
+        watchers: Watchers::new(handles.plane.clone(), options.watch, stopped.clone()),
         keys: config.keys.clone(),
         metrics,
         limits: RequestLimits {
             max_body: config.max_body,
             timeout: config.timeout,
         },
-        readiness,
+        readiness: Readiness::new(handles.coordination, Arc::clone(&is_draining)),
         test_phone: config.test_phone,
-        signal,
     };
-    tasks.spawn(served.api.agents.clone().run(stopped.clone()));
-    tasks.spawn(signal_owner.run(stopped.clone()));
-    listeners.serve(&config, state, &notifier, &mut tasks, stopped)?;
+    listeners.serve(
+        &config,
+        state,
+        signalling.routes(),
+        &notifier,
+        &mut tasks,
+        stopped,
+    )?;
+
+    let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
+        forwarder: handles.forwarder,
+        dispatcher,
+        videosdk,
+        signalling,
+    });
+    let forward = ForwardServer::new(ForwardService::new(Arc::downgrade(&served)))
+        .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
         http,
         grpc,
@@ -246,6 +209,7 @@ pub async fn serve_with(
         webrtc: config.rtc.map(|rtc| rtc.address()),
         forward,
         served,
+        sip_servers,
         is_draining,
         stop,
         tasks,
@@ -253,11 +217,52 @@ pub async fn serve_with(
     })
 }
 
+/// `own_addresses` are those of the servers, which no trunk may have.
+fn handles(
+    config: &ApiConfig,
+    options: Options,
+    own_addresses: [SocketAddr; 2],
+    coordination: Coordination,
+    rooms: Cluster,
+    forwarder: Forwarder,
+    agents: &Agents,
+) -> Handles {
+    let plane = coordination.plane().clone();
+    let has_own_rooms = rooms.backend().is_none();
+    let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
+    let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
+    let endpoints = Endpoints::new(networks, plane.vault().clone());
+    let key_limits = Arc::new(config.limits_by_key());
+    let refused = config
+        .refused
+        .clone()
+        .with_own_ports(own_addresses.map(OwnPort::not_sip));
+    Handles {
+        commands: Commands::new(
+            plane.clone(),
+            Arc::clone(&key_limits),
+            refused.clone(),
+            endpoints.clone(),
+            options.wait_timeout,
+        ),
+        secrets: Secrets::new(plane.vault().clone(), config.reveal_secrets),
+        warnings: RuleWarnings::new(plane.clone(), workers, config.sounds.clone()),
+        signing_keys: SigningKeyGenerator::default(),
+        plane,
+        coordination,
+        rooms,
+        forwarder,
+        endpoints,
+        key_limits,
+        refused,
+    }
+}
+
 impl Running {
     /// The list that `ListSIPServer` returns.
     #[must_use]
     pub fn sip_servers(&self) -> &SipServers {
-        &self.served.api.sip_servers
+        &self.sip_servers
     }
 
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
@@ -278,83 +283,15 @@ impl Running {
     }
 }
 
-fn start_forwarder(plane: ControlPlane, timeout: Duration, tasks: &mut JoinSet<()>) -> Forwarder {
-    let (leader_client, connection) = LeaderConnection::new(plane.clone());
-    tasks.spawn(connection.run());
-    Forwarder {
-        plane,
-        leader_client,
-        timeout,
-    }
-}
-
-fn new_api(
-    config: &ApiConfig,
-    coordination: Coordination,
-    forwarder: Forwarder,
-    rooms: Cluster,
-    recordings: Recordings,
-    own_addresses: [SocketAddr; 2],
-    notifier: &NotifierOwner,
-    options: Options,
-) -> Api {
-    Api {
-        plane: forwarder.plane.clone(),
-        coordination,
-        forwarder,
-        agents: Agents::new(
-            rooms.here().clone(),
-            config.keys.clone(),
-            notifier.livekit_events(),
-        ),
-        rooms,
-        recordings,
-        reveal_secrets: config.reveal_secrets,
-        key_limits: Arc::new(config.limits_by_key()),
-        capture: config.capture.clone(),
-        sip_servers: SipServers::default(),
-        webhooks: notifier.webhooks.clone(),
-        signing_keys: SigningKeyGenerator::default(),
-        wait_timeout: options.wait_timeout,
-        refused: config
-            .refused
-            .clone()
-            .with_own_ports(own_addresses.map(OwnPort::not_sip)),
-        sounds: Arc::new(config.sounds.clone()),
-    }
-}
-
-/// The service for requests that other nodes forward.
-fn forward_service(served: &Arc<Services>, max_body: usize) -> ForwardServer<ForwardService> {
-    let methods = Arc::downgrade(served);
-    let service = ForwardServer::new(ForwardService { methods });
-    service.max_decoding_message_size(max_body + FORWARD_HEADER)
-}
-
-async fn serve_grpc(
-    listener: FairListener,
-    tls: Option<Arc<ServerConfig>>,
-    server: GrpcRouter,
-    stopped: watch::Receiver<bool>,
-) {
-    let (accepted, incoming) = mpsc::channel(MOST_ACCEPTED);
-    let accepting = accept_all(listener, tls, accepted, stopped.clone());
-    let incoming = ReceiverStream::new(incoming);
-    let served = server.serve_with_incoming_shutdown(incoming, until(stopped));
-    if let (_, Err(error)) = tokio::join!(accepting, served) {
-        tracing::error!(%error, "the gRPC server failed");
-    }
-}
-
 fn grpc_services(
     config: &ApiConfig,
-    api: Api,
+    dispatcher: Arc<Dispatcher>,
     watchers: Watchers,
     health: HealthService,
     limiter: Arc<Limiter>,
 ) -> Result<GrpcRouter, ServeError> {
     let service = Grpc {
-        api,
+        dispatcher,
         watchers,
         keys: config.keys.clone(),
         timeout: config.timeout,
@@ -411,6 +348,7 @@ impl Listeners {
         self,
         config: &ApiConfig,
         state: Http,
+        signalling: axum::Router,
         notifier: &NotifierOwner,
         tasks: &mut JoinSet<()>,
         stopped: watch::Receiver<bool>,
@@ -419,12 +357,17 @@ impl Listeners {
         let health = HealthService::new(state.readiness.clone(), stopped.clone());
         let grpc = grpc_services(
             config,
-            state.api.clone(),
+            Arc::clone(&state.dispatcher),
             state.watchers.clone(),
             health,
             Arc::clone(&limiter),
         )?;
-        let app = router(state.clone(), Arc::clone(&limiter), self.metrics.is_none());
+        let app = router(
+            state.clone(),
+            signalling,
+            Arc::clone(&limiter),
+            self.metrics.is_none(),
+        );
         let app = sites::only_for(config.access.local_sites.as_ref(), app);
         if let Some(listener) = self.metrics {
             tasks.spawn(serve_http(
@@ -448,9 +391,4 @@ impl Listeners {
         ));
         Ok(())
     }
-}
-
-pub(crate) async fn until(mut stopped: watch::Receiver<bool>) {
-    // A dropped sender stops the server as well.
-    let _ = stopped.wait_for(|stopped| *stopped).await;
 }

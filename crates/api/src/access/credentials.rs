@@ -1,8 +1,10 @@
 use axum::extract::Request;
 use ring::digest::{Digest, SHA256, digest};
+use tandem_api_base::auth::Keys;
+use tandem_api_base::request::{access_token, header};
+use tandem_api_videosdk::VideoSdkKeys;
 
-use crate::request::{access_token, header};
-use crate::{ApiConfig, Keys, VideoSdkKeys};
+use crate::config::ApiConfig;
 
 /// The credentials of a request, before its method checks their grants.
 pub(super) enum Credentials {

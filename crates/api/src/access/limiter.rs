@@ -2,16 +2,16 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use tandem_api_base::events::queue::EventQueue;
 use tandem_call_log::{CallObserver as _, LockoutEvent};
 use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket};
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 use tokio::sync::Semaphore;
 
-use super::ClientLimits;
 use super::credentials::{Credentials, Verifier};
-use crate::ApiConfig;
-use crate::webhooks::EventQueue;
+use crate::config::ApiConfig;
+use crate::config::access::ClientLimits;
 
 /// The most sources whose rates are remembered.
 const MOST_SOURCES: usize = 50_000;

@@ -6,6 +6,8 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{Method, StatusCode};
+use tandem_api_base::request::{ClientAddress, discard, header};
+use tandem_api_base::{ApiError, Code};
 use tandem_model::IdSuffix;
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
@@ -13,8 +15,6 @@ use tokio::time::{sleep, timeout};
 
 use super::credentials::{Credentials, is_for_videosdk};
 use super::limiter::{Limited, Limiter};
-use crate::request::{ClientAddress, discard, header};
-use crate::{ApiError, Code, videosdk};
 
 /// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
 const REFUSAL_DELAY: Duration = Duration::from_millis(200);
@@ -92,7 +92,7 @@ fn refusal(request: &Request, limited: Limited) -> Response {
     {
         tonic::Status::from(error).into_http()
     } else if is_for_videosdk(request) {
-        videosdk::failure(&error, IdSuffix::from_random(rand::random()).as_str())
+        tandem_api_videosdk::failure(&error, IdSuffix::from_random(rand::random()).as_str())
     } else {
         error.into_response()
     };

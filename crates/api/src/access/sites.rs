@@ -7,9 +7,8 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{HOST, ORIGIN};
 use http::uri::Authority;
+use tandem_api_base::request::discard;
 use tandem_limits::LocalSites;
-
-use crate::request::discard;
 
 /// Makes all routes refuse foreign host names and pages, if `sites` is set. This must be the outermost layer, so that
 /// preflight requests are refused too.

@@ -9,8 +9,8 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_server::Health;
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
-use crate::admin::ready::Readiness;
-use crate::methods::SERVICES;
+use crate::methods::METHODS;
+use crate::ready::Readiness;
 
 /// How often a watch checks for a change.
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
@@ -29,7 +29,7 @@ impl HealthService {
 
     async fn status(&self, service: &str) -> ServingStatus {
         // The empty name stands for the whole server.
-        if !service.is_empty() && !SERVICES.contains(&service) {
+        if !service.is_empty() && !METHODS.iter().any(|(known, _)| *known == service) {
             return ServingStatus::ServiceUnknown;
         }
         match self.readiness.not_ready_reason() {

@@ -1,4 +1,4 @@
-//! The methods of [`Api`] over gRPC.
+//! The table of methods over gRPC.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -8,24 +8,23 @@ use axum::extract::State;
 use bytes::Bytes;
 use futures::FutureExt as _;
 use prost::Message as _;
+use tandem_api_admin::{Step, Steps, Watchers};
+use tandem_api_base::auth::Keys;
+use tandem_api_base::call::{Call, Encoding, Reply, WARNING};
+use tandem_api_base::context::{Context, NO_TEXT};
+use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::request::{LONGEST_ANONYMOUS_BODY, client_address};
+use tandem_api_base::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
+use tandem_api_base::traced::traced;
+use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans;
 use tandem_wire::admin as admin_wire;
-
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 use tower::service_fn;
 
 use super::codec::RawCodec;
-use crate::access::Authenticated;
-use crate::admin::watch::{Step, Steps, Watchers};
-use crate::auth::Keys;
-use crate::call::{Call, Encoding, Reply, WARNING};
-use crate::context::{Context, NO_TEXT};
-use crate::methods::exists;
-use crate::request::{LONGEST_ANONYMOUS_BODY, client_address};
-use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
-use crate::traced::traced;
-use crate::{Api, ApiError, Code};
+use crate::access::middleware::Authenticated;
 
 /// The only method with a stream of responses.
 const WATCH: &str = "tandem.admin.v1.Admin/Watch";
@@ -33,7 +32,7 @@ const WATCH: &str = "tandem.admin.v1.Admin/Watch";
 /// Implements the gRPC services.
 #[derive(Clone)]
 pub(crate) struct Grpc {
-    pub(crate) api: Api,
+    pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) watchers: Watchers,
     pub(crate) keys: Keys,
     /// The default timeout of a request.
@@ -59,8 +58,11 @@ pub(crate) async fn serve(
             .server_streaming(service_fn(|request| ready(grpc.watch(request))), request)
             .await;
     }
-    if !route.split_once('/').is_some_and(exists) {
-        return Status::unimplemented("no such method").into_http();
+    if !route
+        .split_once('/')
+        .is_some_and(|method| grpc.dispatcher.exists(method))
+    {
+        return no_method().into_http();
     }
     server
         .unary(
@@ -107,8 +109,8 @@ impl Grpc {
             encoding: Ok(Encoding::Protobuf),
             body: request.into_inner(),
         };
-        let here = |call| self.api.serve_here(method, call);
-        let reply = traced(span, self.api.forwarder.serve(method, call, here));
+        let served = self.dispatcher.serve(method, call).ok_or_else(no_method)?;
+        let reply = traced(span, served);
         let reply = tokio::time::timeout(timeout, reply).await;
         Ok(answered(reply.unwrap_or_else(|_| Err(too_slow()))?))
     }
@@ -161,6 +163,10 @@ fn response(step: Step) -> Result<Bytes, Status> {
         Step::End(error) => return Err(error.into()),
     };
     Ok(admin_wire::WatchResponse { change }.encode_to_vec().into())
+}
+
+fn no_method() -> Status {
+    Status::unimplemented("no such method")
 }
 
 #[cfg(test)]

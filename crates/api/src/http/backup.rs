@@ -1,9 +1,8 @@
 //! Backups over HTTP. The file is as long as the history, so that it is streamed in parts.
 
-use std::io;
-use std::mem;
 use std::pin::Pin;
 use std::task::{Context as Waker, Poll};
+use std::{io, mem};
 
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -11,13 +10,13 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
+use tandem_api_base::ApiError;
+use tandem_api_base::request::{access_token, header};
 use tandem_control_plane::Backup;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio_stream::Stream;
 
 use super::state::Http;
-use crate::ApiError;
-use crate::request::{access_token, header};
 
 const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
 
@@ -33,10 +32,10 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
         Ok(caller) => caller,
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
-    if let Err(error) = http.api.check_operator(&caller) {
+    if let Err(error) = http.commands.check_operator(&caller) {
         return error.into_response();
     }
-    match http.api.plane.backup() {
+    match http.plane.backup() {
         Ok(backup) => file(backup),
         Err(error) => ApiError::from(error).into_response(),
     }

@@ -7,12 +7,12 @@ use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{HeaderName, HeaderValue};
+use tandem_api_admin::Step;
+use tandem_api_base::context::Context;
+use tandem_api_base::request::{access_token, header, query};
+use tandem_api_base::{ApiError, Code};
 
 use super::state::Http;
-use crate::admin::watch::Step;
-use crate::context::Context;
-use crate::request::{access_token, header, query};
-use crate::{ApiError, Code};
 
 /// Tells nginx not to buffer the events.
 const UNBUFFERED: (HeaderName, HeaderValue) = (

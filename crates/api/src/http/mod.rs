@@ -3,7 +3,6 @@
 mod backup;
 mod console;
 mod events;
-pub(crate) mod listen;
 mod page;
 mod recording;
 pub(crate) mod router;

@@ -9,12 +9,14 @@ use futures::{StreamExt as _, stream};
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
 use http::{HeaderMap, Uri};
 use jsonwebtoken::get_current_timestamp;
+use tandem_api_base::auth::Caller;
+use tandem_api_base::context::Context;
+use tandem_api_base::request::{access_token, header};
+use tandem_api_base::{ApiError, Code};
+use tandem_api_livekit::EgressService;
 use tandem_wire::livekit::ReadEgressRequest;
 
 use super::state::Http;
-use crate::context::Context;
-use crate::request::{access_token, header};
-use crate::{Api, ApiError, Caller, Code};
 
 /// `GET /v1/recordings/{id}`, with a token that has the grant `roomRecord`, or with the signature of a link.
 pub(super) async fn download(
@@ -31,7 +33,7 @@ pub(super) async fn download(
     };
     // The first part is read before the response begins, so that a fault gets its status.
     let (first, next) = Download {
-        api: http.api,
+        egress: http.egress,
         context,
         id: id.clone(),
         position: 0,
@@ -76,10 +78,8 @@ fn caller(http: &Http, id: &str, uri: &Uri, headers: &HeaderMap) -> Result<Calle
             .caller(header(headers, "authorization"), &access_token(uri));
     };
     match http
-        .api
-        .recordings
-        .links
-        .allows(id, &signature, get_current_timestamp())
+        .egress
+        .link_allows(id, &signature, get_current_timestamp())
     {
         true => Ok(Caller::of_recording_link()),
         false => Err(
@@ -90,7 +90,7 @@ fn caller(http: &Http, id: &str, uri: &Uri, headers: &HeaderMap) -> Result<Calle
 
 /// The remainder of a file.
 struct Download {
-    api: Api,
+    egress: EgressService,
     context: Context,
     id: String,
     position: u64,
@@ -102,7 +102,11 @@ impl Download {
             egress_id: self.id.clone(),
             position: self.position,
         };
-        let part = self.api.read_egress(&self.context, request).await?.message;
+        let part = self
+            .egress
+            .read_egress(&self.context, request)
+            .await?
+            .message;
         let position = part.next_position;
         Ok((
             part.data,

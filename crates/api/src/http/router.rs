@@ -14,8 +14,8 @@ use tower_http::cors::{AllowHeaders, Any, CorsLayer};
 
 use super::state::Http;
 use super::{backup, console, events, page, recording, twirp};
-use crate::access::{Limiter, limit};
-use crate::{agents, signal};
+use crate::access::limiter::Limiter;
+use crate::access::middleware::limit;
 
 /// How long browsers may cache the response to a preflight request.
 const PREFLIGHT_AGE: Duration = Duration::from_secs(86_400);
@@ -26,7 +26,12 @@ pub(crate) fn metrics_router(http: Http, limiter: Arc<Limiter>) -> Router {
 }
 
 /// The routes of the main port.
-pub(crate) fn router(http: Http, limiter: Arc<Limiter>, has_metrics: bool) -> Router {
+pub(crate) fn router(
+    http: Http,
+    signalling: Router,
+    limiter: Arc<Limiter>,
+    has_metrics: bool,
+) -> Router {
     let cors = CorsLayer::new()
         .allow_origin(Any)
         // A `*` would not cover `Authorization`: browsers require its name.
@@ -49,8 +54,7 @@ pub(crate) fn router(http: Http, limiter: Arc<Limiter>, has_metrics: bool) -> Ro
         .route("/console", get(console::index))
         .route("/console/", get(console::index))
         .route("/assets/{name}", get(console::asset))
-        .merge(signal::routes())
-        .route("/agent", get(agents::connect))
+        .merge(signalling.with_state(()))
         .route("/v1/watch", get(events::watch))
         .route("/v1/backup", get(backup::backup))
         .route("/v1/recordings/{id}", get(recording::download))
@@ -78,22 +82,22 @@ fn with_health(routes: Router<Http>, limiter: Arc<Limiter>) -> Router<Http> {
 async fn ready(State(http): State<Http>) -> Response {
     match http.readiness.not_ready_reason() {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
-        None => format!("ready at revision {}", http.api.plane.revision()).into_response(),
+        None => format!("ready at revision {}", http.plane.revision()).into_response(),
     }
 }
 
 async fn writable(State(http): State<Http>) -> Response {
-    match http.api.plane.status().write_obstacle {
+    match http.plane.status().write_obstacle {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
         None => "changes are recorded".into_response(),
     }
 }
 
 async fn metrics(State(http): State<Http>) -> Response {
-    let status = http.api.plane.status();
+    let status = http.plane.status();
     let last = status.last_log_index.unwrap_or_default();
     instruments::cluster(&ClusterGauges {
-        staleness: http.api.plane.staleness(),
+        staleness: http.plane.staleness(),
         is_leader: status.leader == Some(status.node_id),
         has_stopped: status.stopped.is_some(),
         term: status.term,

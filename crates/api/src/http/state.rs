@@ -1,19 +1,25 @@
 use std::net::SocketAddr;
+use std::sync::Arc;
 
+use tandem_api_admin::Watchers;
+use tandem_api_base::auth::Keys;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::request::RequestLimits;
+use tandem_api_livekit::EgressService;
+use tandem_api_videosdk::VideoSdk;
+use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments::MetricsPage;
 
-use crate::Api;
-use crate::admin::ready::Readiness;
-use crate::admin::watch::Watchers;
-use crate::auth::Keys;
-use crate::request::RequestLimits;
-use crate::signal::Signal;
-use crate::videosdk::VideoSdk;
+use crate::ready::Readiness;
 
 /// The state of the HTTP server.
 #[derive(Clone)]
 pub(crate) struct Http {
-    pub(crate) api: Api,
+    pub(crate) plane: ControlPlane,
+    pub(crate) commands: Commands,
+    pub(crate) dispatcher: Arc<Dispatcher>,
+    pub(crate) egress: EgressService,
     pub(crate) videosdk: VideoSdk,
     pub(crate) watchers: Watchers,
     pub(crate) keys: Keys,
@@ -22,5 +28,4 @@ pub(crate) struct Http {
     pub(crate) readiness: Readiness,
     /// The SIP address that the page for calls offers; `None` without the page.
     pub(crate) test_phone: Option<SocketAddr>,
-    pub(crate) signal: Signal,
 }

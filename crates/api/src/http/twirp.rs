@@ -5,17 +5,17 @@ use std::time::Duration;
 use axum::extract::Request;
 use axum::response::{IntoResponse, Response};
 use http::{HeaderMap, Method, StatusCode};
+use tandem_api_base::call::{Call, Encoding};
+use tandem_api_base::context::Context;
+use tandem_api_base::request::{
+    LONGEST_ANONYMOUS_BODY, access_token, client_address, collected, discard, header, too_large,
+};
+use tandem_api_base::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
+use tandem_api_base::traced::traced;
+use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans::{self, TRACEPARENT};
 
 use super::state::Http;
-use crate::call::{Call, Encoding};
-use crate::context::Context;
-use crate::request::{
-    LONGEST_ANONYMOUS_BODY, access_token, client_address, collected, discard, header, too_large,
-};
-use crate::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
-use crate::traced::traced;
-use crate::{ApiError, Code};
 
 /// Serves a request for `route`, which is the service, a slash and the method.
 pub(super) async fn serve(http: &Http, route: &str, path: &str, request: Request) -> Response {
@@ -82,8 +82,10 @@ async fn respond(
         let no_handler = || bad_route(format!("no handler for path \"{path}\""));
         let span = spans::request(header(&parts.headers, TRACEPARENT));
         let answered = traced(span, async {
-            let answered = http.api.call((service, method), call).await;
-            answered.ok_or_else(no_handler)?
+            http.dispatcher
+                .serve((service, method), call)
+                .ok_or_else(no_handler)?
+                .await
         });
         Ok(answered.await?.into_response())
     };

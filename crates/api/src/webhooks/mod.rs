@@ -4,17 +4,8 @@
 //! rooms, calls ─► EventQueue ─► Intake ─► Notifier (to_wire.rs, Subscribers) ─► tandem-webhooks ─► Subscribers (URL, signature)
 //! ```
 //!
-//! Other modules pass an [`event::Event`] or an [`event::Report`] to [`EventQueue::send`].
+//! The queue and the events are in [`tandem_api_base::events`], so that every service can send to it.
 
-mod config;
-pub(crate) mod event;
-mod intake;
-mod notifier;
-mod queue;
-mod service;
+pub(crate) mod notifier;
 mod subscribers;
 mod to_wire;
-
-pub use config::LiveKitWebhooks;
-pub(crate) use notifier::NotifierOwner;
-pub(crate) use queue::EventQueue;

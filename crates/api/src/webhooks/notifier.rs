@@ -1,21 +1,24 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use serde_json::json;
+use tandem_api_base::events::event::{Event, Format, Report};
+use tandem_api_base::events::intake::Intake;
+use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::Coordination;
-use tandem_model::{ReasonCode, Timestamp};
+use tandem_coordination::usage::QuotaOwner;
+use tandem_model::{ACCOUNTS_TRUNK, ReasonCode, Timestamp};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinSet, yield_now};
 
-use super::event::{Event, Format, Report};
-use super::intake::Intake;
-use super::queue::{EventQueue, Input, Queued};
 use super::subscribers::Subscribers;
 use super::to_wire;
-use crate::{ApiConfig, ServeError, videosdk};
+use crate::config::ApiConfig;
+use crate::error::ServeError;
 
 /// The most octets of inputs that may wait for the disk in the outbox. Further ones stay in the intake.
 const MAX_UNFLUSHED: usize = 8 << 20;
@@ -63,7 +66,7 @@ impl NotifierOwner {
         if has_urls {
             rooms.observe(Arc::new(events.clone()));
         }
-        crate::admin::usage::report_new_destinations(config, coordination, events.clone());
+        report_new_destinations(config, coordination, events.clone());
         let notifier = Notifier {
             coordination: coordination.clone(),
             events: events.clone(),
@@ -183,7 +186,9 @@ impl Notifier {
             let convert = |event, call| match format {
                 _ if !self.subscribers.has_any(format) => None,
                 Format::LiveKit => to_wire::call_event(event, call),
-                Format::VideoSdk => videosdk::call_event(event, call, self.coordination.plane()),
+                Format::VideoSdk => {
+                    tandem_api_videosdk::call_event(event, call, self.coordination.plane())
+                }
             };
             let report = Report {
                 event: convert(event, call),
@@ -241,4 +246,21 @@ fn report_dropped(dropped: u64) {
             "webhook events were dropped: the disk or the processor is too slow"
         );
     }
+}
+
+/// Sends the webhook `new_destination` from now on.
+fn report_new_destinations(config: &ApiConfig, coordination: &Coordination, events: EventQueue) {
+    for key in config.limits_by_key().keys() {
+        instruments::new_destination(key, 0);
+    }
+    instruments::new_destination(ACCOUNTS_TRUNK, 0);
+    coordination.usage().observe(move |new| {
+        let (field, quota_owner) = match new.owner {
+            QuotaOwner::Key(key) => ("apiKey", &**key),
+            QuotaOwner::Account(id) => ("accountId", id.as_str()),
+            QuotaOwner::Trunk(id) => ("trunkId", id.as_str()),
+        };
+        let fields = json!({"destination": {field: quota_owner, "name": new.destination, "callId": new.call.as_str()}});
+        events.send(Event::livekit("new_destination", None, fields).of_call(new.call));
+    });
 }

@@ -5,15 +5,16 @@ use base64::engine::general_purpose::STANDARD;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue};
 use ring::digest::{SHA256, digest};
 use serde_json::json;
+use tandem_api_base::auth::Keys;
+use tandem_api_base::events::event::{Event, Format};
+use tandem_api_base::messages::to_wire::seconds;
+use tandem_api_videosdk::CatalogReceivers;
 use tandem_control_plane::ControlPlane;
 use tandem_http_client::ChosenBy;
 use tandem_model::WebhookUrl;
 use tandem_webhooks::{Delivery, Receivers, Target};
 
-use super::event::{Event, Format};
-use crate::livekit::to_wire::seconds;
-use crate::videosdk::CatalogReceivers;
-use crate::{ApiConfig, Keys};
+use crate::config::ApiConfig;
 
 /// The lifetime of a request's token in seconds, as in LiveKit.
 const TOKEN_LIFETIME_S: i64 = 5 * 60;

@@ -1,13 +1,12 @@
 //! Converts events of rooms and calls to LiveKit's form.
 
 use serde_json::{Value, json};
+use tandem_api_admin::call_to_wire;
+use tandem_api_base::events::event::{Event, Report};
+use tandem_api_base::messages::to_wire::{departed, participant, room, track};
 use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
 use tandem_rooms::{Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, TrackInfo};
 use tandem_wire::{canonical_json, livekit as wire};
-
-use super::event::{Event, Report};
-use crate::livekit::to_wire::{participant, room, track};
-use crate::signal::left;
 
 /// The event for a change in a room. A beginning comes with the end that a stop of the node would cause.
 pub(super) fn room_report(LifecycleEvent { room: info, change }: &LifecycleEvent) -> Report {
@@ -74,7 +73,7 @@ fn participant_fields(participant: &wire::ParticipantInfo) -> Value {
 }
 
 fn departure_fields(info: &ParticipantInfo, reason: Departure) -> Value {
-    participant_fields(&left(info, reason))
+    participant_fields(&departed(info, reason))
 }
 
 fn track_fields(publisher: &ParticipantInfo, info: &TrackInfo) -> Value {
@@ -106,7 +105,7 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
     };
     // The receivers of the SDKs discard `call` and `dtmf`, but keep `participant` and `room`.
     let mut fields = json!({
-        "call": canonical_json("tandem.admin.v1.Call", &crate::admin::calls::call(call)),
+        "call": canonical_json("tandem.admin.v1.Call", &call_to_wire(call)),
         "participant": {"kind": "SIP", "attributes": {"sip.callID": call.id.as_str()}},
     });
     if let Some((room, identity)) = call.room.as_ref().zip(call.identity.as_deref()) {

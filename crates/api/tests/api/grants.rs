@@ -223,7 +223,7 @@ async fn is_served(servers: &Servers, method: Method, path: &str, claims: &Value
 async fn every_method_against_every_kind_of_token() {
     let servers = Servers::start().await;
     let mut wrong = Vec::new();
-    for (service, name) in METHODS {
+    for (service, name) in METHODS.iter() {
         let row = ROWS.iter().find(|(_, names)| names.contains(name));
         let (needs, _) = row.unwrap_or_else(|| panic!("{name} has no row: add it to ROWS"));
         let path = format!("/twirp/{service}/{name}");

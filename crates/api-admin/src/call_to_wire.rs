@@ -1,0 +1,108 @@
+//! Converts the records of calls to messages.
+
+use tandem_api_base::ApiError;
+use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::time::rfc3339;
+use tandem_call_log::{CallRecord, CallState, Direction, KeyExchange, MediaReport};
+use tandem_dispatch::Outcome as Considered;
+use tandem_model::{ReasonCode, RoomName};
+use tandem_wire::admin as wire;
+
+/// The error when no node has the call.
+pub(crate) fn unknown() -> ApiError {
+    unknown_call("requested call does not exist")
+}
+
+/// The record of a call, with the general texts of its reason.
+pub fn call_to_wire(record: &CallRecord) -> wire::Call {
+    let verdict = record.verdict.as_ref();
+    let encryption = record.media_encryption.map(KeyExchange::name);
+    let reason = |text: fn(ReasonCode) -> &'static str| {
+        record.reason.map(text).unwrap_or_default().to_owned()
+    };
+    let trunk = verdict.and_then(|verdict| verdict.trunk.as_ref());
+    let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
+    let account = verdict.and_then(|verdict| verdict.account.as_ref());
+    let trunk_chosen = trunk.map(|id| candidate("trunk", id.as_str(), Considered::Chosen));
+    let rule_chosen = rule.map(|id| candidate("rule", id.as_str(), Considered::Chosen));
+    wire::Call {
+        call_id: record.id.to_string(),
+        sip_call_id: record.sip_call_id.to_string(),
+        node_id: 0,
+        refused_at_once: false,
+        direction: match record.direction {
+            Direction::Inbound => "inbound".to_owned(),
+            Direction::Outbound => "outbound".to_owned(),
+        },
+        from: record.parties.from.as_str().to_owned(),
+        to: record.parties.to.as_str().to_owned(),
+        source: record.parties.source.to_string(),
+        state: match record.state {
+            CallState::Ringing => "ringing".to_owned(),
+            CallState::Active => "active".to_owned(),
+            CallState::Ended => "ended".to_owned(),
+        },
+        started_at: rfc3339(Some(record.times.started)),
+        answered_at: rfc3339(record.times.answered),
+        ended_at: rfc3339(record.times.ended),
+        final_status: record.final_status.unwrap_or_default().into(),
+        reason: reason(ReasonCode::code),
+        cause: reason(ReasonCode::cause),
+        remedy: reason(ReasonCode::remedy),
+        peer_reason: record.peer_reason.as_deref().unwrap_or_default().to_owned(),
+        verdict: verdict
+            .map(|verdict| verdict.code.to_owned())
+            .unwrap_or_default(),
+        trunk_id: trunk.map(ToString::to_string).unwrap_or_default(),
+        held_by: record
+            .hold
+            .map_or("", tandem_model::Hold::as_str)
+            .to_owned(),
+        sip_account_id: account.map(ToString::to_string).unwrap_or_default(),
+        rule_id: rule.map(ToString::to_string).unwrap_or_default(),
+        considered: trunk_chosen.into_iter().chain(rule_chosen).collect(),
+        revision: verdict
+            .map(|verdict| verdict.revision.0)
+            .unwrap_or_default(),
+        room_name: record.room.as_ref().map_or("", RoomName::as_str).to_owned(),
+        participant_identity: record.identity.as_deref().unwrap_or_default().to_owned(),
+        transport: record.parties.transport.to_owned(),
+        codec: record.codec.unwrap_or_default().to_owned(),
+        media_encryption: encryption.unwrap_or_default().to_owned(),
+        media: record.media.map(media),
+        notices: record.notices.iter().copied().map(notice).collect(),
+    }
+}
+
+fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {
+    wire::Candidate {
+        kind: kind.to_owned(),
+        id: id.to_owned(),
+        outcome: outcome.to_string(),
+        ..wire::Candidate::default()
+    }
+}
+
+fn notice(reason: ReasonCode) -> wire::Notice {
+    wire::Notice {
+        reason: reason.code().to_owned(),
+        cause: reason.cause().to_owned(),
+        remedy: reason.remedy().to_owned(),
+    }
+}
+
+fn media(media: MediaReport) -> wire::Media {
+    wire::Media {
+        packets_received: media.packets_received,
+        packets_lost: media.packets_lost,
+        packets_sent: media.packets_sent,
+        jitter_ms: media.jitter_ms,
+        underruns: media.underruns,
+        digits: media.digits,
+        mos: media.mos,
+        level_dbov: media.level_dbov,
+        packets_foreign: media.packets_foreign,
+        packets_refused: media.packets_refused,
+        packets_after_end: media.packets_after_end,
+    }
+}

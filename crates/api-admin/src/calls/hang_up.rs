@@ -1,0 +1,35 @@
+//! Ends a call by its id.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Code, Outcome};
+use tandem_call_log::CallState;
+use tandem_model::CallId;
+use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
+
+use super::CallLogService;
+use crate::call_to_wire::unknown;
+
+impl CallLogService {
+    pub(crate) async fn hang_up_call(
+        &self,
+        context: &Context,
+        request: HangUpCallRequest,
+    ) -> Outcome<HangUpCallResponse> {
+        context.caller.check(Grant::SipAdmin)?;
+        let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
+        let Some(record) = self.plane.calls().get(&id) else {
+            let asked = Call::protobuf(context, &request);
+            let reply =
+                self.forwarder
+                    .to_call_node((ADMIN_SERVICE, "HangUpCall"), &asked, unknown());
+            return Ok(reply.await?.read::<HangUpCallResponse>()?.into());
+        };
+        let was_live = record.state != CallState::Ended;
+        self.gateway
+            .hang_up(&id)
+            .map_err(|busy| ApiError::new(Code::Unavailable, busy.to_string()))?;
+        Ok(HangUpCallResponse { was_live }.into())
+    }
+}

@@ -1,0 +1,253 @@
+//! SIP traces of calls on any node.
+
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::context::Context;
+use tandem_api_base::time::rfc3339;
+use tandem_api_base::{ApiError, Outcome};
+use tandem_call_log::{CallKey, CallRecord};
+use tandem_model::{CallId, ReasonCode, Timestamp};
+use tandem_sip_trace::{
+    Captured, Direction, FieldParts, FieldView, MediaFact, Quality, TraceEvent,
+};
+use tandem_wire::admin as wire;
+
+use super::CallLogService;
+use crate::call_to_wire::unknown;
+
+impl CallLogService {
+    pub(crate) async fn trace_call(
+        &self,
+        context: &Context,
+        request: wire::TraceCallRequest,
+    ) -> Outcome<wire::CallTrace> {
+        context.caller.check(Grant::SipRead)?;
+        if request.call.is_empty() {
+            let text = "call is empty: send the call's id, its Call-ID, or the identity of its participant";
+            return Err(ApiError::invalid(text).with("field", "call"));
+        }
+        let here = self.trace_here(&request).await;
+        let here = match here {
+            Some(trace) if is_live(&trace) || is_named_by_id(&trace, &request.call) => {
+                return Ok(trace.into());
+            }
+            here => here,
+        };
+        // A participant with this identity may have a later call on another node.
+        let call = Call::protobuf(context, &request);
+        let replies = self
+            .forwarder
+            .ask_other_nodes((ADMIN_SERVICE, "TraceCall"), &call)
+            .await;
+        let found = replies
+            .into_iter()
+            .filter_map(|reply| reply.read().ok())
+            .chain(here);
+        let latest = found.max_by_key(|trace| (is_live(trace), began(trace)));
+        latest.map(Into::into).ok_or_else(unknown)
+    }
+
+    async fn trace_here(&self, request: &wire::TraceCallRequest) -> Option<wire::CallTrace> {
+        let record = self.record_of(request);
+        let read = |id: &str| self.capture.read(id.as_bytes());
+        let (sip_call_id, captured) = match &record {
+            Some(record) => {
+                let all = record.sip_call_ids().filter_map(read);
+                (&*record.sip_call_id, joined(all))
+            }
+            None => (request.call.as_str(), read(&request.call)?),
+        };
+        let call = match record.clone() {
+            Some(record) => self.explain.explained_call(record).await.ok(),
+            None => None,
+        };
+        Some(wire::CallTrace {
+            sip_call_id: sip_call_id.to_owned(),
+            call,
+            node_id: self.plane.node_id(),
+            entries: captured.entries.into_iter().map(entry).collect(),
+            left_out: captured.left_out,
+        })
+    }
+
+    fn record_of(&self, request: &wire::TraceCallRequest) -> Option<CallRecord> {
+        let calls = self.plane.calls();
+        let by_id = CallId::try_new(&request.call).ok();
+        let by_id = by_id.and_then(|id| calls.get(&id));
+        let by_sip = || calls.find(CallKey::SipCallId(&request.call));
+        let room = Some(request.room_name.as_str()).filter(|room| !room.is_empty());
+        let identity = &request.call;
+        let by_participant = || calls.find(CallKey::Participant { identity, room });
+        by_id.or_else(by_sip).or_else(by_participant)
+    }
+}
+
+/// Merges the traces of all `Call-ID`s that a call has had (RFC 3891), in the order of time.
+fn joined(all: impl Iterator<Item = Captured>) -> Captured {
+    let mut joined = Captured {
+        entries: Vec::new(),
+        left_out: 0,
+    };
+    for mut captured in all {
+        joined.entries.append(&mut captured.entries);
+        joined.left_out = joined.left_out.saturating_add(captured.left_out);
+    }
+    // The sort is stable: a media event stays after the message that caused it.
+    joined.entries.sort_by_key(|entry| entry.at);
+    joined
+}
+
+fn is_live(trace: &wire::CallTrace) -> bool {
+    trace
+        .call
+        .as_ref()
+        .is_some_and(|call| call.state != "ended")
+}
+
+/// Whether the request names the call by an ID, which no other call has.
+fn is_named_by_id(trace: &wire::CallTrace, name: &str) -> bool {
+    let call = trace.call.as_ref();
+    trace.sip_call_id == name || call.is_some_and(|call| call.call_id == name)
+}
+
+fn began(trace: &wire::CallTrace) -> u64 {
+    trace.entries.first().map_or(0, |entry| entry.unix_nanos)
+}
+
+fn entry(entry: tandem_sip_trace::Entry) -> wire::TraceEntry {
+    use wire::trace_entry::What as Wire;
+    let what = match entry.event {
+        TraceEvent::Message(message) => Wire::Message(sip_message(message)),
+        TraceEvent::Media(fact) => Wire::Media(media_fact(&fact)),
+    };
+    let at = timestamp(entry.at);
+    wire::TraceEntry {
+        at: rfc3339(Some(at)),
+        what: Some(what),
+        unix_nanos: at.unix_nanos,
+    }
+}
+
+fn sip_message(message: tandem_sip_trace::SipMessage) -> wire::SipMessage {
+    let view = message.view();
+    wire::SipMessage {
+        sent: message.direction == Direction::Sent,
+        transport: message.flow.transport.as_str().to_owned(),
+        local: message.flow.local.to_string(),
+        peer: message.flow.peer.to_string(),
+        octets: message.octets,
+        is_retransmission: message.is_retransmission,
+        fields: view.fields.into_iter().map(header_field).collect(),
+        fields_left_out: view.left_out,
+        malformed: view.malformed.unwrap_or_default().to_owned(),
+    }
+}
+
+fn header_field(field: FieldView) -> wire::HeaderField {
+    use wire::header_field::Parts as Wire;
+    let parts = match field.parts {
+        FieldParts::Text => None,
+        FieldParts::Address(address) => Some(Wire::Address(wire::SipAddress {
+            display_name: address.display_name,
+            uri: address.uri,
+            user: address.user,
+            host: address.host,
+            port: address.port.unwrap_or_default().into(),
+            tag: address.tag,
+            parameters: address.parameters,
+        })),
+        FieldParts::Via(via) => Some(Wire::Via(wire::SipVia {
+            transport: via.transport,
+            host: via.host,
+            port: via.port.unwrap_or_default().into(),
+            branch: via.branch,
+            parameters: via.parameters,
+        })),
+        FieldParts::CSeq { sequence, method } => {
+            Some(Wire::Cseq(wire::SipCSeq { sequence, method }))
+        }
+        FieldParts::Tokens(values) => Some(Wire::Tokens(wire::SipTokens { values })),
+        FieldParts::Malformed(reason) => Some(Wire::Malformed(reason.to_owned())),
+        FieldParts::NotParsed => Some(Wire::NotParsed(true)),
+    };
+    wire::HeaderField {
+        name: field.name,
+        value: field.value,
+        parts,
+    }
+}
+
+fn timestamp(at: SystemTime) -> Timestamp {
+    let since = at.duration_since(UNIX_EPOCH).unwrap_or_default();
+    let unix_nanos = u64::try_from(since.as_nanos()).unwrap_or(u64::MAX);
+    Timestamp { unix_nanos }
+}
+
+fn media_fact(fact: &MediaFact) -> wire::MediaFact {
+    match fact {
+        MediaFact::Agreed {
+            codec,
+            local,
+            remote,
+            direction,
+            is_encrypted,
+        } => wire::MediaFact {
+            kind: "agreed".to_owned(),
+            codec: (*codec).to_owned(),
+            local: local.to_string(),
+            remote: remote.to_string(),
+            direction: (*direction).to_owned(),
+            is_encrypted: *is_encrypted,
+            ..wire::MediaFact::default()
+        },
+        MediaFact::Latched { peer } => wire::MediaFact {
+            kind: "latched".to_owned(),
+            remote: peer.to_string(),
+            ..wire::MediaFact::default()
+        },
+        MediaFact::Withheld { remote } => wire::MediaFact {
+            kind: "withheld".to_owned(),
+            remote: remote.to_string(),
+            reason: ReasonCode::AddressRefused.code().to_owned(),
+            ..wire::MediaFact::default()
+        },
+        MediaFact::Foreign { source } => wire::MediaFact {
+            kind: "foreign".to_owned(),
+            remote: source.to_string(),
+            reason: ReasonCode::ForeignMedia.code().to_owned(),
+            ..wire::MediaFact::default()
+        },
+        MediaFact::AfterEnd { source, packets } => wire::MediaFact {
+            kind: "after-end".to_owned(),
+            remote: source.to_string(),
+            reason: ReasonCode::MediaAfterEnd.code().to_owned(),
+            numbers: Some(wire::Media {
+                packets_after_end: *packets,
+                ..wire::Media::default()
+            }),
+            ..wire::MediaFact::default()
+        },
+        MediaFact::Key => wire::MediaFact {
+            kind: "key".to_owned(),
+            ..wire::MediaFact::default()
+        },
+        MediaFact::Closed(quality) => wire::MediaFact {
+            kind: "closed".to_owned(),
+            numbers: Some(numbers(quality)),
+            ..wire::MediaFact::default()
+        },
+    }
+}
+
+fn numbers(quality: &Quality) -> wire::Media {
+    wire::Media {
+        packets_received: quality.received,
+        packets_lost: quality.lost,
+        packets_sent: quality.sent,
+        jitter_ms: quality.jitter.as_secs_f32() * 1000.0,
+        mos: quality.mos.unwrap_or_default(),
+        ..wire::Media::default()
+    }
+}

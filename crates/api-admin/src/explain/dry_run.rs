@@ -1,0 +1,119 @@
+//! Explains an inbound call that has not been made.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::blocking::on_blocking_thread;
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Outcome};
+use tandem_dispatch::{
+    Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, entry,
+    header_attributes, header_rules,
+};
+use tandem_model::{Account, CallId, IdSuffix, Revision};
+use tandem_wire::admin as wire;
+
+use super::{ExplainService, from_wire, to_wire};
+
+impl ExplainService {
+    pub(crate) async fn explain(
+        &self,
+        context: &Context,
+        mut request: wire::ExplainRequest,
+    ) -> Outcome<wire::ExplainResponse> {
+        // With a PIN or a draft, a reader could guess secrets.
+        let tests_secrets = request.pin.is_some() || request.draft.is_some();
+        context.caller.check(if tests_secrets {
+            Grant::SipAdmin
+        } else {
+            Grant::SipRead
+        })?;
+        if !request.call_id.is_empty() {
+            return Ok(self.explain_call(context, &request).await?.into());
+        }
+        let routing = self.routing_at(request.revision.map(Revision)).await?;
+        on_blocking_thread(self, move |this| {
+            let routing = this.drafted(&routing, request.draft.take())?;
+            Ok(this.dry_run(&routing, &request)?.into())
+        })
+        .await?
+    }
+
+    pub(super) fn dry_run(
+        &self,
+        routing: &Routing,
+        request: &wire::ExplainRequest,
+    ) -> Result<wire::ExplainResponse, ApiError> {
+        let account = account(routing, &request.account)?;
+        let call = Attempt {
+            called: &request.to,
+            caller: account.map_or(&request.from, |account| account.spec.caller_id()),
+            source: from_wire::source("source", &request.source)?,
+            pin: from_wire::pin(self.plane.vault(), request.pin.as_deref()),
+            authenticated: None,
+            is_private: asks_for_privacy(fields(request)),
+            account: account.map(|account| &account.id),
+        };
+        from_wire::number("to", call.called)?;
+        from_wire::number("from", call.caller)?;
+        let routed = routing.route(&call, |_| request.authenticated);
+        let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
+        answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
+        let key = self.plane.vault().pseudonym_key();
+        add_participant(&mut answer, &routed, &call, account, request, key);
+        Ok(answer)
+    }
+}
+
+fn account<'a>(routing: &'a Routing, name: &str) -> Result<Option<&'a Account>, ApiError> {
+    match routing.catalog().accounts().named(name) {
+        Some(account) => Ok(Some(account)),
+        None if name.is_empty() => Ok(None),
+        None => {
+            let text =
+                format!("account is {name:?}: write the id, user or number of a SIP account");
+            Err(ApiError::invalid(text).with("field", "account"))
+        }
+    }
+}
+
+fn fields(request: &wire::ExplainRequest) -> impl Iterator<Item = (&[u8], &[u8])> {
+    let headers = request.headers.iter();
+    headers.map(|(name, value)| (name.as_bytes(), value.as_bytes()))
+}
+
+fn add_participant(
+    answer: &mut wire::ExplainResponse,
+    routed: &Routed,
+    call: &Attempt<'_>,
+    account: Option<&Account>,
+    request: &wire::ExplainRequest,
+    key: &PseudonymKey,
+) {
+    let id = CallId::from_random(rand::random());
+    let suffix = IdSuffix::from_random(rand::random());
+    let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
+        return;
+    };
+    let Ok(mut entry) = entry(rule, routed.trunk(), call, "", &id, suffix, key) else {
+        return;
+    };
+    if let Some(account) = account {
+        entry.present_account(account, rule, call);
+    }
+    let rules = header_rules(routed.trunk(), rule);
+    let is_hidden = call.is_private || rule.spec.hide_phone_number;
+    let hidden = is_hidden.then(|| HiddenParty::new(call.caller, fields(request)));
+    let shown = || {
+        fields(request).filter(|(name, value)| {
+            !hidden
+                .as_ref()
+                .is_some_and(|party| party.is_shown_by(name, value))
+        })
+    };
+    let from_headers = header_attributes(shown, rules.as_deref());
+    let attributes = entry.attributes.into_iter().chain(from_headers);
+    answer.attributes = attributes
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect();
+    answer.room_name = entry.room.as_str().to_owned();
+    answer.participant_identity = entry.identity.into();
+}

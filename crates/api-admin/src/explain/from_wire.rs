@@ -1,0 +1,125 @@
+//! Parses the calls of dry runs and policy tests.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use tandem_api_base::ApiError;
+use tandem_control_plane::Vault;
+use tandem_dispatch::policy_tests::VERDICTS;
+use tandem_model::{Expectation, PhoneNumber, PinInput, PolicyTest};
+use tandem_wire::admin as wire;
+
+/// The maximum number of tests in a request. The leader runs all required tests for each change.
+const MAX_TESTS: usize = 1_000;
+
+/// The source of a test that names none. No real peer has this address (RFC 5737).
+const DEFAULT_SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+
+fn invalid(field: &'static str, problem: impl std::fmt::Display) -> ApiError {
+    ApiError::invalid(format!("{field}: {problem}")).with("field", field)
+}
+
+/// Parses an address. A port is ignored, so that the `source` of a call record can be pasted.
+pub(super) fn source(field: &'static str, text: &str) -> Result<IpAddr, ApiError> {
+    let with_port = |_| text.parse().map(|address: SocketAddr| address.ip());
+    text.parse().or_else(with_port).map_err(|_| {
+        invalid(
+            field,
+            format!("{text:?} is not an IP address: write the source address of the call"),
+        )
+    })
+}
+
+/// Refuses text that cannot be a number. An empty text is valid, as a call may have no number.
+pub(super) fn number(field: &'static str, text: &str) -> Result<PhoneNumber, ApiError> {
+    let number = PhoneNumber::new(text);
+    if !text.is_empty() {
+        number.check().map_err(|fault| invalid(field, fault))?;
+    }
+    Ok(number)
+}
+
+pub(super) fn pin(vault: &Vault, dialled: Option<&str>) -> PinInput {
+    match dialled {
+        None => PinInput::NotAsked,
+        Some("") => PinInput::Skipped,
+        Some(pin) => PinInput::Entered(vault.pin_tag(pin)),
+    }
+}
+
+/// Parses policy tests.
+///
+/// # Errors
+/// `invalid_argument` with `test`, the position of the first invalid test from 0, and `field`.
+pub(crate) fn policy_tests(
+    vault: &Vault,
+    tests: Vec<wire::PolicyTest>,
+) -> Result<Vec<PolicyTest>, ApiError> {
+    let count = tests.len();
+    if count > MAX_TESTS {
+        return Err(invalid(
+            "tests",
+            format!("{count} tests are too many: send at most {MAX_TESTS}"),
+        ));
+    }
+    let parse = |(index, test): (usize, _)| {
+        policy_test(vault, test).map_err(|error| error.with("test", index.to_string()))
+    };
+    tests.into_iter().enumerate().map(parse).collect()
+}
+
+fn policy_test(vault: &Vault, test: wire::PolicyTest) -> Result<PolicyTest, ApiError> {
+    if test.name.is_empty() {
+        return Err(invalid("name", "it is missing: say what the test checks"));
+    }
+    let call = test
+        .call
+        .ok_or_else(|| invalid("call", "it is missing: set from, to and source"))?;
+    Ok(PolicyTest {
+        name: test.name.into(),
+        from: number("call.from", &call.from)?,
+        to: number("call.to", &call.to)?,
+        source: match call.source.as_str() {
+            "" => DEFAULT_SOURCE,
+            text => source("call.source", text)?,
+        },
+        pin: pin(vault, call.pin.as_deref()),
+        is_authenticated: call.authenticated,
+        is_private: call.private,
+        expect: expectation(test.expect.unwrap_or_default())?,
+    })
+}
+
+fn expectation(expect: wire::PolicyExpectation) -> Result<Expectation, ApiError> {
+    if expect == wire::PolicyExpectation::default() {
+        return Err(invalid(
+            "expect",
+            "the test cannot fail: set verdict, status, trunk, rule or room",
+        ));
+    }
+    let verdict = expect.verdict;
+    if !verdict.is_empty() && !VERDICTS.contains(&verdict.as_str()) {
+        let problem = format!(
+            "{verdict:?} is not a verdict: write one of {}",
+            VERDICTS.join(", ")
+        );
+        return Err(invalid("expect.verdict", problem));
+    }
+    let status = match u16::try_from(expect.status) {
+        Ok(0) => None,
+        Ok(status @ 200..=699) => Some(status),
+        Ok(_) | Err(_) => {
+            let problem = format!(
+                "{} is not a final SIP status: write 200 to 699",
+                expect.status
+            );
+            return Err(invalid("expect.status", problem));
+        }
+    };
+    Ok(Expectation {
+        verdict: verdict.into(),
+        status,
+        trunk: expect.trunk.into(),
+        rule: expect.rule.into(),
+        room: expect.room.into(),
+    })
+}

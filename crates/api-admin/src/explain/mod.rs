@@ -1,0 +1,75 @@
+//! Explanations of calls, what-if and policy tests.
+//!
+//! A live call only records its facts and the revision that decided. Everything here is computed on request, from that
+//! record, the catalog of that revision and the call's trace.
+
+mod diagnosis;
+mod dry_run;
+mod evidence;
+pub(crate) mod from_wire;
+mod offer;
+mod policy_tests;
+mod recorded;
+mod replay;
+mod to_wire;
+mod what_if;
+
+use tandem_api_base::blocking::on_blocking_thread;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::{ApiError, Handles};
+use tandem_control_plane::ControlPlane;
+use tandem_dispatch::Routing;
+use tandem_model::Revision;
+use tandem_sip_trace::Capture;
+use tandem_wire::admin as wire;
+
+use crate::objects::draft::DraftPlanner;
+
+/// The methods that explain calls and run policy tests.
+#[derive(Clone)]
+pub(crate) struct ExplainService {
+    plane: ControlPlane,
+    commands: Commands,
+    forwarder: Forwarder,
+    planner: DraftPlanner,
+    capture: Capture,
+}
+
+impl ExplainService {
+    pub(crate) fn new(handles: &Handles, capture: Capture) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+            forwarder: handles.forwarder.clone(),
+            planner: DraftPlanner::new(handles),
+            capture,
+        }
+    }
+
+    /// The routing at a revision; the latest for `None`.
+    async fn routing_at(&self, revision: Option<Revision>) -> Result<Routing, ApiError> {
+        let latest = self.plane.routing();
+        let Some(past) = revision.filter(|revision| *revision != latest.catalog().revision())
+        else {
+            return Ok(latest);
+        };
+        if past > latest.catalog().revision() {
+            let at = latest.catalog().revision();
+            let text = format!("revision: {past} does not exist yet: write {at} or less");
+            return Err(ApiError::invalid(text).with("field", "revision"));
+        }
+        let catalog = self.plane.catalog_at(past).await?;
+        on_blocking_thread(self, move |_| latest.with_catalog(catalog)).await
+    }
+
+    /// The routing with the changes of a draft, if there is one.
+    fn drafted(&self, routing: &Routing, draft: Option<wire::Draft>) -> Result<Routing, ApiError> {
+        Ok(match draft {
+            Some(draft) => {
+                routing.with_catalog(self.planner.drafted_catalog(routing.catalog(), draft)?)
+            }
+            None => routing.clone(),
+        })
+    }
+}

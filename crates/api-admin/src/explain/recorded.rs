@@ -1,0 +1,140 @@
+//! Explains a call that a node has seen.
+
+use tandem_api_base::ApiError;
+use tandem_api_base::blocking::on_blocking_thread;
+use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::context::Context;
+use tandem_call_log::{CallKey, CallRecord, Direction};
+use tandem_dispatch::{Attempt, Routing};
+use tandem_model::{CallId, ReasonCode};
+use tandem_wire::admin as wire;
+
+use super::diagnosis::Diagnosis;
+use super::evidence::Evidence;
+use super::replay::{attempt, changes};
+use super::{ExplainService, to_wire};
+use crate::call_to_wire::{call_to_wire, unknown};
+
+impl ExplainService {
+    /// Explains the call with this id or `Call-ID`, at the node that has it.
+    pub(super) async fn explain_call(
+        &self,
+        context: &Context,
+        request: &wire::ExplainRequest,
+    ) -> Result<wire::ExplainResponse, ApiError> {
+        let (name, calls) = (&request.call_id, self.plane.calls());
+        let by_id = CallId::try_new(name).ok().and_then(|id| calls.get(&id));
+        if let Some(record) = by_id.or_else(|| calls.find(CallKey::SipCallId(name))) {
+            return self.explain_record(record).await;
+        }
+        let asked = Call::protobuf(context, request);
+        let replies = self
+            .forwarder
+            .ask_other_nodes((ADMIN_SERVICE, "Explain"), &asked)
+            .await;
+        let answers = replies.into_iter().filter_map(|reply| reply.read().ok());
+        let name = name.clone();
+        let here = on_blocking_thread(self, move |this| this.explain_challenge(&name)).await?;
+        // Behind a load balancer, one node may have challenged the call and another may have its record.
+        let best = answers
+            .chain(here)
+            .max_by_key(|answer: &wire::ExplainResponse| !answer.call_id.is_empty());
+        best.ok_or_else(|| {
+            let remedy = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
+                          its INVITE reached no node.";
+            unknown().with("remedy", remedy)
+        })
+    }
+
+    /// The record of a call, with its explanation in place of the general texts.
+    pub(crate) async fn explained_call(&self, record: CallRecord) -> Result<wire::Call, ApiError> {
+        let call = call_to_wire(&record);
+        let explained = self.explain_record(record).await?;
+        Ok(wire::Call {
+            cause: explained.cause,
+            remedy: explained.remedy,
+            considered: explained.considered,
+            ..call
+        })
+    }
+
+    /// Explains a call whose peer gave up after the 407. Such a call has a trace, but no record.
+    fn explain_challenge(&self, sip_call_id: &str) -> Option<wire::ExplainResponse> {
+        let request = Evidence::read(&self.capture, sip_call_id).challenged_call()?;
+        let mut answer = self.dry_run(&self.plane.routing(), &request).ok()?;
+        answer.cause.insert_str(
+            0,
+            "The peer did not answer the digest challenge. At the latest revision: ",
+        );
+        Some(answer)
+    }
+
+    async fn explain_record(&self, record: CallRecord) -> Result<wire::ExplainResponse, ApiError> {
+        let revision = record.verdict.as_ref().map(|verdict| verdict.revision);
+        // A node that is still fetching its journal cannot read past revisions. The record alone must do then.
+        let routing = self.routing_at(revision).await.ok();
+        on_blocking_thread(self, move |this| {
+            let mut answer = general_explanation(&record);
+            if let Some(routing) = routing {
+                this.add_routing(&mut answer, &record, &routing);
+                let evidence = Evidence::read(&this.capture, &record.sip_call_id);
+                Diagnosis::new(&record, routing.catalog(), evidence).amend(&mut answer);
+            }
+            answer
+        })
+        .await
+    }
+
+    /// Repeats the matcher's last decision on an inbound call, and adds its explanation.
+    fn add_routing(
+        &self,
+        answer: &mut wire::ExplainResponse,
+        record: &CallRecord,
+        routing: &Routing,
+    ) {
+        let (Direction::Inbound, Some(verdict)) = (record.direction, &record.verdict) else {
+            return;
+        };
+        let authenticated = verdict
+            .trunk
+            .as_ref()
+            .filter(|_| verdict.code != "challenge");
+        let call = Attempt {
+            authenticated,
+            ..attempt(record)
+        };
+        let routed = routing.decide(&call);
+        let explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
+        answer.considered = explained.considered;
+        answer.candidates_left_out = explained.candidates_left_out;
+        if record.reason.is_none() || routed.reason().is_some() {
+            (answer.cause, answer.remedy) = (explained.cause, explained.remedy);
+        } else if record.reason != Some(ReasonCode::AuthFailed) {
+            answer.cause = format!("{} {}", explained.cause, answer.cause);
+        }
+        let (then, now) = self.replay(record, routing, &self.plane.routing());
+        answer.now = (!changes(&then, &now).is_empty()).then_some(now);
+    }
+}
+
+/// The facts of the record, with the catalogue's texts for its reason.
+fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
+    let call = call_to_wire(record);
+    wire::ExplainResponse {
+        call_id: call.call_id,
+        verdict: call.verdict,
+        status: call.final_status,
+        reason: call.reason,
+        cause: call.cause,
+        remedy: call.remedy,
+        trunk_id: call.trunk_id,
+        rule_id: call.rule_id,
+        sip_account_id: call.sip_account_id,
+        room_name: call.room_name,
+        participant_identity: call.participant_identity,
+        considered: call.considered,
+        revision: call.revision,
+        notices: call.notices,
+        ..wire::ExplainResponse::default()
+    }
+}

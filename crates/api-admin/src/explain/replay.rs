@@ -1,0 +1,106 @@
+//! Routes a recorded call with two catalogs.
+
+use tandem_call_log::{CallRecord, Direction};
+use tandem_dispatch::{Attempt, PinInput, Routed, Routing, Verdict, merged_media};
+use tandem_model::{Auth, InboundTrunk, ReasonCode};
+use tandem_wire::admin as wire;
+
+use super::evidence::Evidence;
+use super::offer::Offer;
+use super::{ExplainService, to_wire};
+
+/// The facts of an inbound call.
+pub(super) fn attempt(record: &CallRecord) -> Attempt<'_> {
+    let verdict = record.verdict.as_ref();
+    Attempt {
+        called: record.parties.to.as_str(),
+        caller: record.parties.from.as_str(),
+        source: record.parties.source.ip(),
+        pin: verdict.map_or(PinInput::NotAsked, |verdict| verdict.pin),
+        authenticated: None,
+        is_private: verdict.is_some_and(|verdict| verdict.is_private),
+        account: verdict.and_then(|verdict| verdict.account.as_ref()),
+    }
+}
+
+/// Names the differences. Another rule with the same effect is no difference.
+pub(super) fn changes(before: &wire::CallRouting, after: &wire::CallRouting) -> Vec<String> {
+    let all = [
+        ("outcome", before.verdict != after.verdict),
+        ("trunk", before.trunk_id != after.trunk_id),
+        ("room", before.room_name != after.room_name),
+    ];
+    let changed = all.into_iter().filter(|(_, differs)| *differs);
+    changed.map(|(name, _)| name.to_owned()).collect()
+}
+
+impl ExplainService {
+    /// The routing of a call before and after a change, if the peer behaves as it did.
+    pub(super) fn replay(
+        &self,
+        record: &CallRecord,
+        before: &Routing,
+        after: &Routing,
+    ) -> (wire::CallRouting, wire::CallRouting) {
+        if record.direction == Direction::Outbound {
+            return (outbound(record, before), outbound(record, after));
+        }
+        let call = attempt(record);
+        let has_failed = record.reason == Some(ReasonCode::AuthFailed);
+        let before = before.route(&call, |_| !has_failed);
+        // Digests are not kept. The peer is assumed to have the credentials that it needs before the change.
+        let known = before.trunk().map(|trunk| &trunk.spec.auth);
+        let known = known.filter(|auth| auth.password.is_some());
+        let after = after.route(&call, |trunk: &InboundTrunk| {
+            !has_failed && known.is_some_and(|known| self.is_same_login(known, &trunk.spec.auth))
+        });
+        let media = |routed: &Routed| routed.rule().map(|rule| merged_media(routed.trunk(), rule));
+        // Reading a trace costs more than all the rest, and most changes leave the media options alone.
+        let offer =
+            (media(&before) != media(&after) || record.final_status == Some(488)).then(|| {
+                let traced = Evidence::read(&self.capture, &record.sip_call_id).offer();
+                traced.or_else(|| Offer::of_record(record))
+            });
+        let offer = offer.flatten();
+        let outcome = |routed: &Routed| {
+            let mut routing = to_wire::routing(routed);
+            let rejection = match routed.decision.verdict == Verdict::Challenge {
+                true => known.map(|_| ReasonCode::AuthFailed),
+                false => offer
+                    .as_ref()
+                    .and_then(|offer| offer.rejection(&media(routed)?)),
+            };
+            if let Some(reason) = rejection {
+                routing.verdict = reason.code().to_owned();
+                routing.room_name.clear();
+            }
+            routing
+        };
+        (outcome(&before), outcome(&after))
+    }
+
+    fn is_same_login(&self, one: &Auth, other: &Auth) -> bool {
+        // Each sealing of a password gives other bytes.
+        let open = |auth: &Auth| self.plane.vault().open(auth.password.as_ref()?).ok();
+        one.username == other.username
+            && (one.password == other.password || open(one) == open(other))
+    }
+}
+
+/// The request of an outbound call names its trunk and room, so only the loss of the trunk changes it.
+fn outbound(record: &CallRecord, routing: &Routing) -> wire::CallRouting {
+    let id = record
+        .verdict
+        .as_ref()
+        .and_then(|verdict| verdict.trunk.as_ref());
+    let trunk = id.and_then(|id| routing.catalog().outbound_trunk(id));
+    let is_lost = id.is_some() && trunk.is_none();
+    wire::CallRouting {
+        verdict: if is_lost { "unknown-trunk" } else { "place" }.to_owned(),
+        trunk_id: trunk.map(|trunk| trunk.id.to_string()).unwrap_or_default(),
+        trunk_name: trunk
+            .map(|trunk| trunk.spec.name.to_string())
+            .unwrap_or_default(),
+        ..wire::CallRouting::default()
+    }
+}

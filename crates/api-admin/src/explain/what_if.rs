@@ -1,0 +1,126 @@
+//! Replays the recorded calls of all nodes against a draft.
+
+use std::cmp::Reverse;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::blocking::on_blocking_thread;
+use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::context::Context;
+use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::{Answer, ApiError, Outcome};
+use tandem_dispatch::Routing;
+use tandem_model::Revision;
+use tandem_wire::admin as wire;
+use tandem_wire::well_known::Timestamp;
+
+use super::ExplainService;
+use super::replay::changes;
+
+/// The default and the maximum number of listed calls.
+const DEFAULT_LISTED: usize = 100;
+const MAX_LISTED: usize = 10_000;
+
+impl ExplainService {
+    pub(crate) async fn what_if(
+        &self,
+        context: &Context,
+        mut request: wire::WhatIfRequest,
+    ) -> Outcome<wire::WhatIfResponse> {
+        context.caller.check(Grant::SipAdmin)?;
+        if request.draft.is_none() {
+            let text = "draft is missing: send the objects to try, as for Apply";
+            return Err(ApiError::invalid(text).with("field", "draft"));
+        }
+        if context.is_forwarded {
+            // The asking node may be ahead of this one.
+            let wait_revision = request.revision.map(Revision);
+            self.commands
+                .wait_for_revision(&Context {
+                    wait_revision,
+                    ..context.clone()
+                })
+                .await?;
+        }
+        let before = self.routing_at(request.revision.map(Revision)).await?;
+        // Each node replays its own calls, and all compare with the same revision.
+        let revision = before.catalog().revision();
+        request.revision = Some(revision.0);
+        let asked = Call::protobuf(context, &request);
+        let limit = match request.limit {
+            0 => DEFAULT_LISTED,
+            limit => MAX_LISTED.min(limit as usize),
+        };
+        let here = on_blocking_thread(self, move |this| {
+            let after = this.drafted(&before, request.draft);
+            after.map(|after| this.replay_all(&before, &after, request.since, limit))
+        });
+        let mut report = here.await??;
+        for reply in self
+            .forwarder
+            .ask_all_nodes((ADMIN_SERVICE, "WhatIf"), &asked)
+            .await
+        {
+            match reply.and_then(|reply| reply.read::<wire::WhatIfResponse>().ok()) {
+                Some(part) => {
+                    report.replayed += part.replayed;
+                    report.changed += part.changed;
+                    report.calls.extend(part.calls);
+                }
+                None => report.unreachable_nodes += 1,
+            }
+        }
+        keep_latest(&mut report.calls, limit);
+        Ok(Answer::at(revision, report))
+    }
+
+    fn replay_all(
+        &self,
+        before: &Routing,
+        after: &Routing,
+        since: Option<Timestamp>,
+        limit: usize,
+    ) -> wire::WhatIfResponse {
+        let catalog = before.catalog();
+        let mut report = wire::WhatIfResponse {
+            revision: catalog.revision().0,
+            ..wire::WhatIfResponse::default()
+        };
+        for record in self.plane.calls().all() {
+            let started_at = Some(timestamp(record.times.started));
+            if sort_key(started_at) < sort_key(since) {
+                continue;
+            }
+            report.replayed += 1;
+            let (before, after) = self.replay(&record, before, after);
+            let changes = changes(&before, &after);
+            if changes.is_empty() {
+                continue;
+            }
+            report.changed += 1;
+            report.calls.push(wire::ChangedCall {
+                call_id: record.id.to_string(),
+                node_id: self.plane.node_id(),
+                started_at,
+                from: record.parties.from.as_str().to_owned(),
+                to: record.parties.to.as_str().to_owned(),
+                source: record.parties.source.to_string(),
+                changes,
+                before: Some(before),
+                after: Some(after),
+            });
+            if report.calls.len() >= 2 * limit {
+                keep_latest(&mut report.calls, limit);
+            }
+        }
+        report
+    }
+}
+
+fn sort_key(time: Option<Timestamp>) -> Option<(i64, i32)> {
+    time.map(|time| (time.seconds, time.nanos))
+}
+
+fn keep_latest(calls: &mut Vec<wire::ChangedCall>, limit: usize) {
+    calls.sort_by_key(|call| Reverse(sort_key(call.started_at)));
+    calls.truncate(limit);
+}

@@ -1,0 +1,183 @@
+//! The operator's methods for past revisions: history, objects at a revision, differences and rollbacks.
+
+mod from_wire;
+mod rollback;
+pub(crate) mod to_wire;
+
+use std::fmt::Display;
+
+use prost::Message;
+use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
+use tandem_api_base::{Answer, ApiError, Handles, Outcome};
+use tandem_control_plane::history::{History, Order};
+use tandem_control_plane::{ControlPlane, JournalError, Vault};
+use tandem_model::Revision;
+use tandem_wire::admin as wire;
+
+use crate::objects::to_wire::object;
+use from_wire::{filter, invalid_token, limit, point, start};
+
+/// The changes of an entry that are listed by default. One revision may change a hundred thousand objects.
+const LISTED_CHANGES: usize = 100;
+/// A page ends with the item that reaches this size, well below the 4 MiB that gRPC clients accept.
+const PAGE_BYTES: usize = 256 << 10;
+
+/// The methods that read past revisions, and undo changes.
+#[derive(Clone)]
+pub(crate) struct HistoryService {
+    plane: ControlPlane,
+    commands: Commands,
+}
+
+impl HistoryService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+        }
+    }
+
+    pub(crate) async fn list_history(
+        &self,
+        context: &Context,
+        request: wire::ListHistoryRequest,
+    ) -> Outcome<wire::ListHistoryResponse> {
+        self.query(context, move |history, vault| {
+            entries(history, vault, &request)
+        })
+        .await
+    }
+
+    pub(crate) async fn get_objects(
+        &self,
+        context: &Context,
+        request: wire::GetObjectsRequest,
+    ) -> Outcome<wire::GetObjectsResponse> {
+        self.query(context, move |history, vault| {
+            objects(history, vault, &request)
+        })
+        .await
+    }
+
+    pub(crate) async fn diff(
+        &self,
+        context: &Context,
+        request: wire::DiffRequest,
+    ) -> Outcome<wire::DiffResponse> {
+        self.query(context, move |history, vault| {
+            changes(history, vault, &request)
+        })
+        .await
+    }
+
+    /// Checks the grant, and runs a query on a thread that may wait for the disk.
+    async fn query<T: Send + 'static>(
+        &self,
+        context: &Context,
+        query: impl FnOnce(&History, &Vault) -> Result<T, ApiError> + Send + 'static,
+    ) -> Outcome<T> {
+        context.caller.check(Grant::SipRead)?;
+        let plane = self.plane.clone();
+        let read = move |history: &History| {
+            query(history, plane.vault()).map(|message| Answer::at(history.revision(), message))
+        };
+        self.plane.read_history(read).await
+    }
+}
+
+fn entries(
+    history: &History,
+    vault: &Vault,
+    request: &wire::ListHistoryRequest,
+) -> Result<wire::ListHistoryResponse, ApiError> {
+    let filter = filter(history, &request.kind, &request.id)?;
+    let until = point(history, "until", &request.until)?;
+    let after = match &*request.after {
+        "" => Revision::ZERO,
+        after => point(history, "after", after)?,
+    };
+    let start: Option<u64> = match &*request.page_token {
+        "" => None,
+        token => Some(token.parse().map_err(|_| invalid_token(token))?),
+    };
+    let (order, range) = if request.oldest_first {
+        let listed = Revision(start.unwrap_or(0).saturating_sub(1));
+        (Order::OldestFirst, (after.max(listed), until))
+    } else {
+        let start = start.map_or(until, Revision);
+        (Order::LatestFirst, (after, until.min(start)))
+    };
+    let max_changes = match request.all_changes {
+        true => usize::MAX,
+        false => LISTED_CHANGES,
+    };
+    let revisions = history.revisions(&filter, range, order, limit(request.limit) + 1)?;
+    let found = revisions.into_iter().map(|one| Ok((one, one)));
+    let (entries, next_page_token) = page(found, request.limit, |revision| {
+        let entry = history.entry(revision, &filter, max_changes)?;
+        Ok(Some(to_wire::entry(vault, revision, &entry)))
+    })?;
+    Ok(wire::ListHistoryResponse {
+        entries,
+        next_page_token,
+        revision: until.0,
+    })
+}
+
+fn objects(
+    history: &History,
+    vault: &Vault,
+    request: &wire::GetObjectsRequest,
+) -> Result<wire::GetObjectsResponse, ApiError> {
+    let filter = filter(history, &request.kind, &request.id)?;
+    let at = point(history, "at", &request.at)?;
+    let found = history.objects(&filter, at, start(&request.page_token)?)?;
+    let (objects, next_page_token) =
+        page(found, request.limit, |one| Ok(Some(object(vault, &one))))?;
+    Ok(wire::GetObjectsResponse {
+        objects,
+        next_page_token,
+        revision: at.0,
+    })
+}
+
+fn changes(
+    history: &History,
+    vault: &Vault,
+    request: &wire::DiffRequest,
+) -> Result<wire::DiffResponse, ApiError> {
+    let filter = filter(history, &request.kind, &request.id)?;
+    let from = point(history, "from", &request.from)?;
+    let to = point(history, "to", &request.to)?;
+    let found = history.changes(&filter, (from, to), start(&request.page_token)?)?;
+    let (changes, next_page_token) =
+        page(found, request.limit, |one| Ok(to_wire::change(vault, &one)))?;
+    Ok(wire::DiffResponse {
+        changes,
+        next_page_token,
+        from_revision: from.0,
+        to_revision: to.0,
+    })
+}
+
+/// Converts items until the page is full. Also returns the position of the next item, which is empty after the last.
+fn page<T, M: Message>(
+    items: impl Iterator<Item = Result<(impl Display, T), JournalError>>,
+    wanted: u32,
+    convert: impl Fn(T) -> Result<Option<M>, JournalError>,
+) -> Result<(Vec<M>, String), JournalError> {
+    let (mut messages, mut bytes) = (Vec::new(), 0);
+    for item in items {
+        let (position, item) = item?;
+        if messages.len() == limit(wanted) || bytes >= PAGE_BYTES {
+            return Ok((messages, position.to_string()));
+        }
+        if let Some(message) = convert(item)? {
+            bytes += message.encoded_len();
+            messages.push(message);
+        }
+    }
+    Ok((messages, String::new()))
+}

@@ -1,0 +1,24 @@
+//! Tandem's own service for operators: calls and their explanations, drafts, history, country routes and members.
+//!
+//! Each subject has a service with just the handles that it needs. `objects` has the messages of objects and drafts, which
+//! several of them use. Read `methods.rs` first.
+
+mod apply;
+mod call_to_wire;
+mod calls;
+mod changes_to_wire;
+mod cluster;
+mod explain;
+mod history;
+mod methods;
+mod objects;
+mod regions;
+mod trunk_health;
+mod usage;
+mod watch;
+mod webhooks;
+
+pub use call_to_wire::call_to_wire;
+pub use methods::AdminMethods;
+pub use objects::draft::check_objects;
+pub use watch::{Step, Steps, WatchBounds, Watchers};

@@ -1,0 +1,86 @@
+//! This crate's part of the table of methods.
+
+use tandem_api_base::{Handles, method_table};
+use tandem_sip_trace::Capture;
+use tandem_webhooks::Webhooks;
+
+use crate::apply::DraftService;
+use crate::calls::CallLogService;
+use crate::cluster::ClusterService;
+use crate::explain::ExplainService;
+use crate::history::HistoryService;
+use crate::regions::RegionService;
+use crate::trunk_health::TrunkHealthService;
+use crate::usage::UsageService;
+use crate::webhooks::WebhookService;
+
+/// The operator's services, which share the name `tandem.admin.v1.Admin`.
+pub struct AdminMethods {
+    calls: CallLogService,
+    cluster: ClusterService,
+    drafts: DraftService,
+    explain: ExplainService,
+    history: HistoryService,
+    regions: RegionService,
+    trunk_health: TrunkHealthService,
+    usage: UsageService,
+    webhooks: WebhookService,
+}
+
+impl AdminMethods {
+    /// `capture` has the SIP traces of this node, and `webhooks` its events.
+    #[must_use]
+    pub fn new(handles: &Handles, capture: Capture, webhooks: Webhooks) -> Self {
+        let explain = ExplainService::new(handles, capture.clone());
+        Self {
+            calls: CallLogService::new(handles, capture, explain.clone()),
+            cluster: ClusterService::new(handles),
+            drafts: DraftService::new(handles),
+            explain,
+            history: HistoryService::new(handles),
+            regions: RegionService::new(handles),
+            trunk_health: TrunkHealthService::new(handles),
+            usage: UsageService::new(handles),
+            webhooks: WebhookService::new(handles, webhooks),
+        }
+    }
+}
+
+method_table! {
+    AdminMethods;
+    "tandem.admin.v1.Admin" {
+        Leader "DeleteWebhook" => webhooks.delete_webhook,
+        AnyNode "ListWebhookEvents" => webhooks.list_webhook_events,
+        AnyNode "ResendWebhookEvents" => webhooks.resend_webhook_events,
+        AnyNode "Explain" => explain.explain,
+        AnyNode "WhatIf" => explain.what_if,
+        AnyNode "RunPolicyTests" => explain.run_policy_tests,
+        Leader "RequirePolicyTests" => explain.require_policy_tests,
+        AnyNode "ListCalls" => calls.list_calls,
+        AnyNode "GetCall" => calls.get_call,
+        AnyNode "HangUpCall" => calls.hang_up_call,
+        AnyNode "TraceCall" => calls.trace_call,
+        Leader "Apply" => drafts.apply,
+        AnyNode "Export" => drafts.export,
+        Leader "SetCountryRoute" => regions.set_country_route,
+        AnyNode "ListCountryRoutes" => regions.list_country_routes,
+        AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
+        AnyNode "ListUsage" => usage.list_usage,
+        Leader "DeleteCountryRoute" => regions.delete_country_route,
+        AnyNode "ExplainPlacement" => regions.explain_placement,
+        AnyNode "ListHistory" => history.list_history,
+        AnyNode "GetObjects" => history.get_objects,
+        AnyNode "Diff" => history.diff,
+        Leader "Rollback" => history.rollback,
+        AnyNode "ClusterStatus" => cluster.cluster_status,
+        AnyNode "ClusterInit" => cluster.cluster_init,
+        Leader "ClusterAddLearner" => cluster.cluster_add_learner,
+        Leader "ClusterPromote" => cluster.cluster_promote,
+        Leader "ClusterDemote" => cluster.cluster_demote,
+        Leader "ClusterRemove" => cluster.cluster_remove,
+        Leader "ClusterTransferLeader" => cluster.cluster_transfer_leader,
+        AnyNode "ClusterRepair" => cluster.cluster_repair,
+        AnyNode "Drain" => cluster.drain,
+        AnyNode "Undrain" => cluster.undrain,
+    }
+}

@@ -1,0 +1,98 @@
+//! The usage of trunks, API keys and accounts.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::messages::options::shown_limits;
+use tandem_api_base::{Answer, Handles, Outcome};
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::usage::{QuotaOwner, Totals, Usage};
+use tandem_model::{Account, Quota, UsageLimits};
+use tandem_wire::admin as wire;
+
+/// The method `ListUsage`.
+#[derive(Clone)]
+pub(crate) struct UsageService {
+    plane: ControlPlane,
+    usage: Arc<Usage>,
+    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+}
+
+impl UsageService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            usage: handles.coordination.usage().clone(),
+            key_limits: handles.key_limits.clone(),
+        }
+    }
+
+    pub(crate) async fn list_usage(
+        &self,
+        context: &Context,
+        _: wire::ListUsageRequest,
+    ) -> Outcome<wire::ListUsageResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let catalog = self.plane.catalog();
+        let inbound = catalog
+            .inbound_trunks()
+            .map(|trunk| (&trunk.id, &trunk.spec.options));
+        let outbound = catalog
+            .outbound_trunks()
+            .map(|trunk| (&trunk.id, &trunk.spec.options));
+        let trunks = inbound.chain(outbound).filter_map(|(id, options)| {
+            let limits = options.as_ref()?.limits.if_set()?;
+            Some(self.usage_of(&QuotaOwner::Trunk(id.clone()), limits))
+        });
+        let keys = self.key_limits.iter().map(|(key, limits)| {
+            self.usage_of(&QuotaOwner::Key(key.as_str().into()), &limits.usage)
+        });
+        let accounts = catalog
+            .accounts()
+            .iter()
+            .filter_map(|account| self.usage_of_account(account));
+        let items = keys.chain(trunks).chain(accounts).collect();
+        Ok(Answer::at(
+            catalog.revision(),
+            wire::ListUsageResponse { items },
+        ))
+    }
+
+    /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such.
+    fn usage_of_account(&self, account: &Account) -> Option<wire::Usage> {
+        let options = account.spec.options();
+        let quota_owner = QuotaOwner::Account(account.id.clone());
+        if options.quota == Quota::default() && self.usage.totals(&quota_owner) == Totals::default()
+        {
+            return None;
+        }
+        let limits = UsageLimits {
+            destinations: options.allowed_destinations.clone(),
+            quota: options.effective_quota(),
+        };
+        Some(self.usage_of(&quota_owner, &limits))
+    }
+
+    fn usage_of(&self, quota_owner: &QuotaOwner, limits: &UsageLimits) -> wire::Usage {
+        let usage = &self.usage;
+        let (kind, id, known_destinations) = match quota_owner {
+            QuotaOwner::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
+            QuotaOwner::Key(key) => ("key", &**key, usage.destinations_of(quota_owner)),
+            QuotaOwner::Account(id) => ("account", id.as_str(), usage.destinations_of(quota_owner)),
+        };
+        let totals = usage.totals(quota_owner);
+        let capped = |count| u32::try_from(count).unwrap_or(u32::MAX);
+        wire::Usage {
+            kind: kind.to_owned(),
+            id: id.to_owned(),
+            limits: shown_limits(limits),
+            calls_today: capped(totals.calls),
+            seconds_today: capped(totals.talk_ms / 1_000),
+            calls_now: capped(totals.live),
+            known_destinations,
+        }
+    }
+}

@@ -1,0 +1,131 @@
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+use serde_json::json;
+use tandem_call_log::{CallEvent, CallObserver, CallRecord, Direction, LockoutEvent};
+use tandem_model::Timestamp;
+use tandem_rooms::{LifecycleEvent, RoomObserver};
+use tandem_webhooks::Webhooks;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
+
+use super::event::{Event, Report};
+
+/// The most events that the notifier has not received yet; it empties the queue before each batch. Further ones are
+/// dropped and counted.
+const QUEUE_BOUND: usize = 131_072;
+/// How long a request waits for its events to be stored. A disk that hangs must not stop rooms.
+const FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Takes events from any thread. Rooms and calls share one queue, which keeps the order between their events.
+#[derive(Clone)]
+pub struct EventQueue {
+    inputs: mpsc::Sender<Queued>,
+    dropped: Arc<AtomicU64>,
+}
+
+/// An input of the notifier. Rooms and calls are converted to JSON there, outside their locks.
+pub enum Input {
+    Room(Box<LifecycleEvent>),
+    Call(CallEvent, Box<CallRecord>),
+    Event(Box<Event>),
+    Report(Box<Report>),
+}
+
+/// An element of the queue.
+pub enum Queued {
+    Input(Input, Timestamp),
+    /// Answered when all earlier inputs are in the outbox. The requester then waits for the disk, so that later inputs need not.
+    Flush(oneshot::Sender<Webhooks>),
+}
+
+impl From<Event> for Input {
+    fn from(event: Event) -> Self {
+        Self::Event(Box::new(event))
+    }
+}
+
+impl From<Report> for Input {
+    fn from(report: Report) -> Self {
+        Self::Report(Box::new(report))
+    }
+}
+
+impl EventQueue {
+    pub fn new() -> (Self, mpsc::Receiver<Queued>) {
+        let (inputs, received) = mpsc::channel(QUEUE_BOUND);
+        (
+            Self {
+                inputs,
+                dropped: Arc::default(),
+            },
+            received,
+        )
+    }
+
+    /// Has an event stored and delivered to all its subscribers. Never blocks.
+    pub fn send(&self, input: impl Into<Input>) {
+        self.enqueue(Queued::Input(input.into(), tandem_telemetry::now()));
+    }
+
+    fn enqueue(&self, queued: Queued) {
+        if self.inputs.try_send(queued).is_err() {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    pub fn take_dropped(&self) -> u64 {
+        self.dropped.swap(0, Ordering::Relaxed)
+    }
+}
+
+#[tonic::async_trait]
+impl RoomObserver for EventQueue {
+    fn room_event(&self, event: Box<LifecycleEvent>) {
+        self.send(Input::Room(event));
+    }
+
+    async fn flush(&self) {
+        let (done, is_done) = oneshot::channel();
+        self.enqueue(Queued::Flush(done));
+        let stored = async {
+            if let Ok(webhooks) = is_done.await {
+                webhooks.flush().await;
+            }
+        };
+        // The request succeeds in any case.
+        let _ = timeout(FLUSH_TIMEOUT, stored).await;
+    }
+}
+
+impl CallObserver for EventQueue {
+    fn call_event(&self, event: CallEvent, call: &CallRecord) {
+        if !is_scan(call) {
+            self.send(Input::Call(event, Box::new(call.clone())));
+        }
+    }
+
+    fn locked_out(&self, event: &LockoutEvent) {
+        let lockout = json!({
+            "source": event.source,
+            "interface": event.interface,
+            "user": event.user,
+            "seconds": event.duration.as_secs(),
+        });
+        self.send(Event::livekit(
+            "source_locked_out",
+            None,
+            json!({"lockout": lockout}),
+        ));
+    }
+}
+
+/// Whether a call matched no trunk and no rule. Network scans must not load the receivers.
+fn is_scan(call: &CallRecord) -> bool {
+    let verdict = call.verdict.as_ref();
+    let is_matched =
+        verdict.is_some_and(|verdict| verdict.trunk.is_some() || verdict.rule.is_some());
+    // An answered call loses its rule by a wrong PIN.
+    call.direction == Direction::Inbound && !is_matched && call.times.answered.is_none()
+}

@@ -1,0 +1,78 @@
+//! Serves one request of another node.
+
+use std::sync::Weak;
+
+use futures::stream::BoxStream;
+use tandem_telemetry::spans::{self, TRACEPARENT};
+use tandem_wire::internal as wire;
+use tokio::sync::mpsc;
+use tonic::{Status, Streaming};
+
+use super::message::{answer, read_request, unreadable};
+use crate::ApiError;
+use crate::call::{Call, Reply};
+use crate::traced::traced;
+
+/// The methods of this node. The trait keeps the forwarding independent of the protocols that use it.
+#[tonic::async_trait]
+pub trait LocalMethods: Send + Sync {
+    /// The name of the node's cluster; `None` if the node is alone.
+    fn cluster_name(&self) -> Option<&str>;
+
+    /// Serves one method without forwarding it; `None` if the method does not exist.
+    async fn call_locally(
+        &self,
+        service: &str,
+        method: &str,
+        call: Call,
+    ) -> Option<Result<Reply, ApiError>>;
+
+    /// Serves a WebRTC client or an agent worker that is connected to another node.
+    ///
+    /// # Errors
+    /// A status with the reason for the client.
+    async fn serve_client(
+        &self,
+        first: Option<wire::signal_frame::Frame>,
+        from: Streaming<wire::SignalFrame>,
+        to: mpsc::Sender<Result<wire::SignalFrame, Status>>,
+    ) -> Result<(), Status>;
+
+    /// Serves a WebRTC connection for the node of its room.
+    ///
+    /// # Errors
+    /// A status with the reason for that node.
+    async fn serve_peer(
+        &self,
+        commands: Streaming<wire::PeerCommand>,
+    ) -> Result<EventStream, Status>;
+}
+
+/// Serves a forwarded request. A node that is stopping refuses it.
+pub(super) async fn serve(
+    methods: &Weak<dyn LocalMethods>,
+    request: wire::CallRequest,
+) -> wire::CallResponse {
+    answer(match methods.upgrade() {
+        Some(methods) => call(&*methods, request).await,
+        None => Err(ApiError::not_applied("the leader is shutting down")),
+    })
+}
+
+async fn call(
+    methods: &dyn LocalMethods,
+    mut request: wire::CallRequest,
+) -> Result<Reply, ApiError> {
+    let service = std::mem::take(&mut request.service);
+    let method = std::mem::take(&mut request.method);
+    let traceparent = request.headers.remove(TRACEPARENT).unwrap_or_default();
+    let call = read_request(request, methods.cluster_name())?;
+    traced(spans::request(&traceparent), async {
+        let served = methods.call_locally(&service, &method, call).await;
+        served.unwrap_or_else(|| Err(unreadable("method")))
+    })
+    .await
+}
+
+/// The events of a connection, on their way to the room's node.
+pub type EventStream = BoxStream<'static, Result<wire::PeerEvent, Status>>;

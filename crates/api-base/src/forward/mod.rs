@@ -1,0 +1,213 @@
+//! Requests between the nodes of a cluster. A node forwards a write that it cannot decide to the leader, and returns the
+//! leader's answer unchanged.
+//!
+//! ```text
+//! client ─► any node: decides, or forwards the request ─► leader: decides, or answers that it does not lead
+//!                ▲                                          │
+//!                └────── retry with the same event ID ──────┘
+//! ```
+//!
+//! To *decide* a write is to record or refuse it, which is the Raft leader's task. An *undecided* error means that no
+//! decision is known.
+//!
+//! The event ID is forwarded too, so that a request with an unknown outcome can be retried without being recorded
+//! twice. A forwarded request is never forwarded again.
+
+pub mod answer;
+mod leader_client;
+mod message;
+pub mod other_nodes;
+pub mod service;
+mod stream;
+
+use std::future::Future;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, Undecided};
+use tandem_wire::internal as wire;
+use tandem_wire::internal::forward_client::ForwardClient;
+
+use crate::call::{Call, MethodName, Reply};
+use crate::error::{Applied, UPGRADE_NEEDED};
+use crate::{ApiError, Code};
+use leader_client::{LeaderClient, LeaderConnection};
+use message::{LONGEST_ANSWER, read_answer, request, unreachable};
+
+/// The default time limit for finding a node that decides a request.
+pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
+/// Methods that may change thousands of objects. While there is a leader, they get all the time that the client grants.
+const BULK_METHODS: [&str; 2] = ["Apply", "Rollback"];
+/// How much longer a write looks for a leader while the voters are far apart. An election takes 3 to 6 s there.
+const SLOW_FORWARD_FACTOR: u32 = 3;
+
+/// The longest body that is sent in a batch, in bytes; a longer one would delay the others.
+const LONGEST_BATCHED: usize = 16 << 10;
+
+/// Sends requests to other nodes. Clones share the stream to the leader.
+#[derive(Clone)]
+pub struct Forwarder {
+    plane: ControlPlane,
+    leader_client: LeaderClient,
+    /// How long a write looks for a node that decides it.
+    timeout: Duration,
+}
+
+impl Forwarder {
+    /// Also returns the task that keeps the stream to the leader. It ends when the last clone is dropped.
+    pub fn new(plane: ControlPlane, timeout: Duration) -> (Self, BoxFuture<'static, ()>) {
+        let (leader_client, connection) = LeaderConnection::new(plane.clone());
+        (
+            Self {
+                plane,
+                leader_client,
+                timeout,
+            },
+            Box::pin(connection.run()),
+        )
+    }
+
+    /// Serves a request on this node, by `here`, or on the leader if this node cannot decide it.
+    pub async fn serve<F: Future<Output = Result<Reply, ApiError>>>(
+        &self,
+        method: MethodName<'_>,
+        call: Call,
+        here: impl Fn(Call) -> F,
+    ) -> Result<Reply, ApiError> {
+        let served = here(call.clone()).await;
+        if call.context.is_forwarded {
+            return served;
+        }
+        let first = match decided(served) {
+            Ok(decided) => return decided.answer,
+            Err(undecided) => undecided,
+        };
+        let (call, here) = (&call, &here);
+        let again = || async move { decided(here(call.clone()).await) };
+        let forward = |_, address: String| async move {
+            decided(self.to_any_release(&address, method, call, here).await)
+        };
+        let time_limit = self.time_limit(method, call);
+        self.plane
+            .forwarding()
+            .write(time_limit, first, again, forward)
+            .await?
+    }
+
+    fn time_limit(&self, method: MethodName<'_>, call: &Call) -> Duration {
+        let is_bulk = BULK_METHODS.contains(&method.1) && self.plane.leader() != Leader::Nobody;
+        match call.context.time_left() {
+            Some(granted) if is_bulk => granted,
+            Some(_) | None if self.plane.is_slow() => SLOW_FORWARD_FACTOR * self.timeout,
+            Some(_) | None => self.timeout,
+        }
+    }
+
+    /// Like [`Self::to_leader`], but keeps a write from a leader that cannot read it.
+    async fn to_any_release<F: Future<Output = Result<Reply, ApiError>>>(
+        &self,
+        address: &str,
+        method: MethodName<'_>,
+        call: &Call,
+        here: impl Fn(Call) -> F,
+    ) -> Result<Reply, ApiError> {
+        if self.plane.older_leader().is_some() {
+            check_readable(call.clone(), here).await?;
+        }
+        self.to_leader(address, method, call).await
+    }
+
+    /// Forwards a request to the leader, which does not forward it again. Short requests are sent in batches.
+    pub async fn to_leader(
+        &self,
+        address: &str,
+        method: MethodName<'_>,
+        call: &Call,
+    ) -> Result<Reply, ApiError> {
+        let (encoding, request) = request(method, call, self.cluster_name())?;
+        let response = if request.body.len() <= LONGEST_BATCHED {
+            self.leader_client.send(address, request).await?
+        } else {
+            self.call_unary(address, request).await?
+        };
+        read_answer(encoding, response)
+    }
+
+    /// Forwards a request to a node that need not lead. The stream to the leader stays open.
+    pub async fn to_node(
+        &self,
+        address: &str,
+        method: MethodName<'_>,
+        call: &Call,
+    ) -> Result<Reply, ApiError> {
+        let (encoding, request) = request(method, call, self.cluster_name())?;
+        let response = self.call_unary(address, request).await?;
+        read_answer(encoding, response)
+    }
+
+    async fn call_unary(
+        &self,
+        address: &str,
+        request: wire::CallRequest,
+    ) -> Result<wire::CallResponse, ApiError> {
+        let channel = self.plane.channel(address);
+        let channel = channel.map_err(|error| ApiError::not_applied(error.to_string()))?;
+        let mut client = ForwardClient::new(channel).max_decoding_message_size(LONGEST_ANSWER);
+        let response = client.call(request).await;
+        let response = response.map_err(|status| unreachable(&status))?;
+        Ok(response.into_inner())
+    }
+
+    /// The name of the node's cluster; `None` if the node is alone.
+    pub fn cluster_name(&self) -> Option<&str> {
+        self.plane.cluster().map(|cluster| cluster.name.as_str())
+    }
+}
+
+/// Tries a write on this node first, because a leader with an earlier release would silently drop fields that it does not
+/// know. Other results of the trial do not count: this node's catalog may be behind.
+async fn check_readable<F: Future<Output = Result<Reply, ApiError>>>(
+    mut call: Call,
+    here: impl Fn(Call) -> F,
+) -> Result<(), ApiError> {
+    call.context.is_trial = true;
+    match here(call).await {
+        Err(error)
+            if error
+                .meta
+                .get("reason")
+                .is_some_and(|reason| reason == UPGRADE_NEEDED) =>
+        {
+            Err(error)
+        }
+        Ok(_) | Err(_) => Ok(()),
+    }
+}
+
+/// Tells the leader's answers, refusals included, from the errors after which a write is tried again.
+fn decided(served: Result<Reply, ApiError>) -> Result<Decided<Result<Reply, ApiError>>, Undecided> {
+    let undecided = served.as_ref().err().and_then(ApiError::undecided);
+    match (served, undecided) {
+        (Err(error), Some(Applied::No)) => Err(Undecided::NotApplied(error.message)),
+        (Err(error), Some(Applied::Unknown)) => Err(Undecided::Unknown(error.message)),
+        (answer, _) => Ok(Decided {
+            revision: answer.as_ref().ok().and_then(|reply| reply.revision),
+            answer,
+        }),
+    }
+}
+
+impl From<ForwardError> for ApiError {
+    fn from(error: ForwardError) -> Self {
+        let text = error.to_string();
+        match error {
+            ForwardError::Undecided(Undecided::NotApplied(_)) => Self::not_applied(text),
+            ForwardError::Undecided(Undecided::Unknown(_)) => Self::unknown(text),
+            // Not `unavailable`, after which SDKs send a write again.
+            ForwardError::Behind(revision) => Self::new(Code::DeadlineExceeded, text)
+                .with("applied", "yes")
+                .with("reason", "behind")
+                .with("revision", revision.to_string()),
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! What all external interfaces share: callers and their grants, errors, writes to the catalog, and forwarding.
+//!
+//! ```text
+//! listen ─► (Twirp, gRPC) ─► methods::Dispatcher ─┬─► a MethodTable ─► a service ─► Commands ─► the log
+//!                                                 └─► Forwarder ─► the leader's Dispatcher
+//! ```
+//!
+//! The crates of the services depend on this one, and hardly on each other, so that a change of one method recompiles
+//! little. Read [`methods`] and [`commands`] first.
+
+mod answer;
+pub mod auth;
+pub mod blocking;
+pub mod call;
+pub mod commands;
+pub mod context;
+pub mod endpoints;
+pub mod error;
+pub mod events;
+pub mod forward;
+mod handles;
+pub mod key_limits;
+pub mod listen;
+pub mod messages;
+pub mod methods;
+pub mod request;
+pub mod rooms;
+pub mod secrets;
+pub mod shutdown;
+pub mod signer;
+pub mod time;
+pub mod timeouts;
+pub mod traced;
+pub mod warnings;
+
+pub use answer::{Answer, Outcome};
+pub use error::{ApiError, Code};
+pub use handles::Handles;

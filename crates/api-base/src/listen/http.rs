@@ -1,0 +1,85 @@
+//! Accepts HTTP connections, with limits on their number and idle time.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use futures::future::BoxFuture;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::server::conn::auto;
+use hyper_util::server::graceful::GracefulShutdown;
+use hyper_util::service::TowerToHyperService;
+use rustls::ServerConfig;
+use tandem_tcp_io::FairListener;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tower_http::add_extension::AddExtension;
+
+use super::tls::Stream;
+
+/// The longest header of a request, in octets. The default would let each stranger hold 400 KiB.
+const LONGEST_HEADER: usize = 128 << 10;
+/// The time limit for a request's header and for idle connections. The SDKs close idle connections earlier.
+const HEADER_TIMEOUT: Duration = Duration::from_secs(60);
+/// The most requests at once on one HTTP/2 connection.
+const MOST_STREAMS: u32 = 128;
+
+/// Serves until `stopped` is set, then waits for requests in progress.
+pub fn serve_http(
+    listener: FairListener,
+    app: Router,
+    tls: Option<Arc<ServerConfig>>,
+    stopped: watch::Receiver<bool>,
+) -> BoxFuture<'static, ()> {
+    Box::pin(serve(listener, app, tls, stopped))
+}
+
+async fn serve(
+    mut listener: FairListener,
+    app: Router,
+    tls: Option<Arc<ServerConfig>>,
+    mut stopped: watch::Receiver<bool>,
+) {
+    let graceful = GracefulShutdown::new();
+    let server = server();
+    let mut connections = JoinSet::new();
+    loop {
+        while connections.try_join_next().is_some() {}
+        let stream = tokio::select! {
+            accepted = listener.accept() => accepted,
+            // A dropped sender stops the server as well.
+            _ = stopped.wait_for(|stopped| *stopped) => break,
+        };
+        let app = AddExtension::new(app.clone(), stream.connection().clone());
+        let service = TowerToHyperService::new(app);
+        let (server, watcher, tls) = (server.clone(), graceful.watcher(), tls.clone());
+        connections.spawn(async move {
+            let stream = match Stream::accept(stream, tls.as_ref()).await {
+                Ok(stream) => TokioIo::new(stream),
+                Err(error) => return tracing::debug!(%error, "a TLS handshake failed"),
+            };
+            let connection = server.serve_connection_with_upgrades(stream, service);
+            if let Err(error) = watcher.watch(connection.into_owned()).await {
+                tracing::debug!(%error, "an HTTP connection was interrupted");
+            }
+        });
+    }
+    drop(listener);
+    graceful.shutdown().await;
+    while connections.join_next().await.is_some() {}
+}
+
+fn server() -> auto::Builder<TokioExecutor> {
+    let mut server = auto::Builder::new(TokioExecutor::new());
+    server
+        .http1()
+        .max_buf_size(LONGEST_HEADER)
+        .timer(TokioTimer::new())
+        .header_read_timeout(HEADER_TIMEOUT);
+    server
+        .http2()
+        .timer(TokioTimer::new())
+        .keep_alive_interval(HEADER_TIMEOUT)
+        .max_concurrent_streams(MOST_STREAMS);
+    server
+}

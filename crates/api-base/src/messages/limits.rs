@@ -1,0 +1,86 @@
+//! The sizes of names, metadata and attributes that LiveKit's server allows, and the attributes that belong to the server.
+
+use std::collections::BTreeMap;
+
+use tandem_model::{Attributes, RESERVED_ATTRIBUTES};
+use tandem_rooms::ParticipantKind;
+
+use crate::ApiError;
+
+/// The longest name of a participant or track, in octets.
+pub const LONGEST_NAME: usize = 256;
+/// The longest metadata, in octets.
+const LONGEST_METADATA: usize = 512 << 10;
+/// The most octets of all attributes of a participant.
+const MOST_ATTRIBUTES: usize = 64 << 10;
+/// Applications believe these attributes, because only the gateway sets them.
+const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
+
+/// Checks the attributes that a client of this kind sets on itself. The error is a text for the client.
+pub fn check_own_attributes(
+    kind: ParticipantKind,
+    changes: &BTreeMap<String, String>,
+    current: &Attributes,
+) -> Result<(), String> {
+    let is_of_phone = |name: &&str| PHONE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+    match changed(changes, current).find(is_of_phone) {
+        Some(name) if kind != ParticipantKind::Sip => Err(format!(
+            "permissions denied: the attribute {name:.64?} needs a token of the kind \"sip\": choose a name without \"sip.\""
+        )),
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// Checks the attributes that an API client sets in its field `field`.
+pub fn check_call_attributes(
+    field: &'static str,
+    changes: &BTreeMap<String, String>,
+    current: &Attributes,
+) -> Result<(), ApiError> {
+    let Some(name) = changed(changes, current).find(|name| RESERVED_ATTRIBUTES.contains(name))
+    else {
+        return Ok(());
+    };
+    let text = format!("{field} changes {name:?}, which only the server sets: leave it out");
+    Err(ApiError::invalid(text).with("field", field))
+}
+
+/// The names whose values differ. Clients may send all their attributes back, and an empty value removes one.
+fn changed<'a>(
+    changes: &'a BTreeMap<String, String>,
+    current: &'a Attributes,
+) -> impl Iterator<Item = &'a str> {
+    let differing = changes
+        .iter()
+        .filter(|(name, value)| current.get(name.as_str()).map_or("", |old| old) != value.as_str());
+    differing.map(|(name, _)| name.as_str())
+}
+
+pub fn check_metadata(metadata: &str) -> Result<(), ApiError> {
+    check("metadata", metadata.len(), LONGEST_METADATA)
+}
+
+/// Checks a change of a participant that has the attributes `current`.
+pub fn check_participant(
+    name: &str,
+    metadata: &str,
+    changes: &BTreeMap<String, String>,
+    current: &Attributes,
+) -> Result<(), ApiError> {
+    check("name", name.len(), LONGEST_NAME)?;
+    check_metadata(metadata)?;
+    let kept = current
+        .iter()
+        .filter(|(name, _)| !changes.contains_key(&***name));
+    let kept = kept.map(|(name, value)| name.len() + value.len());
+    let new = changes.iter().map(|(name, value)| name.len() + value.len());
+    check("attributes", kept.chain(new).sum(), MOST_ATTRIBUTES)
+}
+
+fn check(argument: &'static str, octets: usize, most: usize) -> Result<(), ApiError> {
+    if octets > most {
+        let text = format!("{argument} size exceeds limits {most}");
+        return Err(ApiError::invalid(text).with("argument", argument));
+    }
+    Ok(())
+}

@@ -1,0 +1,173 @@
+//! Trunk fields that only Tandem has, in requests and responses.
+//!
+//! The model stores them as the trunk's *options* (`TrunkOptions`).
+
+use std::time::Duration;
+
+use tandem_model::{AllowedDestinations, Quota, Registration, TrunkId, TrunkOptions, UsageLimits};
+use tandem_provisioning::{Command, TrunkOptionsUpdate};
+use tandem_wire::livekit as wire;
+
+use super::duration::{duration, wire_duration};
+use crate::ApiError;
+
+/// Tandem's own fields that both inbound and outbound trunks have.
+pub trait OwnFields {
+    /// Reads the fields; an absent one changes nothing.
+    ///
+    /// # Errors
+    /// [`ApiError`], which names the field.
+    fn own_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
+}
+
+/// Tandem's own fields of an outbound trunk.
+pub trait OutboundFields: OwnFields {
+    /// Reads these fields and the common ones; an absent one changes nothing.
+    ///
+    /// # Errors
+    /// [`ApiError`], which names the field.
+    fn outbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError>;
+}
+
+macro_rules! own_fields {
+    ($($message:ty),*) => {$(
+        impl OwnFields for $message {
+            fn own_fields(&self) -> Result<TrunkOptionsUpdate, ApiError> {
+                let refer_trunk = self.refer_trunk_id.as_deref();
+                Ok(TrunkOptionsUpdate {
+                    refer_trunk: refer_trunk.map(refer_trunk_of).transpose()?,
+                    advertised_host: self.advertised_host.as_deref().map(Into::into),
+                    international_prefix: self.international_prefix.as_deref().map(Into::into),
+                    limits: self.limits.as_ref().map(limits_of).transpose()?,
+                    ..TrunkOptionsUpdate::default()
+                })
+            }
+        }
+    )*};
+}
+
+macro_rules! outbound_fields {
+    ($($message:ty),*) => {$(
+        impl OutboundFields for $message {
+            fn outbound_fields(&self) -> Result<TrunkOptionsUpdate, ApiError> {
+                let interval = duration("health_interval", self.health_interval.clone())?;
+                let or_none = |interval| Some(interval).filter(|one: &Duration| !one.is_zero());
+                let registration = self.registration.clone();
+                Ok(TrunkOptionsUpdate {
+                    health_interval: interval.map(or_none),
+                    registration: registration.map(registration_of).transpose()?,
+                    ..self.own_fields()?
+                })
+            }
+        }
+    )*};
+}
+
+own_fields!(
+    wire::SipInboundTrunkInfo,
+    wire::SipInboundTrunkUpdate,
+    wire::SipOutboundTrunkInfo,
+    wire::SipOutboundTrunkUpdate
+);
+outbound_fields!(wire::SipOutboundTrunkInfo, wire::SipOutboundTrunkUpdate);
+
+/// The options of a new trunk.
+pub(crate) fn own_options(named: TrunkOptionsUpdate) -> Option<Box<TrunkOptions>> {
+    let options = TrunkOptions {
+        health_interval: named.health_interval.flatten(),
+        registration: named.registration.flatten(),
+        refer_trunk: named.refer_trunk.flatten(),
+        advertised_host: named.advertised_host.unwrap_or_default(),
+        international_prefix: named.international_prefix.unwrap_or_default(),
+        limits: named.limits.unwrap_or_default(),
+        ..TrunkOptions::default()
+    };
+    options.boxed()
+}
+
+fn refer_trunk_of(id: &str) -> Result<Option<TrunkId>, ApiError> {
+    if id.is_empty() {
+        return Ok(None);
+    }
+    TrunkId::try_new(id).map(Some).map_err(|error| {
+        let text = format!("refer_trunk_id: {id:?}: {error}");
+        ApiError::invalid(text).with("field", "refer_trunk_id")
+    })
+}
+
+fn registration_of(wanted: wire::SipRegistration) -> Result<Option<Registration>, ApiError> {
+    let registration = Registration {
+        registrar: wanted.registrar.into(),
+        expires: duration("registration.expires", wanted.expires)?,
+        user: wanted.user.into(),
+    };
+    Ok(wanted.enabled.then_some(registration))
+}
+
+fn limits_of(wanted: &wire::SipUsageLimits) -> Result<UsageLimits, ApiError> {
+    let field = "limits.allowed_destinations";
+    let destinations = AllowedDestinations::try_new(&wanted.allowed_destinations)
+        .map_err(|error| ApiError::invalid(format!("{field}: {error}")).with("field", field))?;
+    let quota = Quota {
+        calls_per_day: wanted.calls_per_day,
+        minutes_per_day: wanted.minutes_per_day,
+        calls_at_once: wanted.calls_at_once,
+        calls_per_second: wanted.calls_per_second,
+    };
+    Ok(UsageLimits {
+        destinations,
+        quota,
+    })
+}
+
+/// Limits in a response; `None` if none is set.
+pub fn shown_limits(limits: &UsageLimits) -> Option<wire::SipUsageLimits> {
+    let UsageLimits {
+        destinations,
+        quota,
+    } = limits.if_set()?;
+    Some(wire::SipUsageLimits {
+        allowed_destinations: destinations.to_texts(),
+        calls_per_day: quota.calls_per_day,
+        minutes_per_day: quota.minutes_per_day,
+        calls_at_once: quota.calls_at_once,
+        calls_per_second: quota.calls_per_second,
+    })
+}
+
+/// A registration in a response.
+pub(crate) fn registration(registration: &Registration) -> wire::SipRegistration {
+    wire::SipRegistration {
+        enabled: true,
+        registrar: registration.registrar.to_string(),
+        expires: registration.expires.map(wire_duration),
+        user: registration.user.to_string(),
+    }
+}
+
+/// The trunk for calls that peers request by REFER, in a response.
+pub(crate) fn refer_trunk(options: Option<&TrunkOptions>) -> Option<String> {
+    let id = options.and_then(|options| options.refer_trunk.as_ref());
+    id.map(ToString::to_string)
+}
+
+/// A text of the options in a response; `None` if it is empty.
+pub(crate) fn shown_text(
+    options: Option<&TrunkOptions>,
+    text: impl Fn(&TrunkOptions) -> &str,
+) -> Option<String> {
+    let text = options.map(text).filter(|text| !text.is_empty());
+    text.map(str::to_owned)
+}
+
+/// Adds the options that a replace names, in the same transaction. The other stored options are kept.
+pub fn replacing<U: Default + PartialEq>(
+    replace: Command,
+    named: U,
+    update: impl FnOnce(U) -> Command,
+) -> Command {
+    match named == U::default() {
+        true => replace,
+        false => Command::All(vec![replace, update(named)]),
+    }
+}

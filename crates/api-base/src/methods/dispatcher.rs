@@ -1,0 +1,140 @@
+//! Finds the method of a request, and the node that serves it.
+
+use serde_json::Value;
+use tandem_rooms::Cluster;
+use tandem_telemetry::spans;
+
+use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
+use crate::call::{Call, MethodName, Reply};
+use crate::commands::Commands;
+use crate::forward::Forwarder;
+use crate::rooms::check_own_rooms;
+use crate::{ApiError, Code, Handles};
+
+/// Serves the methods of all parts of the table.
+pub struct Dispatcher {
+    tables: Vec<Box<dyn MethodTable>>,
+    commands: Commands,
+    forwarder: Forwarder,
+    rooms: Cluster,
+}
+
+/// A method, and the part of the table that has it.
+#[derive(Clone, Copy)]
+struct Row<'a> {
+    method: Method,
+    table: &'a dyn MethodTable,
+}
+
+impl Dispatcher {
+    /// No two `tables` may have the same method.
+    #[must_use]
+    pub fn new(handles: &Handles, tables: Vec<Box<dyn MethodTable>>) -> Self {
+        Self {
+            tables,
+            commands: handles.commands.clone(),
+            forwarder: handles.forwarder.clone(),
+            rooms: handles.rooms.clone(),
+        }
+    }
+
+    /// Whether clients can call the method.
+    #[must_use]
+    pub fn exists(&self, name: MethodName<'_>) -> bool {
+        self.find_public(name).is_some()
+    }
+
+    /// Serves the request of a client, on this node or on the leader; `None` if the method does not exist.
+    pub fn serve(&self, name: MethodName<'_>, call: Call) -> Option<Serving<'_>> {
+        let row = self.find_public(name)?;
+        Some(Box::pin(async move {
+            let here = |call| self.serve_here(row, call);
+            let served = self.forwarder.serve(row.method.name, call, here).await;
+            log_outcome(row.method, &served, false);
+            served
+        }))
+    }
+
+    /// Serves the request of another node on this one; `None` if the method does not exist.
+    pub fn serve_for_node(&self, name: MethodName<'_>, call: Call) -> Option<Serving<'_>> {
+        let row = self.find(name)?;
+        Some(Box::pin(async move {
+            let served = self.serve_here(row, call).await;
+            log_outcome(row.method, &served, true);
+            served
+        }))
+    }
+
+    fn find(&self, name: MethodName<'_>) -> Option<Row<'_>> {
+        self.tables.iter().find_map(|table| {
+            let method = *table.methods().iter().find(|method| method.name == name)?;
+            Some(Row {
+                method,
+                table: &**table,
+            })
+        })
+    }
+
+    fn find_public(&self, name: MethodName<'_>) -> Option<Row<'_>> {
+        self.find(name)
+            .filter(|row| row.method.served_by != ServedBy::Internal)
+    }
+
+    async fn serve_here(&self, row: Row<'_>, call: Call) -> Result<Reply, ApiError> {
+        let (service, method) = row.method.name;
+        spans::method(service, method);
+        // Anonymous requests are refused later, and do not learn the URL.
+        if needs_own_rooms(service, method) && call.context.caller.is_known() {
+            check_own_rooms(&self.rooms)?;
+        }
+        let is_write = row.method.served_by == ServedBy::Leader;
+        // Also before a write is forwarded, because each node has the limits of keys in its own configuration. Methods with a
+        // dry run are checked when they record.
+        if is_write && !matches!(method, "Apply" | "Rollback") {
+            self.commands.check_key_may_change(&call.context.caller)?;
+        }
+        let write_context = is_write.then(|| call.context.clone());
+        let invocation = Invocation {
+            call,
+            amend: amendment(method),
+            commands: &self.commands,
+        };
+        let serving = row
+            .table
+            .serve(row.method.name, invocation)
+            .ok_or_else(|| ApiError::new(Code::BadRoute, "no such method"))?;
+        match write_context {
+            Some(context) => self.commands.decide_here(&context, serving).await,
+            None => serving.await,
+        }
+    }
+}
+
+/// Whether a method belongs to the server that has the rooms. Callers are moved by their gateway.
+fn needs_own_rooms(service: &str, method: &str) -> bool {
+    let is_of_rooms = matches!(
+        service,
+        "livekit.RoomService" | "livekit.AgentDispatchService" | "livekit.Egress"
+    );
+    (is_of_rooms && method != "MoveParticipant") || method == "ListAgents"
+}
+
+/// The function that rewrites the JSON body of a method before it is decoded.
+fn amendment(method: &str) -> fn(Value) -> Value {
+    match method {
+        "CreateSIPInboundTrunk" | "CreateSIPOutboundTrunk" => json::wrap_trunk,
+        _ => |value| value,
+    }
+}
+
+/// The text of an error is left out, because it may quote the request.
+fn log_outcome(method: Method, served: &Result<Reply, ApiError>, is_forwarded: bool) {
+    tracing::debug!(
+        method = method.name.1,
+        code = served
+            .as_ref()
+            .map_or_else(|error| error.code.name(), |_| "ok"),
+        is_forwarded,
+        "an API request was answered"
+    );
+}

@@ -1,0 +1,61 @@
+//! Decides which secrets a response shows.
+
+use tandem_control_plane::Vault;
+
+use crate::auth::Grant;
+use crate::context::Context;
+use crate::messages::from_wire::Reader;
+use crate::messages::to_wire::{ShownSecrets, Writer};
+
+/// Seals the secrets of requests, and opens those that a caller may see.
+#[derive(Clone)]
+pub struct Secrets {
+    vault: Vault,
+    reveals_passwords: bool,
+}
+
+impl Secrets {
+    /// `reveals_passwords` is `api.reveal_secrets` of the configuration.
+    #[must_use]
+    pub fn new(vault: Vault, reveals_passwords: bool) -> Self {
+        Self {
+            vault,
+            reveals_passwords,
+        }
+    }
+
+    /// Whether administrators see passwords.
+    #[must_use]
+    pub fn reveals_passwords(&self) -> bool {
+        self.reveals_passwords
+    }
+
+    /// Converts requests, and seals their secrets.
+    #[must_use]
+    pub fn reader(&self) -> Reader<'_> {
+        Reader(&self.vault)
+    }
+
+    /// Converts objects for a caller that has the grant `sip.admin`.
+    #[must_use]
+    pub fn writer(&self) -> Writer<'_> {
+        Writer {
+            vault: &self.vault,
+            shows: if self.reveals_passwords {
+                ShownSecrets::All
+            } else {
+                ShownSecrets::Pins
+            },
+        }
+    }
+
+    /// Like [`Self::writer`], but a caller that may only read receives no secrets.
+    #[must_use]
+    pub fn writer_for(&self, context: &Context) -> Writer<'_> {
+        let mut writer = self.writer();
+        if context.caller.check(Grant::SipAdmin).is_err() {
+            writer.shows = ShownSecrets::Nothing;
+        }
+        writer
+    }
+}

@@ -1,0 +1,25 @@
+//! Times as texts.
+
+use std::time::Duration;
+
+use tandem_model::Timestamp;
+use tandem_wire::well_known::Timestamp as WireTimestamp;
+
+/// A time as in the JSON form of protobuf; empty for `None`.
+pub fn rfc3339(at: Option<Timestamp>) -> String {
+    let wire = at.map(|at| WireTimestamp {
+        seconds: i64::try_from(at.unix_nanos / 1_000_000_000).unwrap_or(i64::MAX),
+        nanos: i32::try_from(at.unix_nanos % 1_000_000_000).unwrap_or(0),
+    });
+    // The JSON form of a Timestamp is RFC 3339.
+    let json = wire.and_then(|wire| serde_json::to_value(wire).ok());
+    json.and_then(|json| json.as_str().map(str::to_owned))
+        .unwrap_or_default()
+}
+
+/// A time in UTC with milliseconds, as in VideoSDK's API.
+#[must_use]
+pub fn rfc3339_millis(at: Timestamp) -> String {
+    let time = chrono::DateTime::UNIX_EPOCH + Duration::from_nanos(at.unix_nanos);
+    time.format("%Y-%m-%dT%H:%M:%S%.3fZ").to_string()
+}

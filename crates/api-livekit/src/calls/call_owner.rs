@@ -1,0 +1,56 @@
+//! The limits of the API key and the token that request a call. The gateway enforces them.
+
+use tandem_api_base::ApiError;
+use tandem_api_base::auth::Caller;
+use tandem_coordination::usage::CallOwner;
+use tandem_dispatch::placement::Unplaced;
+use tandem_model::{AllowedDestinations, ReasonCode};
+
+use super::CallService;
+use super::sip_failure::not_placed;
+
+impl CallService {
+    /// The owner of a call or transfer whose request has SIP headers with these names.
+    ///
+    /// # Errors
+    /// `permission_denied` if the limits allow no such request.
+    pub(crate) fn call_owner<'a>(
+        &self,
+        caller: &Caller,
+        mut headers: impl Iterator<Item = &'a String>,
+    ) -> Result<CallOwner, ApiError> {
+        let denied = |reason, text| not_placed(&Unplaced { reason, text });
+        let key = self
+            .key_limits
+            .get(caller.key())
+            .cloned()
+            .unwrap_or_default();
+        let narrowed = AllowedDestinations::try_new(caller.destinations()).map_err(|error| {
+            denied(
+                ReasonCode::DestinationNotAllowed,
+                format!("sip.destinations of the token: {error}"),
+            )
+        })?;
+        let mut trunks = key.trunks;
+        if trunks.is_empty() {
+            trunks = caller.trunks().to_vec();
+        } else if !caller.trunks().is_empty() {
+            trunks.retain(|id| caller.trunks().contains(id));
+            if trunks.is_empty() {
+                let text = "sip.trunks of the token has no trunk that its API key may use";
+                return Err(denied(ReasonCode::TrunkNotAllowed, text.to_owned()));
+            }
+        }
+        if !trunks.is_empty() && headers.any(|name| name.eq_ignore_ascii_case("Route")) {
+            let text = "the API key or token is limited to trunks: remove the header Route";
+            return Err(denied(ReasonCode::TrunkNotAllowed, text.to_owned()));
+        }
+        Ok(CallOwner {
+            key: caller.key().into(),
+            account: None,
+            limits: key.usage,
+            narrowed,
+            trunks,
+        })
+    }
+}

@@ -1,0 +1,52 @@
+//! Places, transfers and moves calls. Their gateway does the work, on this node or on another.
+
+mod addresses;
+mod call_owner;
+mod dialtone;
+mod move_participant;
+mod outbound_call;
+mod participants;
+mod sip_failure;
+mod source_call;
+mod transfer;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use tandem_api_base::Handles;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_base::secrets::Secrets;
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::outbound::{LocalGateway, Outbound, Ringer};
+use tandem_rooms::Cluster;
+
+/// The methods that place, transfer and move calls.
+#[derive(Clone)]
+pub struct CallService {
+    plane: ControlPlane,
+    gateway: Arc<LocalGateway>,
+    outbound: Arc<Outbound>,
+    ringer: Arc<Ringer>,
+    rooms: Cluster,
+    forwarder: Forwarder,
+    secrets: Secrets,
+    key_limits: Arc<BTreeMap<String, KeyLimits>>,
+}
+
+impl CallService {
+    /// Clones the handles that it needs.
+    #[must_use]
+    pub fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            gateway: handles.coordination.gateway().clone(),
+            outbound: handles.coordination.outbound().clone(),
+            ringer: handles.coordination.ringer().clone(),
+            rooms: handles.rooms.clone(),
+            forwarder: handles.forwarder.clone(),
+            secrets: handles.secrets.clone(),
+            key_limits: handles.key_limits.clone(),
+        }
+    }
+}

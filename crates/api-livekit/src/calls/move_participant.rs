@@ -1,0 +1,119 @@
+//! MoveParticipant: moves a participant to another room, as needed for warm transfers.
+
+use std::time::Duration;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::Call;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::messages::from_wire::two_rooms;
+use tandem_api_base::rooms::{check_own_rooms, participant_of, room_unreachable};
+use tandem_api_base::{ApiError, Code, Outcome};
+use tandem_coordination::outbound::{MoveError, MoveRequest};
+use tandem_model::{RoomConfig, RoomName};
+use tandem_rooms::{ParticipantHandle, ParticipantInfo, ParticipantKind};
+use tandem_wire::livekit as wire;
+
+use super::CallService;
+use super::participants::call_of;
+use super::sip_failure::PREFIX;
+
+const SERVICE: &str = "livekit.RoomService";
+const METHOD: &str = "MoveParticipant";
+
+/// How long a client may take to join its new room, and how often its arrival is checked.
+const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
+const ARRIVAL_INTERVAL: Duration = Duration::from_millis(50);
+
+type Response = wire::MoveParticipantResponse;
+
+impl CallService {
+    pub async fn move_participant(
+        &self,
+        context: &Context,
+        request: wire::MoveParticipantRequest,
+    ) -> Outcome<Response> {
+        let (from, to) = (&request.room, &request.destination_room);
+        context.caller.check(Grant::MoveTo { from, to })?;
+        let (room, destination) = two_rooms(from, to)?;
+        let participant = participant_of(&self.rooms, &room, &request.identity).await?;
+        if participant.kind != ParticipantKind::Sip {
+            check_own_rooms(&self.rooms)?;
+            if !self.rooms.here().has(&room) {
+                return self
+                    .forwarder
+                    .to_room_node(context, (SERVICE, METHOD), &request)
+                    .await;
+            }
+            self.move_client(room, participant, &destination).await?;
+            return Ok(Response {}.into());
+        }
+        let moved = self.gateway.move_call(MoveRequest {
+            call: call_of(&participant, &room, &self.plane)?,
+            room: destination,
+            identity: participant.identity,
+            name: participant.name,
+            metadata: participant.metadata,
+            attributes: Some(participant.attributes),
+        });
+        match moved.await {
+            Ok(()) => Ok(Response {}.into()),
+            Err(MoveError::UnknownCall) => {
+                let unknown = failed(MoveError::UnknownCall);
+                let call = Call::protobuf(context, &request);
+                let reply = self
+                    .forwarder
+                    .to_call_node((SERVICE, METHOD), &call, unknown);
+                Ok(reply.await?.read::<Response>()?.into())
+            }
+            Err(error) => Err(failed(error)),
+        }
+    }
+
+    /// Moves a WebRTC client of this node. The client connects again, because the new room may be on another node.
+    async fn move_client(
+        &self,
+        room: RoomName,
+        client: ParticipantInfo,
+        destination: &RoomName,
+    ) -> Result<(), ApiError> {
+        let now = tandem_telemetry::now();
+        let created = self
+            .rooms
+            .create_room(destination, &RoomConfig::default(), now)
+            .await;
+        let info = created.map_err(room_unreachable)?;
+        // The room is full if it has reached its limit; 0 means no limit.
+        if (1..=info.participants).contains(&info.max_participants) {
+            return Err(failed(MoveError::Full));
+        }
+        self.rooms.here().move_client(
+            &ParticipantHandle {
+                room,
+                participant: client.sid,
+            },
+            info,
+        );
+        let arrival = async {
+            while participant_of(&self.rooms, destination, &client.identity)
+                .await
+                .is_err()
+            {
+                tokio::time::sleep(ARRIVAL_INTERVAL).await;
+            }
+        };
+        let text = "the participant has left its room, but has not joined destination_room yet";
+        tokio::time::timeout(ARRIVAL_TIMEOUT, arrival)
+            .await
+            .map_err(|_| ApiError::new(Code::DeadlineExceeded, text))
+    }
+}
+
+fn failed(error: MoveError) -> ApiError {
+    let code = match error {
+        MoveError::UnknownCall => return unknown_call(format!("{PREFIX}unknown call")),
+        MoveError::NotEstablished | MoveError::CallGone => Code::FailedPrecondition,
+        MoveError::Full => Code::ResourceExhausted,
+    };
+    ApiError::new(code, format!("{PREFIX}{error}"))
+}

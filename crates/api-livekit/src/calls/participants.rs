@@ -1,0 +1,45 @@
+//! Finds the call of a participant.
+
+use tandem_api_base::ApiError;
+use tandem_call_log::CallState;
+use tandem_control_plane::ControlPlane;
+use tandem_model::{CallId, RoomName};
+use tandem_rooms::{ParticipantInfo, ParticipantKind};
+
+use super::sip_failure::PREFIX;
+
+/// The ID of a participant's call. The attribute only says where to look: at the call's node, its record must name this
+/// participant and this room. Other nodes do not have the call, and forward the request there.
+///
+/// # Errors
+/// `invalid_argument` for a participant without a call.
+pub(crate) fn call_of(
+    participant: &ParticipantInfo,
+    room: &RoomName,
+    plane: &ControlPlane,
+) -> Result<CallId, ApiError> {
+    let no_call = || {
+        ApiError::invalid(format!(
+            "{PREFIX}no SIP session associated with participant"
+        ))
+    };
+    let id = participant
+        .attributes
+        .get("sip.callID")
+        .filter(|_| participant.kind == ParticipantKind::Sip);
+    let id = id
+        .and_then(|id| CallId::try_new(&**id).ok())
+        .ok_or_else(no_call)?;
+    let live = plane
+        .calls()
+        .get(&id)
+        .filter(|record| record.state != CallState::Ended);
+    let is_of_another = live.is_some_and(|record| {
+        record.room.as_ref() != Some(room)
+            || record.identity.as_ref() != Some(&participant.identity)
+    });
+    if is_of_another {
+        return Err(no_call());
+    }
+    Ok(id)
+}

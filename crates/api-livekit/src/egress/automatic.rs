@@ -1,0 +1,145 @@
+//! Recordings without an API request. A *subject* is a room, call, participant or track that may be recorded.
+
+use prost::Message as _;
+use tandem_api_base::endpoints::Endpoints;
+use tandem_control_plane::Vault;
+use tandem_recorder::{Layout, Recorder, RecordingError};
+use tandem_rooms::{
+    ECHO_ROOM, NewSubjects, ParticipantInfo, RoomInfo, RoomSnapshot, Rooms, Subject,
+};
+use tandem_telemetry::instruments;
+use tandem_wire::livekit as wire;
+use wire::auto_participant_egress::Options as AutoOptions;
+use wire::participant_egress_request::Options as ParticipantOptions;
+
+use super::config::{CallLayout, RecordingsConfig};
+use super::from_wire::Plan;
+
+/// Starts the recordings that calls and the settings of rooms request.
+pub(super) struct Automatic {
+    pub(super) config: RecordingsConfig,
+    pub(super) recorder: Recorder,
+    pub(super) rooms: Rooms,
+    pub(super) vault: Vault,
+    pub(super) endpoints: Endpoints,
+}
+
+impl Automatic {
+    pub(super) async fn run(self, stop: impl Future<Output = ()>) {
+        tokio::pin!(stop);
+        loop {
+            let names = tokio::select! {
+                names = self.rooms.with_subjects().take() => names,
+                () = &mut stop => return,
+            };
+            for new in names
+                .iter()
+                .filter_map(|name| self.rooms.take_new_subjects(name))
+            {
+                self.start(&new);
+            }
+        }
+    }
+
+    fn start(&self, new: &NewSubjects) {
+        let egress = self.egress(new).unwrap_or_default();
+        for subject in &new.subjects {
+            let Some(plan) = self.plan(&new.room, &egress, subject) else {
+                continue;
+            };
+            let mut request = plan.lenient();
+            self.endpoints.replace_forbidden(&mut request);
+            match self.recorder.start(request) {
+                Ok(_) | Err(RecordingError::NoRoom) => {}
+                Err(error) => report(&new.room.info, &error),
+            }
+        }
+    }
+
+    fn egress(&self, new: &NewSubjects) -> Option<wire::RoomEgress> {
+        let room = &new.room.info;
+        let octets = self
+            .vault
+            .open_room_egress(new.egress.as_ref()?)
+            .inspect_err(|error| report(room, error))
+            .ok()?;
+        wire::RoomEgress::decode(&*octets)
+            .inspect_err(|error| report(room, error))
+            .ok()
+    }
+
+    /// `None` if no setting asks for a recording of the subject.
+    fn plan(
+        &self,
+        room: &RoomSnapshot,
+        egress: &wire::RoomEgress,
+        subject: &Subject,
+    ) -> Option<Plan> {
+        let find = |sid| room.participants.iter().find(|one| &one.sid == sid);
+        let has_speakers = self.config.layout == CallLayout::Speakers;
+        Some(match subject {
+            Subject::Room => Plan::of_room(&room.info, egress.room.as_ref()?),
+            Subject::Participant(sid) => {
+                let wire::AutoParticipantEgress {
+                    file_outputs,
+                    segment_outputs,
+                    options,
+                } = egress.participant.clone()?;
+                let request = wire::ParticipantEgressRequest {
+                    options: options.map(participant_options),
+                    file_outputs,
+                    segment_outputs,
+                    ..Default::default()
+                };
+                Plan::of_participant(&room.info, find(sid)?, &request)
+            }
+            Subject::Track(sid, track) => {
+                let output = Some(wire::track_egress_request::Output::File(
+                    egress.tracks.clone()?,
+                ));
+                let request = wire::TrackEgressRequest {
+                    output,
+                    ..Default::default()
+                };
+                Plan::of_track(&room.info, find(sid)?, track, &request)
+            }
+            Subject::Call(sid) if !has_speakers => self.plan_call(&room.info, find(sid)?, subject),
+            Subject::CallSpeaker(sid) if has_speakers => {
+                self.plan_call(&room.info, find(sid)?, subject)
+            }
+            Subject::Call(_) | Subject::CallSpeaker(_) | Subject::RecordedCaller(_) => return None,
+        })
+    }
+
+    /// The names of these files have ids only, because rooms and identities contain phone numbers.
+    fn plan_call(&self, room: &RoomInfo, participant: &ParticipantInfo, subject: &Subject) -> Plan {
+        let sid = participant.sid.clone();
+        let template = match self.config.layout {
+            CallLayout::Stereo | CallLayout::Mix => "{date}/{call_id}".to_owned(),
+            CallLayout::Speakers => format!("{{date}}/{{room_id}}-{sid}"),
+        };
+        // Callers in the room `echo` do not hear each other.
+        let layout = match (self.config.layout, room.name.as_str() == ECHO_ROOM) {
+            (CallLayout::Stereo, false) => Layout::ParticipantLeft(sid),
+            (CallLayout::Stereo, true) => Layout::OnlyLeft(sid),
+            (CallLayout::Mix, false) => Layout::Mix,
+            (CallLayout::Mix, true) | (CallLayout::Speakers, _) => Layout::Participant(sid),
+        };
+        let mut plan = Plan::new(room, subject.clone(), layout, &template).about(participant);
+        plan.request.format = self.config.format;
+        plan.request.sample_rate = self.config.sample_rate;
+        plan
+    }
+}
+
+fn participant_options(options: AutoOptions) -> ParticipantOptions {
+    match options {
+        AutoOptions::Preset(preset) => ParticipantOptions::Preset(preset),
+        AutoOptions::Advanced(advanced) => ParticipantOptions::Advanced(advanced),
+    }
+}
+
+fn report(room: &RoomInfo, error: &dyn std::error::Error) {
+    instruments::recording_fault("start");
+    tracing::error!(room = %room.sid, %error, "a recording was not started");
+}

@@ -1,0 +1,29 @@
+//! Settings of recordings.
+
+use serde::Serialize;
+use tandem_recorder::{Format, RecorderConfig, SampleRate};
+
+/// Settings of recordings.
+#[derive(Clone)]
+pub struct RecordingsConfig {
+    pub recorder: RecorderConfig,
+    /// For calls that their rule or trunk records, like the next two. `Egress` requests have their own.
+    pub layout: CallLayout,
+    pub format: Format,
+    pub sample_rate: SampleRate,
+
+    /// The beginning of links to recordings; `None` for the address of the HTTP server.
+    pub public_url: Option<String>,
+}
+
+/// The files of a recorded call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CallLayout {
+    /// One file: the caller on the left, all others on the right.
+    Stereo,
+    /// One file with one channel.
+    Mix,
+    /// One file for each participant.
+    Speakers,
+}

@@ -1,0 +1,368 @@
+//! Recordings: LiveKit's `Egress` service, and those that rules and rooms request. `tandem-recorder` makes them.
+
+mod automatic;
+pub(crate) mod config;
+mod events;
+mod file_name;
+mod from_wire;
+mod links;
+mod refused_methods;
+mod start_request;
+mod subjects;
+mod to_wire;
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use prost::Message;
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::Call;
+use tandem_api_base::context::Context;
+use tandem_api_base::endpoints::Endpoints;
+use tandem_api_base::events::queue::EventQueue;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::from_wire::room_name;
+use tandem_api_base::shutdown::until;
+use tandem_api_base::{Answer, ApiError, Code, Handles};
+use tandem_recorder::{Filter, Recorder, Recording, RecordingError, RecordingId, Status};
+use tandem_rooms::{Cluster, RoomSnapshot};
+use tandem_wire::livekit as wire;
+use tokio::sync::watch;
+
+use automatic::Automatic;
+use config::RecordingsConfig;
+use events::EgressWebhooks;
+use from_wire::Plan;
+use links::Links;
+use subjects::{find_audio_track, find_participant};
+use to_wire::{egress_info, recording_failed};
+
+const SERVICE: &str = "livekit.Egress";
+/// The most recordings in one page of the list.
+const PAGE_LENGTH: usize = 500;
+
+type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
+
+/// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
+#[derive(Clone)]
+pub struct EgressService {
+    rooms: Cluster,
+    forwarder: Forwarder,
+    endpoints: Endpoints,
+    recorder: Recorder,
+    links: Arc<Links>,
+}
+
+impl EgressService {
+    /// Also returns the task that makes the recordings. Links begin with `own_url`, unless `config` has a public one.
+    pub fn new(
+        handles: &Handles,
+        config: &RecordingsConfig,
+        own_url: &str,
+        queue: EventQueue,
+        stopped: watch::Receiver<bool>,
+    ) -> (Self, BoxFuture<'static, ()>) {
+        let vault = handles.plane.vault();
+        let rooms = handles.rooms.here();
+        let key = vault.recording_key();
+        let links = Arc::new(Links::new(
+            config.public_url.as_deref().unwrap_or(own_url),
+            &key,
+        ));
+        let events = Arc::new(EgressWebhooks {
+            queue,
+            links: Arc::clone(&links),
+        });
+        let (recorder, owner) = Recorder::new(config.recorder.clone(), key, rooms.clone(), events);
+        let automatic = Automatic {
+            config: config.clone(),
+            recorder: recorder.clone(),
+            rooms: rooms.clone(),
+            vault: vault.clone(),
+            endpoints: handles.endpoints.clone(),
+        };
+        let service = Self {
+            rooms: handles.rooms.clone(),
+            forwarder: handles.forwarder.clone(),
+            endpoints: handles.endpoints.clone(),
+            recorder,
+            links,
+        };
+        (service, Box::pin(owner.run(automatic.run(until(stopped)))))
+    }
+
+    /// Whether the signature of a link is valid for a recording at `now`, in seconds since 1970.
+    #[must_use]
+    pub fn link_allows(&self, id: &str, signature: &str, now: u64) -> bool {
+        self.links.allows(id, signature, now)
+    }
+
+    pub(crate) async fn start_egress(
+        &self,
+        context: &Context,
+        request: wire::StartEgressRequest,
+    ) -> Outcome {
+        let plan = |room: &RoomSnapshot| start_request::plan(room, &request);
+        self.start_recording(context, "StartEgress", &request, &request.room_name, plan)
+            .await
+    }
+
+    pub async fn start_room_composite_egress(
+        &self,
+        context: &Context,
+        request: wire::RoomCompositeEgressRequest,
+    ) -> Outcome {
+        let plan = |room: &RoomSnapshot| Ok(Plan::of_room(&room.info, &request));
+        self.start_recording(
+            context,
+            "StartRoomCompositeEgress",
+            &request,
+            &request.room_name,
+            plan,
+        )
+        .await
+    }
+
+    pub(crate) async fn start_participant_egress(
+        &self,
+        context: &Context,
+        request: wire::ParticipantEgressRequest,
+    ) -> Outcome {
+        let plan = |room: &RoomSnapshot| {
+            let found = find_participant(room, &request.identity)?;
+            Ok(Plan::of_participant(&room.info, found, &request))
+        };
+        self.start_recording(
+            context,
+            "StartParticipantEgress",
+            &request,
+            &request.room_name,
+            plan,
+        )
+        .await
+    }
+
+    pub(crate) async fn start_track_egress(
+        &self,
+        context: &Context,
+        request: wire::TrackEgressRequest,
+    ) -> Outcome {
+        let plan = |room: &RoomSnapshot| {
+            let track = find_audio_track(room, &request.track_id)?;
+            Ok(Plan::of_track(
+                &room.info,
+                track.publisher,
+                track.id,
+                &request,
+            ))
+        };
+        self.start_recording(
+            context,
+            "StartTrackEgress",
+            &request,
+            &request.room_name,
+            plan,
+        )
+        .await
+    }
+
+    pub async fn stop_egress(
+        &self,
+        context: &Context,
+        request: wire::StopEgressRequest,
+    ) -> Outcome {
+        let stopped = self
+            .recorder
+            .stop(permitted_id(context, &request.egress_id)?)
+            .await;
+        self.or_other_node(
+            context,
+            "StopEgress",
+            &request,
+            stopped.map(|one| self.shown(&one)),
+        )
+        .await
+    }
+
+    pub(crate) async fn pause_egress(
+        &self,
+        context: &Context,
+        request: wire::PauseEgressRequest,
+    ) -> Outcome {
+        let id = permitted_id(context, &request.egress_id)?;
+        let paused = self.recorder.set_paused(id, !request.resume).await;
+        self.or_other_node(
+            context,
+            "PauseEgress",
+            &request,
+            paused.map(|one| self.shown(&one)),
+        )
+        .await
+    }
+
+    pub async fn delete_egress(
+        &self,
+        context: &Context,
+        request: wire::DeleteEgressRequest,
+    ) -> Outcome {
+        let deleted = self
+            .recorder
+            .delete(permitted_id(context, &request.egress_id)?)
+            .await;
+        self.or_other_node(
+            context,
+            "DeleteEgress",
+            &request,
+            deleted.map(|one| self.shown(&one)),
+        )
+        .await
+    }
+
+    pub async fn read_egress(
+        &self,
+        context: &Context,
+        request: wire::ReadEgressRequest,
+    ) -> Outcome<wire::ReadEgressResponse> {
+        let id = permitted_id(context, &request.egress_id)?;
+        let part = self.recorder.read(id, request.position).await;
+        let part = part.map(|part| wire::ReadEgressResponse {
+            data: part.data,
+            next_position: part.next.unwrap_or_default(),
+        });
+        self.or_other_node(context, "ReadEgress", &request, part)
+            .await
+    }
+
+    pub async fn list_egress(
+        &self,
+        context: &Context,
+        request: wire::ListEgressRequest,
+    ) -> Outcome<wire::ListEgressResponse> {
+        context.caller.check(Grant::RoomRecord)?;
+        if !request.egress_id.is_empty() {
+            let found = self
+                .recorder
+                .get(permitted_id(context, &request.egress_id)?)
+                .await;
+            let page = found.map(|one| page(vec![self.shown(&one)]));
+            return self
+                .or_other_node(context, "ListEgress", &request, page)
+                .await;
+        }
+        let own = self.recorder.list(filter(&request)?, PAGE_LENGTH).await;
+        let mut items: Vec<_> = own.iter().map(|one| self.shown(one)).collect();
+        for reply in self
+            .forwarder
+            .ask_other_nodes((SERVICE, "ListEgress"), &Call::protobuf(context, &request))
+            .await
+        {
+            items.extend(reply.read::<wire::ListEgressResponse>()?.items);
+        }
+        Ok(page(items).into())
+    }
+
+    /// One recording of any node.
+    pub async fn get_egress(
+        &self,
+        context: &Context,
+        id: &str,
+    ) -> Result<wire::EgressInfo, ApiError> {
+        let request = wire::ListEgressRequest {
+            egress_id: permitted_id(context, id)?.to_string(),
+            ..Default::default()
+        };
+        let found = self
+            .list_egress(context, request)
+            .await?
+            .message
+            .items
+            .pop();
+        found.ok_or_else(|| recording_failed(RecordingError::Unknown))
+    }
+
+    /// Starts a recording on the node of its room. The answer waits until the file exists.
+    async fn start_recording(
+        &self,
+        context: &Context,
+        method: &str,
+        request: &impl Message,
+        room: &str,
+        plan: impl FnOnce(&RoomSnapshot) -> Result<Plan, ApiError>,
+    ) -> Outcome {
+        context.caller.check(Grant::RoomRecord)?;
+        let Some(room) = self.rooms.here().snapshot(&room_name("room_name", room)?) else {
+            return self
+                .forwarder
+                .to_room_node(context, (SERVICE, method), request)
+                .await;
+        };
+        let request = plan(&room)?.strict()?;
+        self.endpoints.check_request(&request).await?;
+        let id = self.recorder.start(request).map_err(recording_failed)?;
+        let recording = self.recorder.get(id).await.map_err(recording_failed)?;
+        if recording.status == Status::Failed {
+            return Err(ApiError::new(
+                Code::Unavailable,
+                recording.error.unwrap_or_default(),
+            ));
+        }
+        Ok(self.shown(&recording).into())
+    }
+
+    /// This node's result, unless another node has the recording.
+    async fn or_other_node<T: Message + Default>(
+        &self,
+        context: &Context,
+        method: &str,
+        request: &impl Message,
+        own: Result<T, RecordingError>,
+    ) -> Outcome<T> {
+        let Err(unknown @ RecordingError::Unknown) = own else {
+            return own.map(Answer::from).map_err(recording_failed);
+        };
+        let call = Call::protobuf(context, request);
+        let reply =
+            self.forwarder
+                .to_call_node((SERVICE, method), &call, recording_failed(unknown));
+        Ok(reply.await?.read::<T>()?.into())
+    }
+
+    fn shown(&self, recording: &Recording) -> wire::EgressInfo {
+        egress_info(recording, &self.links)
+    }
+}
+
+fn permitted_id(context: &Context, id: &str) -> Result<RecordingId, ApiError> {
+    context.caller.check(Grant::RoomRecord)?;
+    RecordingId::parse(id).ok_or_else(|| recording_failed(RecordingError::Unknown))
+}
+
+fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
+    let token = request.page_token.as_ref().map_or("", |page| &page.token);
+    let before = RecordingId::parse(token);
+    if before.is_none() && !token.is_empty() {
+        let text =
+            format!("page_token: {token:?} is unknown: send next_page_token of the previous page");
+        return Err(ApiError::invalid(text).with("field", "page_token"));
+    }
+    Ok(Filter {
+        room: Some(request.room_name.clone()).filter(|name| !name.is_empty()),
+        only_open: request.active,
+        before,
+    })
+}
+
+/// The latest of these recordings. Ids sort by the time of the start.
+fn page(mut items: Vec<wire::EgressInfo>) -> wire::ListEgressResponse {
+    items.sort_by(|one, other| other.egress_id.cmp(&one.egress_id));
+    items.truncate(PAGE_LENGTH);
+    let next_page_token = items
+        .get(PAGE_LENGTH - 1)
+        .map(|last| wire::TokenPagination {
+            token: last.egress_id.clone(),
+        });
+    wire::ListEgressResponse {
+        items,
+        next_page_token,
+    }
+}

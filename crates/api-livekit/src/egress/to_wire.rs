@@ -1,0 +1,82 @@
+use jsonwebtoken::get_current_timestamp;
+use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::{ApiError, Code};
+use tandem_recorder::{Recording, RecordingError, Status};
+use tandem_wire::livekit as wire;
+use wire::egress_info::Request;
+
+use super::links::Links;
+
+pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressInfo {
+    let (id, labels) = (recording.id.to_string(), &recording.labels);
+    let started_at = recording.started_at.cast_signed();
+    let ended_at = recording.ended_at.unwrap_or_default().cast_signed();
+    let file = wire::FileInfo {
+        filename: recording.file_name(),
+        started_at,
+        ended_at,
+        duration: (ended_at - started_at).max(0),
+        size: recording.size.cast_signed(),
+        location: recording.location.clone(),
+    };
+    let status = match recording.status {
+        Status::Starting => wire::EgressStatus::EgressStarting,
+        Status::Active | Status::Paused => wire::EgressStatus::EgressActive,
+        Status::Uploading => wire::EgressStatus::EgressEnding,
+        Status::Complete => wire::EgressStatus::EgressComplete,
+        Status::Failed => wire::EgressStatus::EgressFailed,
+    };
+    let download_url = (recording.size > 0).then(|| links.url(&id, get_current_timestamp()));
+    wire::EgressInfo {
+        egress_id: id,
+        room_id: labels.room_sid.clone(),
+        room_name: recording.room.clone(),
+        status: status.into(),
+        started_at,
+        ended_at,
+        updated_at: started_at.max(ended_at),
+        request: Some(request(recording)),
+        file: Some(file.clone()),
+        file_results: vec![file],
+        error: recording.error.clone().unwrap_or_default(),
+        details: labels.notices.join("; "),
+        paused: recording.status == Status::Paused,
+        sip_call_id: labels.call.clone(),
+        download_url: download_url.unwrap_or_default(),
+    }
+}
+
+fn request(recording: &Recording) -> Request {
+    let (room_name, labels) = (recording.room.clone(), &recording.labels);
+    if !labels.track.is_empty() {
+        Request::Track(wire::TrackEgressRequest {
+            room_name,
+            track_id: labels.track.clone(),
+            ..Default::default()
+        })
+    } else if !labels.identity.is_empty() {
+        Request::Participant(wire::ParticipantEgressRequest {
+            room_name,
+            identity: labels.identity.clone(),
+            ..Default::default()
+        })
+    } else {
+        Request::RoomComposite(wire::RoomCompositeEgressRequest {
+            room_name,
+            audio_only: true,
+            ..Default::default()
+        })
+    }
+}
+
+/// An unknown recording may be on another node, and its error says so.
+#[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
+pub(super) fn recording_failed(error: RecordingError) -> ApiError {
+    let code = match error {
+        RecordingError::Unknown => return unknown_call(error.to_string()),
+        RecordingError::NoRoom => Code::NotFound,
+        RecordingError::Ended | RecordingError::InProgress => Code::FailedPrecondition,
+        RecordingError::Busy | RecordingError::Storage(_) => Code::Unavailable,
+    };
+    ApiError::new(code, error.to_string())
+}

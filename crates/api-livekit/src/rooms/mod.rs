@@ -1,0 +1,153 @@
+//! Rooms and their participants, on any node.
+
+mod participants;
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::endpoints::Endpoints;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::from_wire::room_name;
+use tandem_api_base::messages::limits::check_metadata;
+use tandem_api_base::messages::to_wire::{participant, room};
+use tandem_api_base::rooms::room_unreachable;
+use tandem_api_base::secrets::Secrets;
+use tandem_api_base::{ApiError, Code, Handles, Outcome};
+use tandem_rooms::Cluster;
+use tandem_wire::livekit as wire;
+
+/// The field that contains the room name in most requests.
+const ROOM: &str = "room";
+
+/// The methods of `livekit.RoomService`, apart from `MoveParticipant`.
+#[derive(Clone)]
+pub(crate) struct RoomService {
+    rooms: Cluster,
+    forwarder: Forwarder,
+    secrets: Secrets,
+    endpoints: Endpoints,
+}
+
+impl RoomService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            rooms: handles.rooms.clone(),
+            forwarder: handles.forwarder.clone(),
+            secrets: handles.secrets.clone(),
+            endpoints: handles.endpoints.clone(),
+        }
+    }
+
+    pub(crate) async fn create_room(
+        &self,
+        context: &Context,
+        request: wire::CreateRoomRequest,
+    ) -> Outcome<wire::Room> {
+        context.caller.check(Grant::RoomCreate)?;
+        let name = room_name("name", &request.name)?;
+        check_metadata(&request.metadata)?;
+        if !request.room_preset.is_empty() {
+            let text = "unknown room configuration in create room request: leave out room_preset";
+            return Err(ApiError::invalid(text).with("argument", "room_preset"));
+        }
+        if request.replay_enabled {
+            let text = "replay_enabled is true, but rooms cannot be replayed: leave it out, and record the room with egress";
+            return Err(ApiError::invalid(text).with("field", "replay_enabled"));
+        }
+        if let Some(egress) = &request.egress {
+            self.endpoints.check_room(egress).await?;
+        }
+        let config = self.secrets.reader().room_config(wire::RoomConfiguration {
+            empty_timeout: request.empty_timeout,
+            departure_timeout: request.departure_timeout,
+            max_participants: request.max_participants,
+            min_playout_delay: request.min_playout_delay,
+            max_playout_delay: request.max_playout_delay,
+            sync_streams: request.sync_streams,
+            agents: request.agents,
+            egress: request.egress,
+            metadata: request.metadata,
+            tags: request.tags,
+            ..wire::RoomConfiguration::default()
+        });
+        let now = tandem_telemetry::now();
+        let made = self.rooms.create_room(&name, &config, now).await;
+        Ok(room(&made.map_err(room_unreachable)?).into())
+    }
+
+    pub(crate) async fn list_rooms(
+        &self,
+        context: &Context,
+        request: wire::ListRoomsRequest,
+    ) -> Outcome<wire::ListRoomsResponse> {
+        context.caller.check(Grant::RoomList)?;
+        let names: Vec<&str> = request.names.iter().map(String::as_str).collect();
+        let rooms = self.rooms.list_rooms(&names).await;
+        let rooms = rooms.iter().map(room).collect();
+        Ok(wire::ListRoomsResponse { rooms }.into())
+    }
+
+    pub(crate) async fn delete_room(
+        &self,
+        context: &Context,
+        request: wire::DeleteRoomRequest,
+    ) -> Outcome<wire::DeleteRoomResponse> {
+        context.caller.check(Grant::RoomCreate)?;
+        let name = room_name(ROOM, &request.room)?;
+        let deleted = self
+            .rooms
+            .delete_room(&name)
+            .await
+            .map_err(room_unreachable)?;
+        deleted.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+        Ok(wire::DeleteRoomResponse {}.into())
+    }
+
+    pub(crate) async fn list_participants(
+        &self,
+        context: &Context,
+        request: wire::ListParticipantsRequest,
+    ) -> Outcome<wire::ListParticipantsResponse> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        let name = room_name(ROOM, &request.room)?;
+        let participants = self.rooms.list_participants(&name).await;
+        let participants = participants.map_err(room_unreachable)?;
+        let participants = participants.iter().map(participant).collect();
+        Ok(wire::ListParticipantsResponse { participants }.into())
+    }
+
+    pub(crate) async fn get_participant(
+        &self,
+        context: &Context,
+        request: wire::RoomParticipantIdentity,
+    ) -> Outcome<wire::ParticipantInfo> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        let name = room_name(ROOM, &request.room)?;
+        let found = self.rooms.participant(&name, &request.identity).await;
+        let found = found.map_err(room_unreachable)?;
+        Ok(
+            participant(&found.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?)
+                .into(),
+        )
+    }
+
+    pub(crate) async fn remove_participant(
+        &self,
+        context: &Context,
+        request: wire::RoomParticipantIdentity,
+    ) -> Outcome<wire::RemoveParticipantResponse> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        let name = room_name(ROOM, &request.room)?;
+        if request.revoke_token_ts != 0 {
+            // The client must not believe that the participant is locked out.
+            let text = format!(
+                "revoke_token_ts is {}, but tokens cannot be revoked: leave it out, and issue tokens that expire soon",
+                request.revoke_token_ts
+            );
+            return Err(ApiError::invalid(text).with("field", "revoke_token_ts"));
+        }
+        let removed = self.rooms.remove_participant(&name, &request.identity);
+        let removed = removed.await.map_err(room_unreachable)?;
+        removed.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+        Ok(wire::RemoveParticipantResponse {}.into())
+    }
+}

@@ -1,0 +1,187 @@
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use jsonwebtoken::DecodingKey;
+use serde::Deserialize;
+use tandem_api_base::auth::{Caller, is_signed_by, unverified, verified};
+use tandem_api_base::{ApiError, Code};
+
+/// The version of management tokens; the claim may be absent.
+const VERSION: u64 = 2;
+/// The role of management tokens; the claim may be absent.
+const MANAGEMENT: &str = "crawler";
+/// Management tokens need one of these permissions.
+const PERMISSIONS: [&str; 2] = ["allow_join", "allow_mod"];
+
+/// API keys and secrets for VideoSDK's API. LiveKit's API has separate ones.
+#[derive(Clone)]
+pub struct VideoSdkKeys(Arc<BTreeMap<String, DecodingKey>>);
+
+#[derive(Deserialize)]
+struct Issuer {
+    #[serde(default)]
+    apikey: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Claims {
+    #[serde(default)]
+    permissions: Vec<String>,
+    roles: Option<Vec<String>>,
+    version: Option<u64>,
+    room_id: Option<String>,
+    participant_id: Option<String>,
+}
+
+impl VideoSdkKeys {
+    /// Takes pairs of API key and secret.
+    #[must_use]
+    pub fn new(secrets: impl IntoIterator<Item = (String, String)>) -> Self {
+        let keys = secrets
+            .into_iter()
+            .map(|(key, secret)| (key, DecodingKey::from_secret(secret.as_bytes())));
+        Self(Arc::new(keys.collect()))
+    }
+
+    /// Whether this key exists.
+    pub(crate) fn has(&self, key: &str) -> bool {
+        self.0.contains_key(key)
+    }
+
+    /// The API keys, without their secrets.
+    pub fn names(&self) -> impl Iterator<Item = &String> {
+        self.0.keys()
+    }
+
+    /// Whether one of the keys has signed a token, which may still be invalid.
+    pub fn has_signed(&self, token: &str) -> bool {
+        let key = unverified::<Issuer>(token)
+            .ok()
+            .and_then(|issuer| self.0.get(&issuer.apikey));
+        key.is_some_and(|key| is_signed_by(token, key))
+    }
+
+    /// Authenticates by an `Authorization` value, which is the token without a prefix.
+    ///
+    /// # Errors
+    /// `unauthenticated` for a missing or invalid token, `permission_denied` for one that is not for management.
+    pub fn caller(&self, token: &str) -> Result<Caller, ApiError> {
+        let refused = |text: String| ApiError::new(Code::Unauthenticated, text);
+        if token.is_empty() {
+            return Err(refused(
+                "Authorization is missing: send a token without any prefix".to_owned(),
+            ));
+        }
+        let issuer: Issuer = unverified(token).map_err(refused)?;
+        let key = self.0.get(&issuer.apikey);
+        let key = key.ok_or_else(|| refused("invalid API key".to_owned()))?;
+        let claims: Claims = verified(token, key).map_err(refused)?;
+        claims.check()?;
+        Ok(Caller::of_video_sdk(issuer.apikey))
+    }
+}
+
+impl Claims {
+    fn check(&self) -> Result<(), ApiError> {
+        let denied = |text: &str| Err(ApiError::new(Code::PermissionDenied, text));
+        if self.version.is_some_and(|version| version != VERSION) {
+            return denied("version must be 2: create a new token");
+        }
+        let is_role = |role: &String| role.eq_ignore_ascii_case(MANAGEMENT);
+        if self
+            .roles
+            .as_ref()
+            .is_some_and(|roles| !roles.iter().any(is_role))
+        {
+            return denied("roles must contain crawler: create a token for management");
+        }
+        // Such tokens are handed to browsers, whose users must not place calls with them.
+        let is_for_participant = [&self.room_id, &self.participant_id]
+            .into_iter()
+            .flatten()
+            .any(|id| !id.is_empty());
+        if is_for_participant && self.roles.is_none() {
+            return denied(
+                "a token with roomId or participantId only joins rooms: create one with the role crawler",
+            );
+        }
+        let is_enough = |permission: &String| PERMISSIONS.contains(&permission.as_str());
+        if !self.permissions.iter().any(is_enough) {
+            return denied("permissions must contain allow_join or allow_mod");
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use jsonwebtoken::{EncodingKey, Header, encode};
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn token(secret: &str, claims: &Value) -> String {
+        let mut all = json!({"apikey": "key", "exp": 4_000_000_000_u64});
+        for (name, value) in claims.as_object().expect("claims") {
+            all[name] = value.clone();
+        }
+        encode(
+            &Header::default(),
+            &all,
+            &EncodingKey::from_secret(secret.as_bytes()),
+        )
+        .expect("a token")
+    }
+
+    #[test]
+    fn management_tokens() {
+        let keys = VideoSdkKeys::new([("key".to_owned(), "secret".to_owned())]);
+        let whole =
+            json!({"permissions": ["allow_join", "allow_mod"], "version": 2, "roles": ["crawler"]});
+        let cases = [
+            (token("secret", &whole), None),
+            (
+                token("secret", &json!({"permissions": ["allow_join"]})),
+                None,
+            ),
+            (
+                token("secret", &json!({"permissions": ["ask_join"]})),
+                Some(Code::PermissionDenied),
+            ),
+            (token("secret", &json!({})), Some(Code::PermissionDenied)),
+            (
+                token(
+                    "secret",
+                    &json!({"permissions": ["allow_join"], "roles": ["rtc"]}),
+                ),
+                Some(Code::PermissionDenied),
+            ),
+            (
+                token(
+                    "secret",
+                    &json!({"permissions": ["allow_join"], "version": 1}),
+                ),
+                Some(Code::PermissionDenied),
+            ),
+            (token("wrong", &whole), Some(Code::Unauthenticated)),
+            (
+                format!("Bearer {}", token("secret", &whole)),
+                Some(Code::Unauthenticated),
+            ),
+            (
+                token("secret", &json!({"apikey": "other"})),
+                Some(Code::Unauthenticated),
+            ),
+            (
+                token("secret", &json!({"exp": 1, "permissions": ["allow_join"]})),
+                Some(Code::Unauthenticated),
+            ),
+            (String::new(), Some(Code::Unauthenticated)),
+        ];
+        for (given, expected) in cases {
+            let refused = keys.caller(&given).err().map(|error| error.code);
+            assert_eq!(refused, expected, "{given}");
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! Serves requests over HTTP, and those that other nodes forward.
+
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::Request;
+use axum::response::Response;
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use http::{StatusCode, Uri};
+use tandem_api_base::call::{Call, Encoding, Reply};
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::request::{RequestLimits, client_address, collected, header};
+use tandem_api_base::timeouts::{ANSWER_TIMEOUT, too_slow};
+use tandem_api_base::traced::traced;
+use tandem_api_base::{ApiError, Code, Handles};
+use tandem_api_livekit::EgressService;
+use tandem_model::IdSuffix;
+use tandem_telemetry::spans::{self, TRACEPARENT};
+
+use crate::answer;
+use crate::auth::VideoSdkKeys;
+use crate::endpoints::{self, Handler, NoRoute, Resources, Route};
+use crate::page::Query;
+use crate::request::{RestRequest, SERVICE};
+
+/// VideoSDK's API: authenticates a request, and has the right node serve it.
+#[derive(Clone)]
+pub struct VideoSdk {
+    commands: Commands,
+    forwarder: Forwarder,
+    keys: VideoSdkKeys,
+    resources: Arc<Resources>,
+}
+
+impl VideoSdk {
+    /// VideoSDK's API for tokens of these keys.
+    pub fn new(handles: &Handles, egress: EgressService, keys: VideoSdkKeys) -> Self {
+        let resources = Arc::new(Resources::new(handles, egress, &keys));
+        Self {
+            commands: handles.commands.clone(),
+            forwarder: handles.forwarder.clone(),
+            keys,
+            resources,
+        }
+    }
+
+    /// Serves a path under `/v2/`.
+    ///
+    /// Boxed, so that its code is compiled in this crate.
+    pub fn serve<'a>(
+        &'a self,
+        path: &'a str,
+        request: Request,
+        limits: RequestLimits,
+    ) -> BoxFuture<'a, Response> {
+        Box::pin(self.serve_http(path, request, limits))
+    }
+
+    /// Serves the request of another node on this one. `method` is its name between nodes.
+    pub fn serve_for_node<'a>(
+        &'a self,
+        method: &'a str,
+        call: Call,
+    ) -> BoxFuture<'a, Result<Reply, ApiError>> {
+        Box::pin(self.serve_here(method, call))
+    }
+
+    async fn serve_http(&self, path: &str, request: Request, limits: RequestLimits) -> Response {
+        let suffix = IdSuffix::from_random(rand::random());
+        let request_id = suffix.as_str();
+        match self.respond(path, request, limits).await {
+            Ok((status, reply)) => answer::success(status, reply, request_id),
+            Err(error) => {
+                // Only the code is logged, because the text may quote a phone number.
+                tracing::debug!(
+                    request = request_id,
+                    code = error.code.name(),
+                    "request failed"
+                );
+                answer::failure(&error, request_id)
+            }
+        }
+    }
+
+    async fn respond(
+        &self,
+        path: &str,
+        request: Request,
+        limits: RequestLimits,
+    ) -> Result<(StatusCode, Reply), ApiError> {
+        let (parts, body) = request.into_parts();
+        let Route { endpoint, .. } =
+            endpoints::find(parts.method.as_str(), path).map_err(no_route)?;
+        let status = endpoint.operation.status();
+        if let Handler::Public(handler) = endpoint.handler {
+            return Ok((status, handler(&self.resources)?));
+        }
+        let caller = self.keys.caller(header(&parts.headers, "authorization"))?;
+        let timeout = if endpoint.operation.waits_for_answer() {
+            limits.timeout.max(ANSWER_TIMEOUT)
+        } else {
+            limits.timeout
+        };
+        let name = request_name(parts.method.as_str(), path, &parts.uri);
+        let client = client_address(&parts.extensions);
+        let context = Context::read(caller, client, &name, |name| header(&parts.headers, name))?;
+        let context = context.with_timeout(timeout);
+        // The timeout includes reading the body, which a client could otherwise delay for ever.
+        let answered = async {
+            let call = Call {
+                encoding: Ok(Encoding::Json),
+                body: read_body(body, limits.max_body).await?,
+                context,
+            };
+            let here = |call| self.serve_here(&name, call);
+            let forwarder = &self.forwarder;
+            let span = spans::request(header(&parts.headers, TRACEPARENT));
+            traced(span, forwarder.serve((SERVICE, &name), call, here)).await
+        };
+        let reply = tokio::time::timeout(timeout, answered)
+            .await
+            .unwrap_or_else(|_| Err(too_slow()))?;
+        Ok((status, reply))
+    }
+
+    /// Serves one request on this node. `name` consists of its method, path and query.
+    async fn serve_here(&self, name: &str, call: Call) -> Result<Reply, ApiError> {
+        let unknown = || no_route(NoRoute::Path);
+        let (method, rest) = name.split_once(' ').ok_or_else(unknown)?;
+        let (path, query) = rest.split_once('?').ok_or_else(unknown)?;
+        let Route { endpoint, id } = endpoints::find(method, path).map_err(no_route)?;
+        spans::method(SERVICE, format_args!("{:?}", endpoint.operation));
+        self.commands.wait_for_revision(&call.context).await?;
+        let is_write = method != "GET" && !endpoint.operation.runs_on_any_node();
+        let request = RestRequest {
+            name,
+            id: &id,
+            query: Query::read(query),
+            context: call.context,
+            body: &call.body,
+        };
+        let reply = self.reply(endpoint.handler, &request);
+        if is_write {
+            return self.commands.decide_here(&request.context, reply).await;
+        }
+        reply.await
+    }
+
+    /// Runs the handler. If it does not know the request's call, the other nodes are asked.
+    async fn reply(&self, handler: Handler, request: &RestRequest<'_>) -> Result<Reply, ApiError> {
+        let reply = match handler {
+            Handler::Public(handler) => handler(&self.resources),
+            Handler::Authenticated(handler) => handler(&self.resources, request).await,
+        };
+        match reply {
+            Err(error) if is_unknown_call(&error) => {
+                let named = (SERVICE, request.name);
+                let forwarder = &self.forwarder;
+                forwarder
+                    .to_call_node(named, &request.to_call(), error)
+                    .await
+            }
+            reply => reply,
+        }
+    }
+}
+
+async fn read_body(mut body: Body, max_len: usize) -> Result<Bytes, ApiError> {
+    match collected(&mut body, max_len).await {
+        Ok(bytes) => Ok(bytes),
+        // The ready-made response is plain text, but the errors of this API are JSON.
+        Err(Ok(_)) => Err(ApiError::new(Code::OutOfRange, "the body is too large")),
+        Err(Err(error)) => Err(error),
+    }
+}
+
+fn no_route(fault: NoRoute) -> ApiError {
+    match fault {
+        NoRoute::Path => ApiError::new(
+            Code::NotFound,
+            "unknown path: /v2/openapi.json lists all paths",
+        ),
+        NoRoute::Method => ApiError::new(Code::BadRoute, "this path does not support this method"),
+    }
+}
+
+/// The request's name between nodes.
+fn request_name(method: &str, path: &str, uri: &Uri) -> String {
+    let query = uri.query().unwrap_or_default();
+    format!("{method} {path}?{query}")
+}

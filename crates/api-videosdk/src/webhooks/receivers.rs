@@ -1,0 +1,96 @@
+use std::sync::OnceLock;
+
+use http::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
+use tandem_api_base::signer::Signer;
+use tandem_control_plane::ControlPlane;
+use tandem_http_client::ChosenBy;
+use tandem_model::{Webhook, WebhookId, WebhookUrl};
+use tandem_webhooks::{Delivery, Receivers, Target};
+
+/// VideoSDK's signature, over the body.
+const SIGNATURE: HeaderName = HeaderName::from_static("videosdk-signature");
+/// The time of signing, in Unix milliseconds. Without it, a recorded request could be replayed forever.
+const TIMESTAMP: HeaderName = HeaderName::from_static("tandem-timestamp");
+/// A signature of the timestamp, a dot and the body.
+const TIMED_SIGNATURE: HeaderName = HeaderName::from_static("tandem-signature");
+
+/// The webhooks of the catalog as receivers, named by their ids.
+pub struct CatalogReceivers {
+    plane: ControlPlane,
+    /// Opened once, because the cluster's key never changes.
+    signer: OnceLock<Signer>,
+}
+
+impl CatalogReceivers {
+    pub fn new(plane: ControlPlane) -> Self {
+        Self {
+            plane,
+            signer: OnceLock::new(),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.plane.catalog().webhooks().len() == 0
+    }
+
+    pub fn subscribed_to(&self, event: &str) -> Vec<String> {
+        let catalog = self.plane.catalog();
+        let subscribed = catalog.webhooks().filter(|webhook| {
+            webhook
+                .spec
+                .events
+                .iter()
+                .any(|wanted| wanted.as_str() == event)
+        });
+        subscribed.map(|webhook| webhook.id.to_string()).collect()
+    }
+
+    /// The URL of a webhook with its tokens.
+    fn url(&self, webhook: &Webhook) -> Result<WebhookUrl, String> {
+        let Some(sealed) = &webhook.spec.sealed_url else {
+            return Ok(webhook.spec.url.clone());
+        };
+        let url = self.plane.vault().open_webhook_url(sealed);
+        let url = url.map_err(|error| format!("its URL cannot be decrypted: {error}"))?;
+        WebhookUrl::try_new(&url).map_err(|error| format!("its URL {error}"))
+    }
+
+    fn signer(&self) -> Result<&Signer, String> {
+        if let Some(signer) = self.signer.get() {
+            return Ok(signer);
+        }
+        let catalog = self.plane.catalog();
+        let key = catalog.webhook_key().ok_or("the signing key is missing")?;
+        let signer = Signer::open(self.plane.vault(), key);
+        let signer =
+            signer.map_err(|error| format!("the signing key cannot be decrypted: {error}"))?;
+        Ok(self.signer.get_or_init(|| signer))
+    }
+}
+
+impl Receivers for CatalogReceivers {
+    fn target(&self, delivery: &Delivery) -> Result<Target, String> {
+        let catalog = self.plane.catalog();
+        let id = WebhookId::try_new(&delivery.receiver).ok();
+        let webhook = id
+            .and_then(|id| catalog.webhook(&id))
+            .ok_or("it is no longer configured")?;
+        Ok(Target {
+            url: self.url(webhook)?,
+            headers: headers(self.signer()?, &delivery.body)
+                .ok_or("the request cannot be signed")?,
+            chosen_by: ChosenBy::ApiClient,
+        })
+    }
+}
+
+fn headers(signer: &Signer, body: &[u8]) -> Option<HeaderMap> {
+    let at = tandem_telemetry::now().unix_nanos / 1_000_000;
+    let timed = [at.to_string().as_bytes(), b".", body].concat();
+    Some(HeaderMap::from_iter([
+        (CONTENT_TYPE, HeaderValue::from_static("application/json")),
+        (SIGNATURE, signer.sign(body)?.try_into().ok()?),
+        (TIMESTAMP, at.into()),
+        (TIMED_SIGNATURE, signer.sign(&timed)?.try_into().ok()?),
+    ]))
+}

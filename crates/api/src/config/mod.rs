@@ -1,0 +1,113 @@
+//! The settings of the servers.
+
+pub(crate) mod access;
+pub(crate) mod webhooks;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::ServerConfig;
+use tandem_api_admin::WatchBounds;
+use tandem_api_base::auth::Keys;
+use tandem_api_base::commands::WAIT_TIMEOUT;
+use tandem_api_base::forward::FORWARD_TIMEOUT;
+use tandem_api_base::key_limits::KeyLimits;
+use tandem_api_livekit::RecordingsConfig;
+use tandem_api_videosdk::VideoSdkKeys;
+use tandem_rooms::Rtc;
+use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
+use tandem_sip_proto::RefusedNetworks;
+use tandem_sip_trace::Capture;
+use tandem_webhooks::WebhooksConfig;
+
+use access::AccessConfig;
+use webhooks::LiveKitWebhooks;
+
+/// Settings of the servers.
+pub struct ApiConfig {
+    /// The address of Twirp, VideoSDK's API, health and metrics.
+    pub http: SocketAddr,
+    /// The address of gRPC.
+    pub grpc: SocketAddr,
+    /// TLS for HTTP, which must allow `http/1.1`; `None` without.
+    pub http_tls: Option<Arc<ServerConfig>>,
+    /// TLS for gRPC, which must allow `h2`; `None` without.
+    pub grpc_tls: Option<Arc<ServerConfig>>,
+    /// API keys for Twirp and gRPC.
+    pub keys: Keys,
+    /// API keys for VideoSDK's API.
+    pub videosdk_keys: VideoSdkKeys,
+    /// Limits of clients and keys.
+    pub access: AccessConfig,
+    /// The longest request body, in octets; usually 10 MiB.
+    pub max_body: usize,
+    /// The default timeout of a request; usually 30 s.
+    pub timeout: Duration,
+    /// Whether responses contain passwords.
+    pub reveal_secrets: bool,
+    pub recordings: RecordingsConfig,
+    /// SIP traces of calls.
+    pub capture: Capture,
+    /// Storage and delivery of all webhook events.
+    pub webhooks: WebhooksConfig,
+    /// The receivers of webhooks in LiveKit's form.
+    pub livekit_webhooks: LiveKitWebhooks,
+    /// The media of WebRTC clients; `None` if this node has no rooms.
+    pub rtc: Option<Rtc>,
+    /// The participants that use `rtc` although their room is on another node.
+    pub relayed: RelayedParticipants,
+    /// The TURN server of this node, if it has one.
+    pub ice_servers: Option<IceServers>,
+    /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.
+    pub test_phone: Option<SocketAddr>,
+    /// Addresses that outbound trunks must not have, besides those of the servers themselves.
+    pub refused: RefusedNetworks,
+    /// The names of this node's sounds. A rule with another one gets a warning.
+    pub sounds: BTreeSet<String>,
+}
+
+impl ApiConfig {
+    pub(crate) fn signalling(&self) -> SignallingConfig {
+        SignallingConfig {
+            keys: self.keys.clone(),
+            rtc: self.rtc.clone(),
+            relayed: self.relayed,
+            ice_servers: self.ice_servers.clone(),
+        }
+    }
+
+    /// The limits of every key of both APIs.
+    pub(crate) fn limits_by_key(&self) -> BTreeMap<String, KeyLimits> {
+        let keys = self.keys.names().chain(self.videosdk_keys.names());
+        keys.map(|key| {
+            (
+                key.clone(),
+                self.access.keys.get(key).cloned().unwrap_or_default(),
+            )
+        })
+        .collect()
+    }
+}
+
+/// Limits of the API, with defaults.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Options {
+    /// Limits of the watch.
+    pub watch: WatchBounds,
+    /// How long a request waits for the revision in `Tandem-Wait-Revision`; 5 s.
+    pub wait_timeout: Duration,
+    /// How long a write looks for a node that decides it; 3 s, as an election takes a fraction of a second.
+    pub forward_timeout: Duration,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            watch: WatchBounds::default(),
+            wait_timeout: WAIT_TIMEOUT,
+            forward_timeout: FORWARD_TIMEOUT,
+        }
+    }
+}

@@ -1,0 +1,310 @@
+//! The workers of all nodes, and the jobs of this node's rooms. `tandem-agents` decides which worker gets a job.
+//!
+//! ```text
+//! worker ─► worker.rs ─┬─► Agents ◄─ changed rooms of this node
+//!                      └─► other nodes: Agents ◄─ their rooms
+//! ```
+//!
+//! Every node knows every worker, and offers it the jobs of its own rooms.
+
+pub(crate) mod to_wire;
+mod webhooks;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use tandem_agents::{Availability, Dispatcher, JobKind, Output, Worker, WorkerStatus};
+use tandem_api_base::auth::Keys;
+use tandem_api_base::events::queue::EventQueue;
+use tandem_api_base::shutdown::until;
+use tandem_api_base::warnings::KnownWorkers;
+use tandem_model::{JobId, RoomName, WorkerId};
+use tandem_rooms::Rooms;
+use tandem_telemetry::instruments;
+use tandem_wire::livekit::{JobStatus, JobType};
+use tandem_wire::livekit_rtc as wire;
+use tokio::sync::{mpsc, watch};
+use wire::server_message::Message;
+use wire::worker_message::Message as WorkerMessage;
+
+/// How often the timeouts of jobs are checked.
+const TICK: Duration = Duration::from_millis(250);
+/// The most workers of a cluster.
+const MAX_WORKERS: usize = 4_096;
+/// The characters of a worker's error that are kept.
+const LONGEST_ERROR: usize = 1_024;
+
+/// The workers of all nodes, and the jobs of this node's rooms. A clone is another handle to them.
+#[derive(Clone)]
+pub struct Agents {
+    rooms: Rooms,
+    keys: Keys,
+    /// `None` without receivers of webhooks.
+    events: Option<EventQueue>,
+    state: Arc<Mutex<State>>,
+}
+
+#[derive(Default)]
+struct State {
+    dispatcher: Dispatcher,
+    senders: HashMap<WorkerId, mpsc::Sender<Bytes>>,
+}
+
+/// A worker as it has introduced itself.
+#[derive(Clone)]
+pub(crate) struct Registration {
+    pub(crate) id: WorkerId,
+    /// The API key of its token, which signs the tokens of its agents.
+    pub(crate) key: String,
+    pub(crate) request: wire::RegisterWorkerRequest,
+}
+
+/// A worker that this node offers jobs to, until it is dropped.
+pub(crate) struct RegisteredWorker {
+    agents: Agents,
+    registration: Registration,
+}
+
+impl Agents {
+    /// `events` is `None` if webhooks in LiveKit's form have no receiver.
+    #[must_use]
+    pub fn new(rooms: Rooms, keys: Keys, events: Option<EventQueue>) -> Self {
+        Self {
+            rooms,
+            keys,
+            events,
+            state: Arc::default(),
+        }
+    }
+
+    /// Follows the rooms of this node until `stopped` is set.
+    pub async fn run(self, stopped: watch::Receiver<bool>) {
+        let mut ticks = tokio::time::interval(TICK);
+        loop {
+            tokio::select! {
+                names = self.rooms.changed().take() => for name in names {
+                    self.update_room(&name);
+                },
+                _ = ticks.tick() => self.change(State::tick),
+                () = until(stopped.clone()) => return,
+            }
+        }
+    }
+
+    fn update_room(&self, name: &RoomName) {
+        self.change(|state, now| {
+            let (room, new_id) = (self.rooms.snapshot(name), || {
+                JobId::from_random(rand::random())
+            });
+            state
+                .dispatcher
+                .update_room(name, room.as_ref(), new_id, now);
+            // A caller may have joined since the fault was reported.
+            for fault in state
+                .dispatcher
+                .jobs_of(name)
+                .filter_map(|job| job.fault.as_ref())
+            {
+                self.rooms.report_fault(name, fault.reason());
+            }
+        });
+    }
+
+    pub fn read<T>(&self, read: impl FnOnce(&Dispatcher) -> T) -> T {
+        self.change(|state, _| read(&state.dispatcher))
+    }
+
+    /// Whether the agent of this assignment of a job has a successor.
+    pub(crate) fn is_superseded(&self, job: &str, assignment: u64) -> bool {
+        self.read(|dispatcher| dispatcher.is_superseded(job, assignment))
+    }
+
+    /// Adds a worker, whose messages go to `sender`. `None` if there are too many, or it is registered already.
+    pub(crate) fn register(
+        &self,
+        registration: Registration,
+        sender: mpsc::Sender<Bytes>,
+    ) -> Option<RegisteredWorker> {
+        let Registration { id, request, .. } = &registration;
+        let worker = Worker {
+            agent_name: request.agent_name.as_str().into(),
+            deployment: request.deployment.as_str().into(),
+            kind: match request.r#type() {
+                JobType::JtRoom => JobKind::Room,
+                JobType::JtPublisher => JobKind::Publisher,
+                JobType::JtParticipant => JobKind::Participant,
+            },
+            status: WorkerStatus::default(),
+        };
+        self.change(|state, now| {
+            let has_place = state.senders.len() < MAX_WORKERS && !state.senders.contains_key(id);
+            has_place.then(|| {
+                state.senders.insert(id.clone(), sender);
+                state.dispatcher.add_worker(id.clone(), worker, now);
+            })
+        })?;
+        // A worker without a name serves every room, not only rooms that request an agent.
+        if request.agent_name.is_empty() {
+            self.rooms.changed().include_all();
+        }
+        self.rooms.mark_all_changed();
+        Some(RegisteredWorker {
+            agents: self.clone(),
+            registration,
+        })
+    }
+
+    /// Changes the dispatcher and carries out its outputs. Lock order: this state first, then rooms.
+    fn change<T>(&self, change: impl FnOnce(&mut State, Instant) -> T) -> T {
+        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let result = change(&mut state, Instant::now());
+        while let Some(output) = state.dispatcher.poll_output() {
+            match output {
+                Output::Offer(worker, job) => {
+                    if let Some(job) = state.dispatcher.job(job.as_str()) {
+                        state.send(&worker, to_wire::offer(job));
+                    }
+                }
+                Output::Terminate(worker, job) => state.send(
+                    &worker,
+                    Message::Termination(wire::JobTermination {
+                        job_id: job.to_string(),
+                    }),
+                ),
+                // The agent may have left by itself.
+                Output::Remove(room, identity) => {
+                    drop(self.rooms.remove_participant(&room, &identity))
+                }
+                Output::NewPhase(job) => {
+                    tracing::debug!(job = %job.id, phase = ?job.phase(), "a job has a new phase");
+                    if let Some(events) = &self.events {
+                        events.send(webhooks::report(&job));
+                    }
+                }
+                Output::Dialled(room, dispatch) => self.rooms.mark_dialled(&room, &dispatch),
+                Output::Report(id, fault) => {
+                    let job = state.dispatcher.job(id.as_str());
+                    if let Some(job) = job {
+                        self.rooms.report_fault(&job.room.name, fault.reason());
+                    }
+                    let agent = job.map(|job| &*job.dispatch.agent.agent_name);
+                    tracing::warn!(job = %id, agent, fault = fault.label(), "a job has no agent: see \"tandem agent jobs\"");
+                    instruments::agent_job_fault(fault.label());
+                }
+            }
+        }
+        result
+    }
+}
+
+impl State {
+    fn tick(&mut self, now: Instant) {
+        self.dispatcher.handle_timeout(now);
+        let waiting = self
+            .dispatcher
+            .jobs()
+            .filter(|job| job.is_waiting())
+            .count();
+        let assigned = self
+            .dispatcher
+            .jobs()
+            .filter(|job| job.is_assigned())
+            .count();
+        instruments::agents(self.senders.len(), waiting, assigned);
+    }
+
+    fn send(&self, worker: &WorkerId, message: Message) {
+        if let Some(sender) = self.senders.get(worker) {
+            // If the worker is too slow for the message, its job times out and goes to another.
+            let _ = sender.try_send(to_wire::encoded(message));
+        }
+    }
+}
+
+impl RegisteredWorker {
+    /// Takes a message of the worker. Messages about jobs of other nodes are ignored.
+    pub(crate) fn handle(&self, message: WorkerMessage) {
+        let (id, agents) = (&self.registration.id, &self.agents);
+        match message {
+            WorkerMessage::Availability(response) => self.answer(response),
+            WorkerMessage::UpdateWorker(update) => {
+                let status = WorkerStatus {
+                    is_full: update.draining
+                        || update.status() == wire::update_worker_status::Status::WsFull,
+                    load: if update.load >= 0.0 {
+                        update.load.min(1.0)
+                    } else {
+                        0.0
+                    },
+                    jobs: update.job_count,
+                };
+                agents.change(|state, now| state.dispatcher.update_worker(id, status, now));
+            }
+            WorkerMessage::UpdateJob(update) => {
+                let error = match update.status() {
+                    JobStatus::JsPending | JobStatus::JsRunning => return,
+                    JobStatus::JsSuccess => None,
+                    JobStatus::JsFailed => Some(update.error.chars().take(LONGEST_ERROR).collect()),
+                };
+                agents
+                    .change(|state, now| state.dispatcher.end_job(id, &update.job_id, error, now));
+            }
+            WorkerMessage::MigrateJob(request) => {
+                for job in &request.job_ids {
+                    agents.change(|state, _| state.dispatcher.claim(id, job));
+                }
+            }
+            WorkerMessage::Register(_) | WorkerMessage::Ping(_) => {}
+        }
+    }
+
+    fn answer(&self, mut response: wire::AvailabilityResponse) {
+        if response.participant_identity.is_empty() {
+            response.participant_identity = format!("agent-{}", response.job_id);
+        }
+        let answer = match (response.available, response.terminate) {
+            (true, _) => Availability::Accepted(response.participant_identity.as_str().into()),
+            (false, false) => Availability::Declined,
+            (false, true) => Availability::Terminated,
+        };
+        let id = &self.registration.id;
+        let assignment = self.agents.change(|state, now| {
+            let job = state.dispatcher.answer(id, &response.job_id, answer, now)?;
+            let token =
+                self.agents
+                    .keys
+                    .sign(&to_wire::claims(job, &self.registration, response))?;
+            Some(wire::JobAssignment {
+                job: Some(to_wire::job(job)),
+                token,
+            })
+        });
+        // Only now has an earlier agent with the same identity been removed.
+        if let Some(assignment) = assignment {
+            self.agents
+                .change(|state, _| state.send(id, Message::Assignment(assignment)));
+        }
+    }
+}
+
+impl Drop for RegisteredWorker {
+    fn drop(&mut self) {
+        let id = &self.registration.id;
+        self.agents.change(|state, now| {
+            state.senders.remove(id);
+            state.dispatcher.remove_worker(id, now);
+        });
+    }
+}
+
+impl KnownWorkers for Agents {
+    fn has_worker(&self, agent_name: &str, deployment: &str) -> bool {
+        self.read(|dispatcher| {
+            dispatcher.workers().any(|(_, worker)| {
+                &*worker.agent_name == agent_name && &*worker.deployment == deployment
+            })
+        })
+    }
+}

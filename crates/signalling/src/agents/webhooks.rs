@@ -1,0 +1,38 @@
+//! Reports the life of jobs to the webhooks in LiveKit's form.
+
+use serde_json::json;
+use tandem_agents::{Job, JobPhase};
+use tandem_api_base::events::event::{Event, Report};
+use tandem_wire::{canonical_json, livekit as wire};
+
+use super::to_wire;
+
+const ENDED: &str = "agent_job_ended";
+
+/// The event for a job that has entered a new phase, with the end that a stop of the node would cause.
+pub(super) fn report(job: &Job) -> Report {
+    let event = |name, shown: &wire::Job| {
+        let shown = canonical_json("livekit.Job", shown);
+        let fields = json!({"room": shown["room"], "job": shown});
+        Event::livekit(name, Some(&job.room.name), fields)
+    };
+    let name = match job.phase() {
+        JobPhase::Pending => "agent_job_pending",
+        JobPhase::Started => "agent_job_started",
+        JobPhase::Ended => ENDED,
+    };
+    let shown = to_wire::job(job);
+    let current = event(name, &shown);
+    Report {
+        event: Some(current),
+        subject: job.id.to_string(),
+        final_event: (name != ENDED).then(|| event(ENDED, &lost(shown))),
+    }
+}
+
+fn lost(mut job: wire::Job) -> wire::Job {
+    let state = job.state.get_or_insert_default();
+    state.set_status(wire::JobStatus::JsFailed);
+    "the node of the room has stopped".clone_into(&mut state.error);
+    job
+}

@@ -1,0 +1,478 @@
+//! LiveKit's signalling for WebRTC clients, over one WebSocket for each.
+//!
+//! A client sends a session description with its request. Tandem answers it, and never offers: for more tracks than the
+//! client has sections for, it asks for another offer. Older clients have a second connection for receiving, on
+//! which Tandem offers. `request.rs` and `join.rs` read and check the request, `budgets.rs` limits its sender, `session` is one
+//! participant's connection, and [`Signal`] has the tasks of all. If the room is on another node, `other_node.rs` relays the
+//! signalling there, and `remote_peer` lets that node use a connection on this one.
+
+mod budgets;
+pub(crate) mod connection;
+mod data;
+mod events;
+pub(crate) mod ice_servers;
+mod join;
+mod other_node;
+pub(crate) mod remote_peer;
+pub(crate) mod request;
+pub(crate) mod route;
+mod session;
+pub(crate) mod to_wire;
+mod token;
+mod tracks;
+mod watchdog;
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use futures::future::BoxFuture;
+use http::StatusCode;
+use prost::Message as _;
+use serde_json::{Map, Value};
+use tandem_api_base::Handles;
+use tandem_api_base::auth::Keys;
+use tandem_api_base::shutdown::until;
+use tandem_control_plane::ControlPlane;
+use tandem_model::RoomName;
+use tandem_rooms::{
+    Client, ClientFeatures, Cluster, Join, ParticipantInfo, ParticipantSink, PeerId, Replaces, Rtc,
+};
+use tandem_wire::livekit::DisconnectReason;
+use tandem_wire::livekit_rtc as wire;
+use tokio::sync::mpsc::error::SendError;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+use wire::leave_request::Action;
+
+use crate::agents::Agents;
+use crate::claims::{JOB, ROOM_SIDS};
+use budgets::{Allowance, Budgets, Resource};
+use connection::Transport;
+use events::{EVENT_BOUND, Event, EventSink};
+use ice_servers::{IceServers, TurnAccess};
+use join::{JoinClaims, Joiner, Refusal};
+use other_node::OtherNode;
+use remote_peer::{MediaNode, RelayedParticipants};
+use request::ClientRequest;
+use session::{Peers, Session, Shown};
+use token::TokenRenewal;
+use tracks::Tracks;
+use watchdog::Watchdog;
+
+/// The version of LiveKit's server that clients see. Its SDKs choose features by it.
+const SERVER_VERSION: &str = "1.13.11";
+/// The protocol of that server, without the data channels that later clients expect to be agreed beforehand.
+const PROTOCOL: i32 = 17;
+/// The longest message of a client, in octets.
+const LONGEST_MESSAGE: usize = 2 << 20;
+
+/// Sessions that may wait to be started.
+const START_BOUND: usize = 1_024;
+
+/// The sessions of WebRTC clients on this node.
+#[derive(Clone)]
+pub(crate) struct Signal {
+    plane: ControlPlane,
+    rooms: Cluster,
+    agents: Agents,
+    keys: Keys,
+    /// The media of this node's rooms; `None` if it has no rooms.
+    rtc: Option<Rtc>,
+    relayed: RelayedParticipants,
+    ice_servers: Option<IceServers>,
+    started: mpsc::Sender<BoxFuture<'static, ()>>,
+    stopped: watch::Receiver<bool>,
+    sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
+    budgets: Arc<Budgets>,
+}
+
+/// A valid request of a client that is within its budgets.
+struct Admitted {
+    claims: JoinClaims,
+    joiner: Joiner,
+    request: ClientRequest,
+    allowance: Allowance,
+}
+
+/// A session that its client may resume.
+struct RunningSession {
+    identity: Box<str>,
+    room: RoomName,
+    events: mpsc::Sender<Event>,
+}
+
+/// Owns the tasks of the sessions.
+pub(crate) struct SignalOwner(mpsc::Receiver<BoxFuture<'static, ()>>);
+
+/// The sender of a request to join.
+enum Origin {
+    Client,
+    /// The client's node. Unless it carries the client's media, that comes here directly.
+    Node(Option<MediaNode>),
+}
+
+/// An accepted request of a client, which waits for its connection.
+enum Accepted {
+    /// The client has joined its room.
+    Joined(Box<Session>),
+    /// The client returns to a session of this node.
+    Returns { sid: Box<str>, joiner: Box<Joiner> },
+    /// The client's room is on another node.
+    Elsewhere(Box<OtherNode>),
+}
+
+/// Settings of the signalling.
+pub struct SignallingConfig {
+    /// The API keys that sign the tokens of clients and workers.
+    pub keys: Keys,
+    /// The media of WebRTC clients; `None` if this node has no rooms.
+    pub rtc: Option<Rtc>,
+    /// The participants that use `rtc` although their room is on another node.
+    pub relayed: RelayedParticipants,
+    /// The TURN server of this node, if it has one.
+    pub ice_servers: Option<IceServers>,
+}
+
+impl Signal {
+    pub(crate) fn new(
+        handles: &Handles,
+        config: SignallingConfig,
+        agents: Agents,
+        stopped: watch::Receiver<bool>,
+    ) -> (Self, SignalOwner) {
+        let (started, inbox) = mpsc::channel(START_BOUND);
+        let signal = Self {
+            plane: handles.plane.clone(),
+            rooms: handles.rooms.clone(),
+            agents,
+            keys: config.keys,
+            rtc: config.rtc,
+            relayed: config.relayed,
+            ice_servers: config.ice_servers,
+            started,
+            stopped,
+            sessions: Arc::default(),
+            budgets: Arc::new(Budgets::new()),
+        };
+        (signal, SignalOwner(inbox))
+    }
+
+    /// Checks a request, whose `claims` have been verified. It is decoded by `request` only if its identity may join now.
+    ///
+    /// # Errors
+    /// [`Refusal`].
+    fn admit(
+        &self,
+        claims: Map<String, Value>,
+        request: impl FnOnce() -> Result<ClientRequest, Refusal>,
+    ) -> Result<Admitted, Refusal> {
+        let parsed = JoinClaims::parse(claims.clone())?;
+        let joiner = parsed.joiner(claims)?;
+        let now = Instant::now();
+        let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
+            let seconds = wait.as_secs() + 1;
+            let text = format!("this identity has joined too often, or has sent too much: try again in {seconds} s");
+            (StatusCode::TOO_MANY_REQUESTS, text)
+        })?;
+        let request = request()?;
+        allowance.spend(Resource::Signalling, request.message.encoded_len(), now);
+        joiner.check(&request.message)?;
+        Ok(Admitted {
+            claims: parsed,
+            joiner,
+            request,
+            allowance,
+        })
+    }
+
+    /// Admits a request, and joins the client to its room.
+    ///
+    /// # Errors
+    /// [`Refusal`].
+    async fn accept(
+        &self,
+        claims: Map<String, Value>,
+        request: impl FnOnce() -> Result<ClientRequest, Refusal>,
+        client: IpAddr,
+        origin: Origin,
+    ) -> Result<Accepted, Refusal> {
+        let admitted = self.admit(claims, request)?;
+        let Admitted {
+            joiner, request, ..
+        } = &admitted;
+        let message = &request.message;
+        let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
+        let (is_forwarded, media_node) = match origin {
+            Origin::Client => (false, None),
+            Origin::Node(media_node) => (true, media_node),
+        };
+        let is_elsewhere = !is_known && !is_forwarded && !self.rooms.hosts(&joiner.room);
+        if is_elsewhere
+            && let Some(node) = OtherNode::connect(self, joiner, request, client).await?
+        {
+            return Ok(Accepted::Elsewhere(Box::new(node)));
+        }
+        self.check_room_instance(joiner)?;
+        self.check_assignment(joiner)?;
+        if message.reconnect {
+            return Ok(Accepted::Returns {
+                sid: message.participant_sid.as_str().into(),
+                joiner: Box::new(admitted.joiner),
+            });
+        }
+        let session = self.join(admitted, client, media_node)?;
+        Ok(Accepted::Joined(Box::new(session)))
+    }
+
+    /// Keeps the agent of a lost room out of its successor, which dispatches its own.
+    fn check_room_instance(&self, joiner: &Joiner) -> Result<(), Refusal> {
+        let sids = joiner.claims.get(ROOM_SIDS);
+        let Some(sid) = sids.and_then(|sids| sids.get(joiner.room.as_str())?.as_str()) else {
+            return Ok(());
+        };
+        let room = self.rooms.here().room(&joiner.room);
+        if room.is_some_and(|room| room.sid.as_str() == sid) {
+            return Ok(());
+        }
+        // Not 401: the agent should keep trying, as the room's node may only be paused.
+        let text = "the room of this agent's job has ended, or its node does not answer";
+        Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()))
+    }
+
+    /// Keeps an agent that comes too late from displacing its successor, which has the same identity.
+    fn check_assignment(&self, joiner: &Joiner) -> Result<(), Refusal> {
+        let job = joiner.claims.get(JOB).unwrap_or(&Value::Null);
+        if let (Some(id), Some(assignment)) = (job["id"].as_str(), job["assignment"].as_u64())
+            && self.agents.is_superseded(id, assignment)
+        {
+            return Err((
+                StatusCode::UNAUTHORIZED,
+                "another agent has taken over this job".to_owned(),
+            ));
+        }
+        Ok(())
+    }
+
+    /// Joins a client to a room of this node.
+    fn join(
+        &self,
+        admitted: Admitted,
+        client: IpAddr,
+        media_node: Option<MediaNode>,
+    ) -> Result<Session, Refusal> {
+        let Admitted {
+            claims,
+            joiner,
+            request,
+            allowance,
+        } = admitted;
+        let room_config = claims.room_config(self.plane.vault())?;
+        let Some(rtc) = self.rtc.clone() else {
+            let text = "this node has no rooms, and no other node answers";
+            return Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()));
+        };
+        let (events, inbox) = mpsc::channel(EVENT_BOUND);
+        let sink = Arc::new(EventSink::new(events.clone()));
+        let open = |offerer| match &media_node {
+            Some(node) => self.open_remote(&rtc, node, client, offerer, sink.clone()),
+            None => Ok(rtc.open(client, offerer, sink.clone())),
+        };
+        let peers = Peers::open(&rtc, request.has_two_connections, open);
+        let peers = peers.map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
+        let request = request.message;
+        sink.receiving
+            .get_or_init(|| (rtc.clone(), peers.receiving()));
+        let tokens = TokenRenewal::new(self.keys.clone(), &joiner.claims);
+        let rooms = self.rooms.here();
+        let joined = rooms.join(Join {
+            room_config,
+            ..join(joiner, &request, peers.receiving(), sink.clone())
+        });
+        let joined = joined
+            .map_err(|error| error.to_string())
+            .and_then(|joined| {
+                let own = rooms
+                    .participant_of(&joined.handle)
+                    .ok_or("the participant was removed at once")?;
+                Ok((joined.handle, own))
+            });
+        let (handle, own) = joined.map_err(|text| {
+            peers.close(&rtc);
+            (StatusCode::SERVICE_UNAVAILABLE, text)
+        })?;
+        self.remember(&own, &handle.room, events);
+        Ok(Session {
+            rooms: rooms.clone(),
+            turn: self.turn(media_node, || rtc.ip_for(client)),
+            rtc,
+            peers,
+            handle,
+            own: Arc::new(own),
+            tokens,
+            sink,
+            events: inbox,
+            request,
+            has_connected: false,
+            tracks: Tracks::default(),
+            shown: Shown::default(),
+            last_sequence: 0,
+            candidates: 0,
+            watchdog: Watchdog::new(),
+            allowance,
+        })
+    }
+
+    fn turn(
+        &self,
+        media_node: Option<MediaNode>,
+        own_ip: impl FnOnce() -> IpAddr,
+    ) -> Option<TurnAccess> {
+        match media_node {
+            Some(node) => node.ice_server.map(TurnAccess::Elsewhere),
+            None => Some(TurnAccess::Here(self.ice_servers.as_ref()?.admit(own_ip()))),
+        }
+    }
+
+    /// Lets the client resume its session.
+    fn remember(&self, own: &ParticipantInfo, room: &RoomName, events: mpsc::Sender<Event>) {
+        let session = RunningSession {
+            identity: own.identity.clone(),
+            room: room.clone(),
+            events,
+        };
+        let mut sessions = self.sessions();
+        // Ended sessions are removed only when the table would grow, so that a join takes constant time.
+        if sessions.len() == sessions.capacity() {
+            sessions.retain(|_, session| !session.events.is_closed());
+        }
+        sessions.insert(own.sid.as_str().into(), session);
+    }
+
+    /// Serves a client on its connection.
+    async fn serve(&self, accepted: Accepted, transport: Transport) {
+        let served: BoxFuture<'static, ()> = match accepted {
+            Accepted::Joined(session) => Box::pin(session.run(transport, self.stopped.clone())),
+            Accepted::Elsewhere(node) => Box::pin(node.relay(transport)),
+            Accepted::Returns { sid, joiner } => {
+                return self.resume(&sid, &joiner, transport).await;
+            }
+        };
+        // Fails only at shutdown, when the room ends, too.
+        let _ = self.started.send(served).await;
+    }
+
+    /// Runs another connection beside the sessions, until it ends or the node stops.
+    pub(crate) async fn spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+        // Fails only at shutdown.
+        let _ = self.started.send(self.until_stopped(served)).await;
+    }
+
+    /// Like [`Self::spawn`], but drops the task if too many wait to be started.
+    fn try_spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+        let _ = self.started.try_send(self.until_stopped(served));
+    }
+
+    fn until_stopped(
+        &self,
+        served: impl Future<Output = Option<()>> + Send + 'static,
+    ) -> BoxFuture<'static, ()> {
+        let stopped = until(self.stopped.clone());
+        Box::pin(async {
+            tokio::select! {
+                _ = served => {}
+                () = stopped => {}
+            }
+        })
+    }
+
+    /// Gives a new connection to the session that it belongs to. Without one, the client has to join again.
+    async fn resume(&self, sid: &str, joiner: &Joiner, transport: Transport) {
+        let events = {
+            let sessions = self.sessions();
+            let session = sessions.get(sid);
+            let session = session.filter(|session| {
+                session.identity == joiner.identity && session.room == joiner.room
+            });
+            session.map(|session| session.events.clone())
+        };
+        let unsent = match events {
+            None => Some(transport),
+            Some(events) => match events.send(Event::Resumed(Box::new(transport))).await {
+                Err(SendError(Event::Resumed(transport))) => Some(*transport),
+                Ok(()) | Err(_) => None,
+            },
+        };
+        if let Some(transport) = unsent {
+            let again = to_wire::leave(DisconnectReason::StateMismatch, Action::Reconnect);
+            transport.refuse(again).await;
+        }
+    }
+
+    fn sessions(&self) -> MutexGuard<'_, HashMap<Box<str>, RunningSession>> {
+        self.sessions.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The participant that a client asks to be.
+fn join(
+    joiner: Joiner,
+    request: &wire::JoinRequest,
+    peer: PeerId,
+    sink: Arc<dyn ParticipantSink>,
+) -> Join {
+    let info = request.client_info.as_ref();
+    let settings = request.connection_settings.as_ref();
+    let own = request
+        .participant_attributes
+        .iter()
+        .filter(|(_, value)| !value.is_empty());
+    let own = own.map(|(name, value)| (name.as_str().into(), value.as_str().into()));
+    let mut attributes = joiner.attributes;
+    attributes.extend(own);
+    Join {
+        room: joiner.room,
+        identity: joiner.identity,
+        name: joiner.name,
+        metadata: match request.metadata.as_str() {
+            "" => joiner.metadata,
+            metadata => metadata.into(),
+        },
+        attributes,
+        kind: joiner.kind,
+        leg: None,
+        client: Some(Box::new(Client {
+            peer,
+            permissions: joiner.permissions,
+            auto_subscribe: settings.is_some_and(|settings| settings.auto_subscribe),
+            features: info.map_or_else(ClientFeatures::default, |info| ClientFeatures {
+                protocol: info.client_protocol,
+                capabilities: info.capabilities.clone(),
+            }),
+        })),
+        room_config: None,
+        replaces: Replaces::Anybody,
+        sink,
+        at: tandem_telemetry::now(),
+    }
+}
+
+impl SignalOwner {
+    /// Runs all sessions until `stopped` is set, and then until their clients know.
+    pub(crate) async fn run(mut self, mut stopped: watch::Receiver<bool>) {
+        let mut sessions = JoinSet::new();
+        loop {
+            let started = tokio::select! {
+                started = self.0.recv() => started,
+                Some(_) = sessions.join_next() => continue,
+                _ = stopped.wait_for(|stopped| *stopped) => None,
+            };
+            let Some(session) = started else {
+                break;
+            };
+            sessions.spawn(session);
+        }
+        while sessions.join_next().await.is_some() {}
+    }
+}

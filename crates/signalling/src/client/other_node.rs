@@ -1,0 +1,137 @@
+//! Clients whose room is on another node. Their signalling is relayed there.
+
+use std::net::IpAddr;
+
+use http::StatusCode;
+use prost::Message as _;
+use serde_json::{Map, Value};
+use tandem_wire::internal::forward_client::ForwardClient;
+use tandem_wire::internal::signal_frame::Frame;
+use tandem_wire::internal::{SignalFrame, SignalJoin};
+use tandem_wire::livekit_rtc::JoinRequest;
+use tokio::sync::mpsc;
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Code, Status, Streaming};
+
+use super::connection::{Transport, copy};
+use super::join::{Joiner, Refusal};
+use super::remote_peer::MediaOffer;
+use super::request::ClientRequest;
+use super::{Origin, Signal};
+
+/// Messages that may wait for the other node.
+const MESSAGE_BOUND: usize = 64;
+
+/// The stream to the node that has the room.
+pub(super) struct OtherNode {
+    to: mpsc::Sender<SignalFrame>,
+    from: Streaming<SignalFrame>,
+    offer: Option<MediaOffer>,
+}
+
+impl OtherNode {
+    /// Joins a client to its room on another node; `None` if no node has the room or may create it.
+    pub(super) async fn connect(
+        signal: &Signal,
+        joiner: &Joiner,
+        request: &ClientRequest,
+        client: IpAddr,
+    ) -> Result<Option<Self>, Refusal> {
+        let Some(address) = signal.rooms.node_for(&joiner.room).await else {
+            return Ok(None);
+        };
+        let plane = &signal.plane;
+        let channel = plane
+            .channel(&address)
+            .map_err(|error| unreachable(&error))?;
+        let offer = signal.offer_media(client, joiner.kind);
+        let join = SignalJoin {
+            claims: Value::Object(joiner.claims.clone()).to_string(),
+            request: request.message.encode_to_vec().into(),
+            has_two_connections: request.has_two_connections,
+            client: client.to_string(),
+            cluster: signal.cluster_name().to_owned(),
+            media_node: offer.as_ref().map(|offer| offer.node.clone()),
+        };
+        let (to, frames) = mpsc::channel(MESSAGE_BOUND);
+        let frame = Some(Frame::Join(join));
+        to.send(SignalFrame { frame })
+            .await
+            .map_err(|error| unreachable(&error))?;
+        let frames = ReceiverStream::new(frames);
+        let joined = ForwardClient::new(channel).signal(frames).await;
+        let from = joined.map_err(|status| refusal(&status))?.into_inner();
+        Ok(Some(Self { to, from, offer }))
+    }
+
+    /// Relays messages until one side ends the connection.
+    pub(super) async fn relay(self, client: Transport) {
+        copy(client, self.to, self.from).await;
+        drop(self.offer);
+    }
+}
+
+fn unreachable(error: &dyn std::fmt::Display) -> Refusal {
+    let text = format!("the node of the room does not answer: {error}");
+    (StatusCode::SERVICE_UNAVAILABLE, text)
+}
+
+/// The refusal that another node expresses as a status.
+fn refusal(status: &Status) -> Refusal {
+    let code = status.code();
+    let http = if code == Code::Unauthenticated {
+        StatusCode::UNAUTHORIZED
+    } else if code == Code::InvalidArgument {
+        StatusCode::BAD_REQUEST
+    } else if code == Code::ResourceExhausted {
+        StatusCode::TOO_MANY_REQUESTS
+    } else {
+        StatusCode::SERVICE_UNAVAILABLE
+    };
+    (http, status.message().to_owned())
+}
+
+impl Signal {
+    /// Serves a client that is connected to another node.
+    ///
+    /// # Errors
+    /// The refusal as a status.
+    pub(crate) async fn serve_for_node(
+        &self,
+        join: SignalJoin,
+        node: Transport,
+    ) -> Result<(), Status> {
+        let malformed = |_| Status::invalid_argument("the request of the other node is malformed");
+        self.check_cluster(&join.cluster)?;
+        let claims: Map<String, Value> = serde_json::from_str(&join.claims)
+            .map_err(|_| Status::invalid_argument("the claims are malformed"))?;
+        let client = join.client.parse().map_err(malformed)?;
+        let request = ClientRequest {
+            message: JoinRequest::decode(join.request)
+                .map_err(|_| Status::invalid_argument("the request is malformed"))?,
+            has_two_connections: join.has_two_connections,
+        };
+        let origin = Origin::Node(join.media_node.and_then(|offer| self.accept_media(offer)));
+        let accepted = self.accept(claims, || Ok(request), client, origin).await;
+        let accepted = accepted.map_err(|(status, text)| match status {
+            StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
+            StatusCode::BAD_REQUEST => Status::invalid_argument(text),
+            StatusCode::TOO_MANY_REQUESTS => Status::resource_exhausted(text),
+            _ => Status::unavailable(text),
+        })?;
+        self.serve(accepted, node).await;
+        Ok(())
+    }
+
+    pub(super) fn cluster_name(&self) -> &str {
+        self.plane.cluster().map_or("", |cluster| &cluster.name)
+    }
+
+    /// Refuses the request of a node whose cluster has another name.
+    pub(super) fn check_cluster(&self, name: &str) -> Result<(), Status> {
+        match name == self.cluster_name() {
+            true => Ok(()),
+            false => Err(Status::unavailable("the other node is in another cluster")),
+        }
+    }
+}

@@ -1,0 +1,124 @@
+use axum::extract::ws::WebSocketUpgrade;
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::{MatchedPath, Query, State};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use axum::{Extension, Router};
+use http::header::AUTHORIZATION;
+use http::{HeaderMap, StatusCode};
+use serde_json::{Map, Value};
+use tandem_api_base::request::ClientAddress;
+use tandem_api_base::rooms::check_own_rooms;
+use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
+
+use super::connection::Transport;
+use super::join::Refusal;
+use super::request::{ClientRequest, Parameters};
+use super::{LONGEST_MESSAGE, Origin, Signal};
+
+/// The path of clients with one connection.
+const PATH: &str = "/rtc/v1";
+/// The path of older clients.
+const OLDER_PATH: &str = "/rtc";
+/// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
+const READ_BUFFER: usize = 4 << 10;
+
+/// Both paths, also after a second slash, as users configure URLs that end in one.
+pub(crate) fn routes() -> Router<Signal> {
+    let paths = [PATH, OLDER_PATH].map(|path| [path.to_owned(), format!("/{path}")]);
+    paths.iter().flatten().fold(Router::new(), |router, path| {
+        router
+            .route(path, get(connect))
+            .route(&format!("{path}/validate"), get(validate))
+    })
+}
+
+/// Checks a request to join without joining. Browsers ask for the reason of a failure here.
+async fn validate(
+    State(signal): State<Signal>,
+    path: MatchedPath,
+    Query(parameters): Query<Parameters>,
+    headers: HeaderMap,
+) -> Response {
+    let checked = signal.claims(&headers, &parameters).and_then(|claims| {
+        let request = || request(&path, &parameters);
+        signal.admit(claims, request).map(drop)
+    });
+    match checked {
+        Ok(()) => "success".into_response(),
+        Err(refusal) => refusal.into_response(),
+    }
+}
+
+/// Joins a client to a room, or resumes its session.
+async fn connect(
+    State(signal): State<Signal>,
+    Extension(client): Extension<ClientAddress>,
+    path: MatchedPath,
+    Query(parameters): Query<Parameters>,
+    headers: HeaderMap,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> Response {
+    let Ok(upgrade) = upgrade else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+
+    let accepted = async {
+        let claims = signal.claims(&headers, &parameters)?;
+        let request = || request(&path, &parameters);
+        signal
+            .accept(claims, request, client.0, Origin::Client)
+            .await
+    };
+    match accepted.await {
+        Ok(accepted) => limited(upgrade).on_upgrade(async move |socket| {
+            signal
+                .serve(accepted, Transport::WebSocket(Box::new(socket)))
+                .await;
+        }),
+        Err(refusal) => {
+            webrtc_limited(match refusal.0 {
+                StatusCode::UNAUTHORIZED => WebrtcLimit::Token,
+                StatusCode::TOO_MANY_REQUESTS => WebrtcLimit::JoinRate,
+                _ => WebrtcLimit::Join,
+            });
+            refusal.into_response()
+        }
+    }
+}
+
+/// Limits the messages and buffers of a WebSocket.
+pub(crate) fn limited(upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
+    upgrade
+        .max_message_size(LONGEST_MESSAGE)
+        .max_frame_size(LONGEST_MESSAGE)
+        .read_buffer_size(READ_BUFFER)
+}
+
+fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest, Refusal> {
+    match path.as_str().contains(PATH) {
+        true => parameters.request(),
+        false => parameters.older_request(),
+    }
+}
+
+impl Signal {
+    /// The claims of the client's token; none without a token. Clients and workers of an external server are refused.
+    pub(crate) fn claims(
+        &self,
+        headers: &HeaderMap,
+        parameters: &Parameters,
+    ) -> Result<Map<String, Value>, Refusal> {
+        let authorization = headers.get(AUTHORIZATION);
+        let authorization = authorization.and_then(|value| value.to_str().ok());
+        let authorization = authorization.unwrap_or_default();
+        let claims = self.keys.claims(authorization, &parameters.access_token);
+        let claims = claims.map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
+        if claims.is_some()
+            && let Err(error) = check_own_rooms(&self.rooms)
+        {
+            return Err((error.code.status(), error.message));
+        }
+        Ok(claims.unwrap_or_default())
+    }
+}

@@ -1,0 +1,547 @@
+mod requests;
+
+use std::collections::{HashSet, VecDeque};
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use prost::Message as _;
+use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
+use tandem_api_base::shutdown::until;
+use tandem_model::TrackId;
+use tandem_rooms::{
+    Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
+    PeerEvent, PeerId, Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
+};
+use tandem_telemetry::instruments::{self, WebrtcLimit};
+use tandem_wire::livekit::DisconnectReason;
+use tandem_wire::livekit_rtc as wire;
+use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, interval_at, sleep, sleep_until, timeout};
+use wire::leave_request::Action;
+use wire::signal_request::Message as Request;
+use wire::signal_response::Message;
+
+use super::budgets::{Allowance, Resource};
+use super::connection::{Connection, Transport};
+use super::events::{Event, EventSink};
+use super::ice_servers::TurnAccess;
+use super::token::TokenRenewal;
+use super::tracks::Tracks;
+use super::watchdog::Watchdog;
+use super::{data, to_wire};
+
+/// How long a client may take from joining until media can flow.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a client may be without signalling. Its media continues meanwhile.
+const RESUME_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long a client may take to read its last messages. Until then it keeps its connections and TURN allocations.
+const FAREWELL_TIMEOUT: Duration = Duration::from_secs(1);
+/// The interval of the WebSocket's own pings, which keep proxies from closing it, and of the room's counts.
+const PING_INTERVAL: Duration = Duration::from_secs(5);
+/// How often a client gets a new token.
+const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
+/// Departures that are repeated to a client that resumes.
+const MAX_DEPARTURES: usize = 128;
+/// This many copies of an update cost as much as reading it once.
+const COPIES_PER_READ: usize = 8;
+/// A shorter copy of a data packet counts as this many octets, which allows 8,000 copies a second.
+const LEAST_COPY_COST: usize = 512;
+
+/// One client in a room. Dropping it leaves the room, also if the WebSocket never opens.
+pub(crate) struct Session {
+    pub(super) rooms: Rooms,
+    pub(super) rtc: Rtc,
+    pub(super) turn: Option<TurnAccess>,
+    pub(super) peers: Peers,
+    pub(super) handle: ParticipantHandle,
+    /// The participant as of the last update.
+    pub(super) own: Arc<ParticipantInfo>,
+    pub(super) tokens: TokenRenewal,
+    pub(super) sink: Arc<EventSink>,
+    pub(super) events: mpsc::Receiver<Event>,
+    /// Its offer and tracks are taken at the start.
+    pub(super) request: wire::JoinRequest,
+    /// Whether media has flowed.
+    pub(super) has_connected: bool,
+    pub(super) tracks: Tracks,
+    pub(super) shown: Shown,
+    /// The number of the last reliable message.
+    pub(super) last_sequence: u32,
+    /// Candidates since the last description.
+    pub(super) candidates: usize,
+    pub(super) watchdog: Watchdog,
+    pub(super) allowance: Allowance,
+}
+
+/// The connections of a client.
+#[derive(Clone, Copy)]
+pub(super) struct Peers {
+    pub(super) publishing: PeerId,
+    /// Only older clients have a second one.
+    pub(super) receiving: Option<PeerId>,
+}
+
+impl Peers {
+    /// Opens the connections with `open`. After an error, none is left.
+    pub(super) fn open<E>(
+        rtc: &Rtc,
+        has_two: bool,
+        open: impl Fn(Offerer) -> Result<PeerId, E>,
+    ) -> Result<Self, E> {
+        let publishing = open(Offerer::Client)?;
+        let receiving = has_two.then(|| open(Offerer::Server)).transpose();
+        let receiving = receiving.inspect_err(|_| rtc.close(publishing))?;
+        Ok(Self {
+            publishing,
+            receiving,
+        })
+    }
+
+    pub(super) fn receiving(self) -> PeerId {
+        self.receiving.unwrap_or(self.publishing)
+    }
+
+    pub(super) fn close(self, rtc: &Rtc) {
+        rtc.close(self.publishing);
+        if let Some(receiving) = self.receiving {
+            rtc.close(receiving);
+        }
+    }
+}
+
+/// Updates that the client has been sent.
+#[derive(Default)]
+pub(super) struct Shown {
+    room: Option<RoomInfo>,
+    /// Own tracks that have had a subscriber.
+    subscribed: HashSet<TrackId>,
+    /// The latest first.
+    departures: VecDeque<(Arc<ParticipantInfo>, Departure)>,
+}
+
+impl Shown {
+    /// Keeps one departure of each identity, so that a client which joins in a loop takes one place.
+    fn note_departure(&mut self, info: &Arc<ParticipantInfo>, reason: Departure) {
+        self.departures
+            .retain(|(other, _)| other.identity != info.identity);
+        self.departures.truncate(MAX_DEPARTURES - 1);
+        self.departures.push_front((Arc::clone(info), reason));
+    }
+}
+
+/// Why a session ends.
+pub(super) enum End {
+    /// The client receives the reason.
+    Leave(DisconnectReason, Action),
+    Left(Departure),
+    /// The client has vanished.
+    Gone,
+}
+
+impl End {
+    /// The cause, for metrics.
+    fn label(&self) -> &'static str {
+        match self {
+            Self::Left(_) => "left",
+            Self::Leave(DisconnectReason::DuplicateIdentity, _) => "replaced",
+            Self::Leave(DisconnectReason::JoinFailure, _) => "rejected",
+            Self::Leave(DisconnectReason::Migration, _) => "moved",
+            Self::Leave(DisconnectReason::ServerShutdown, _) => "shutdown",
+            Self::Leave(DisconnectReason::StateMismatch, _) => "slow",
+            Self::Leave(_, Action::Disconnect) => "removed",
+            Self::Gone | Self::Leave(..) => "lost",
+        }
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        self.rooms.leave(&self.handle);
+        self.peers.close(&self.rtc);
+    }
+}
+
+impl Session {
+    /// Serves the client until it leaves, is removed or is lost.
+    pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
+        instruments::webrtc_began();
+        let mut connection = Connection::new(transport, self.allowance.clone());
+        let sink = Arc::clone(&self.sink);
+        let removed_long_ago = async {
+            sink.removed().await;
+            sleep(FAREWELL_TIMEOUT).await;
+        };
+        let end = tokio::select! {
+            // After a stall of this node, the client should still learn its reason.
+            biased;
+            Err(end) = self.serve(&mut connection) => end,
+            () = until(stopped) => End::Leave(DisconnectReason::ServerShutdown, Action::Reconnect),
+            () = removed_long_ago => End::Gone,
+        };
+        instruments::webrtc_ended(end.label());
+        let departure = match end {
+            End::Left(reason) => reason,
+            End::Leave(DisconnectReason::Migration, _) => Departure::Left,
+            End::Leave(DisconnectReason::ServerShutdown, _) => Departure::Shutdown,
+            End::Leave(_, Action::Reconnect) if !self.watchdog.has_waited() => Departure::Rejoining,
+            End::Gone | End::Leave(..) => Departure::Lost,
+        };
+        self.rooms.depart(&self.handle, departure);
+        let farewell = async {
+            if let End::Leave(reason, action) = end {
+                connection.send(to_wire::leave(reason, action)).await;
+            }
+            connection.close().await;
+        };
+        // A client that does not read loses the message.
+        let _ = timeout(FAREWELL_TIMEOUT, farewell).await;
+    }
+
+    async fn serve(&mut self, connection: &mut Connection) -> Result<Infallible, End> {
+        self.begin(connection).await?;
+        self.renew_token(connection).await;
+        connection.flush().await;
+        let [mut pings, mut renewals] = [PING_INTERVAL, TOKEN_INTERVAL]
+            .map(|period| interval_at(Instant::now() + period, period));
+        let connects_by = Instant::now() + CONNECT_TIMEOUT;
+        let mut resumes_by = Instant::now();
+        while !self.sink.has_lost_event() {
+            let was_open = connection.is_open();
+            let is_watched = self.has_connected && self.own.kind == ParticipantKind::Agent;
+            tokio::select! {
+                request = connection.receive() => match request {
+                    Some(request) => self.handle_request(request, connection).await?,
+                    // The media tells whether the client still exists.
+                    None if self.has_connected => {}
+                    None => return Err(End::Gone),
+                },
+                Some(event) = self.events.recv() => self.handle_event(event, connection).await?,
+                _ = pings.tick() => {
+                    connection.ping().await;
+                    self.show_room(connection).await;
+                }
+                () = sleep_until(self.watchdog.next_probe(was_open)), if is_watched => self.probe(),
+                _ = renewals.tick() => self.renew_token(connection).await,
+                () = sleep_until(connects_by), if !self.has_connected => return Err(self.failed()),
+                () = sleep_until(resumes_by), if !was_open => return Err(End::Gone),
+            }
+            // The messages of one change leave in one system call.
+            if self.events.is_empty() {
+                connection.flush().await;
+            }
+            if was_open && !connection.is_open() {
+                resumes_by = Instant::now() + RESUME_TIMEOUT;
+            }
+        }
+        tracing::warn!("a client was too slow for the events of its room: it must join again");
+        Err(End::Leave(
+            DisconnectReason::StateMismatch,
+            Action::Reconnect,
+        ))
+    }
+
+    /// Sends a message without content. The connection fails unless the client acknowledges one in time.
+    fn probe(&mut self) {
+        self.watchdog.probed();
+        let peer = self.peers.receiving();
+        let message = PeerCommand::Send {
+            channel: Channel::Lossy,
+            octets: data::probe(),
+            from: None,
+        };
+        self.rtc.command(peer, message);
+        self.rtc.command(peer, PeerCommand::ExpectTraffic);
+    }
+
+    /// Answers the request to join, with its tracks and its offer.
+    async fn begin(&mut self, connection: &mut Connection) -> Result<(), End> {
+        let deleted = End::Leave(DisconnectReason::RoomDeleted, Action::Disconnect);
+        let info = self.rooms.room(&self.handle.room).ok_or(deleted)?;
+        let response = wire::JoinResponse {
+            // The connection that the client waits for.
+            subscriber_primary: self.peers.receiving.is_some(),
+            ice_servers: self.ice_servers(),
+            ..to_wire::join(&info, &self.own, &self.others())
+        };
+        self.shown.room = Some(info);
+        // Its arrival and its departure are both shown to the others.
+        connection.charge(2 * self.cost_of_update() + response.encoded_len() / COPIES_PER_READ);
+        connection.send(Message::Join(response)).await;
+        let request = std::mem::take(&mut self.request);
+        let tracks = request
+            .add_track_requests
+            .into_iter()
+            .map(Request::AddTrack);
+        for request in tracks.chain(request.publisher_offer.map(Request::Offer)) {
+            self.handle_request(request, connection).await?;
+        }
+        Ok(())
+    }
+
+    /// Sends the whole state, because messages before the interruption may be lost.
+    async fn resume(&mut self, connection: &mut Connection) {
+        connection
+            .send(to_wire::reconnect(self.ice_servers(), self.last_sequence))
+            .await;
+        let mut all = self.others();
+        all.push(ParticipantInfo::clone(&self.own));
+        let departures = self.shown.departures.iter();
+        let gone =
+            departures.filter(|(left, _)| all.iter().all(|one| one.identity != left.identity));
+        let gone = gone.map(|(left, reason)| departed(left, *reason));
+        let update = to_wire::update(all.iter().map(participant).chain(gone).collect());
+        connection.charge(update.encoded_len() / COPIES_PER_READ);
+        connection.send(update).await;
+        // An agent that has missed this message would never speak.
+        for track in &self.shown.subscribed {
+            connection.send(to_wire::subscribed(track)).await;
+        }
+        self.shown.room = None;
+        self.show_room(connection).await;
+        if let Some(receiving) = self.peers.receiving {
+            self.rtc.command(receiving, PeerCommand::RestartIce);
+        }
+    }
+
+    /// The octets that a change of this participant counts as. Each update repeats its metadata and attributes.
+    pub(super) fn cost_of_update(&self) -> usize {
+        let attributes = self
+            .own
+            .attributes
+            .iter()
+            .map(|(name, value)| name.len() + value.len());
+        let octets = self.own.metadata.len() + attributes.sum::<usize>();
+        let copies = self
+            .shown
+            .room
+            .as_ref()
+            .map_or(0, |room| room.participants as usize);
+        octets + octets * copies / COPIES_PER_READ
+    }
+
+    /// The participants that the client sees.
+    fn others(&self) -> Vec<ParticipantInfo> {
+        let mut all = self.rooms.list_participants(&self.handle.room);
+        all.retain(|one| one.sid != self.own.sid && !one.permissions.is_hidden);
+        all
+    }
+
+    fn ice_servers(&self) -> Vec<wire::IceServer> {
+        let turn = self.turn.iter();
+        turn.map(TurnAccess::ice_server).collect()
+    }
+
+    async fn handle_event(&mut self, event: Event, connection: &mut Connection) -> Result<(), End> {
+        match event {
+            Event::Peer(event) => self.handle_peer_event(event, connection).await,
+            Event::Room(update) => self.handle_update(update, connection).await,
+            Event::Removed(reason) => {
+                Err(End::Leave(disconnect_reason(reason), Action::Disconnect))
+            }
+            Event::RoomMoved => Err(End::Leave(DisconnectReason::Migration, Action::Reconnect)),
+            Event::Resumed(transport) => {
+                connection.resume(*transport);
+                self.watchdog.heard();
+                self.resume(connection).await;
+                Ok(())
+            }
+        }
+    }
+
+    async fn handle_peer_event(
+        &mut self,
+        event: PeerEvent,
+        connection: &mut Connection,
+    ) -> Result<(), End> {
+        let message = match event {
+            PeerEvent::Answered(mut answer) => {
+                for track in self.tracks.offer(std::mem::take(&mut answer.published)) {
+                    self.shown.subscribed.remove(&track);
+                    self.rooms.unpublish(&self.handle, &track);
+                }
+                self.publish_ready();
+                to_wire::answer(answer)
+            }
+            PeerEvent::Offered(offer) => to_wire::offer(offer),
+            PeerEvent::SectionsNeeded { audio, video } => {
+                Message::MediaSectionsRequirement(wire::MediaSectionsRequirement {
+                    num_audios: audio,
+                    num_videos: video,
+                })
+            }
+            PeerEvent::Connected => {
+                self.has_connected = true;
+                self.rooms.set_connected(&self.handle);
+                to_wire::quality([(self.own.sid.clone(), Quality::Excellent)].into())
+            }
+            PeerEvent::Speakers(speakers) => to_wire::speakers(speakers),
+            PeerEvent::Quality(qualities) => to_wire::quality(qualities),
+            PeerEvent::Rejected(reason) => return Err(self.rejected(&reason)),
+            PeerEvent::Failed => return Err(self.failed()),
+            PeerEvent::Data(channel, octets) => {
+                self.forward_data(channel, &octets);
+                return Ok(());
+            }
+        };
+        connection.send(message).await;
+        Ok(())
+    }
+
+    fn forward_data(&mut self, channel: Channel, octets: &[u8]) {
+        let own = &self.own;
+        let (sid, identity) = match own.permissions.is_hidden {
+            true => ("", ""),
+            false => (own.sid.as_str(), &*own.identity),
+        };
+        let sender = Sender {
+            sid: sid.into(),
+            identity: identity.into(),
+            peer: Some(self.peers.publishing),
+        };
+        let (is_reliable, is_agent) = (
+            channel == Channel::Reliable,
+            own.kind == ParticipantKind::Agent,
+        );
+        if own.permissions.can_publish_data
+            && let Some(data) = data::from_client(
+                octets,
+                is_reliable,
+                &sender,
+                is_agent,
+                &mut self.last_sequence,
+            )
+        {
+            let copies = self.rooms.send(&self.handle, data);
+            self.charge_copies(copies * octets.len().max(LEAST_COPY_COST));
+        }
+    }
+
+    /// Beyond its budget, the client's further data packets wait in SCTP, whose flow control slows it down.
+    fn charge_copies(&self, octets: usize) {
+        let now = Instant::now().into_std();
+        self.allowance.spend(Resource::Data, octets, now);
+        if let Some(until) = self.allowance.overdrawn_until(Resource::Data, now) {
+            instruments::webrtc_limited(WebrtcLimit::DataRate);
+            self.rtc
+                .command(self.peers.publishing, PeerCommand::PauseData(until - now));
+        }
+    }
+
+    /// The end after a description that cannot be used. A first one would fail again.
+    pub(super) fn rejected(&self, reason: &str) -> End {
+        tracing::info!(reason, "a client's description was rejected");
+        match self.has_connected {
+            true => End::Leave(DisconnectReason::JoinFailure, Action::Reconnect),
+            false => End::Leave(DisconnectReason::JoinFailure, Action::Disconnect),
+        }
+    }
+
+    /// The end without a connection for media.
+    fn failed(&self) -> End {
+        if self.has_connected {
+            return End::Leave(DisconnectReason::ConnectionTimeout, Action::Reconnect);
+        }
+        instruments::webrtc_limited(WebrtcLimit::ConnectTimeout);
+        End::Leave(DisconnectReason::JoinFailure, Action::Reconnect)
+    }
+
+    async fn handle_update(
+        &mut self,
+        update: RoomUpdate,
+        connection: &mut Connection,
+    ) -> Result<(), End> {
+        let message = match update {
+            RoomUpdate::Changed(info) => {
+                if info.sid == self.own.sid {
+                    self.change_own(Arc::clone(&info), connection).await;
+                }
+                to_wire::update(vec![participant(&info)])
+            }
+            // The client has become hidden.
+            RoomUpdate::Left(info, _) if info.sid == self.own.sid => return Ok(()),
+            RoomUpdate::Left(info, reason) => {
+                self.shown.note_departure(&info, reason);
+                to_wire::update(vec![departed(&info, reason)])
+            }
+            RoomUpdate::Subscribed(track) => {
+                self.shown.subscribed.insert(track.clone());
+                to_wire::subscribed(&track)
+            }
+            RoomUpdate::SubscriptionAllowed {
+                publisher,
+                track,
+                is_allowed,
+            } => Message::SubscriptionPermissionUpdate(wire::SubscriptionPermissionUpdate {
+                participant_sid: publisher.to_string(),
+                track_sid: track.to_string(),
+                allowed: is_allowed,
+            }),
+            RoomUpdate::Room(info) => Message::RoomUpdate(wire::RoomUpdate {
+                room: Some(room(&info)),
+            }),
+            RoomUpdate::Muted(track, muted) => Message::Mute(wire::MuteTrackRequest {
+                sid: track.to_string(),
+                muted,
+            }),
+            RoomUpdate::Unpublished(track) => {
+                self.tracks.forget(&track);
+                self.shown.subscribed.remove(&track);
+                Message::TrackUnpublished(wire::TrackUnpublishedResponse {
+                    track_sid: track.to_string(),
+                })
+            }
+            RoomUpdate::Moved(destination) => return self.move_to(&destination, connection).await,
+            RoomUpdate::Data(_) => return Ok(()),
+        };
+        connection.send(message).await;
+        Ok(())
+    }
+
+    /// The client joins again with its last token, so that must have its current state.
+    async fn change_own(&mut self, new: Arc<ParticipantInfo>, connection: &mut Connection) {
+        let old = std::mem::replace(&mut self.own, Arc::clone(&new));
+        if (&old.permissions, &old.name, &old.metadata, &old.attributes)
+            != (&new.permissions, &new.name, &new.metadata, &new.attributes)
+        {
+            self.renew_token(connection).await;
+        }
+    }
+
+    /// Gives the client a token for another room, and makes it join again.
+    async fn move_to(
+        &self,
+        destination: &RoomInfo,
+        connection: &mut Connection,
+    ) -> Result<(), End> {
+        let Some(token) = self.tokens.token(&self.own, &destination.name) else {
+            return Ok(());
+        };
+        // Some SDKs take the token only from the first message, others only from the second.
+        connection.send(Message::RefreshToken(token.clone())).await;
+        let moved = wire::RoomMovedResponse {
+            room: Some(room(destination)),
+            token,
+            participant: Some(participant(&self.own)),
+        };
+        connection.send(Message::RoomMoved(moved)).await;
+        Err(End::Leave(DisconnectReason::Migration, Action::Reconnect))
+    }
+
+    async fn show_room(&mut self, connection: &mut Connection) {
+        if let Some(info) = self.rooms.room(&self.handle.room)
+            && self.shown.room.as_ref() != Some(&info)
+        {
+            let room = Some(room(self.shown.room.insert(info)));
+            connection
+                .send(Message::RoomUpdate(wire::RoomUpdate { room }))
+                .await;
+        }
+    }
+
+    async fn renew_token(&self, connection: &mut Connection) {
+        if let Some(token) = self.tokens.token(&self.own, &self.handle.room) {
+            connection.send(Message::RefreshToken(token)).await;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+use jsonwebtoken::get_current_timestamp;
+use serde_json::{Map, Value, json};
+use tandem_api_base::auth::Keys;
+use tandem_model::RoomName;
+use tandem_rooms::ParticipantInfo;
+
+use crate::claims::{JOB, ROOM_SIDS, grants};
+
+/// How long a renewed token is valid at least, in seconds.
+const VALIDITY_S: u64 = 10 * 60;
+
+/// The most octets of metadata and attributes in a renewed token. Browsers send it in a URL, whose length is limited.
+const MAX_DESCRIPTION: usize = 4 << 10;
+
+/// The claims that describe a participant and its room.
+const RENEWED_CLAIMS: [&str; 13] = [
+    "iss",
+    "sub",
+    "jti",
+    "exp",
+    "kind",
+    "kindDetails",
+    "metadata",
+    "attributes",
+    "video",
+    "roomConfig",
+    "roomPreset",
+    ROOM_SIDS,
+    JOB,
+];
+
+/// Renews the token of a client, which needs a valid one to return after an interruption.
+pub(super) struct TokenRenewal {
+    keys: Keys,
+    /// The claims of the first token that concern its room.
+    claims: Map<String, Value>,
+}
+
+impl TokenRenewal {
+    /// A renewal lasts as long as the client stays. So it must not prolong grants for calls, trunks or other rooms.
+    pub(super) fn new(keys: Keys, first: &Map<String, Value>) -> Self {
+        let mut claims = first.clone();
+        claims.retain(|name, _| RENEWED_CLAIMS.contains(&name.as_str()));
+        if let Some(Value::Object(video)) = claims.get_mut("video") {
+            // The other grants for the room follow from the participant's permissions.
+            video.retain(|name, _| name == "room" || name == "roomAdmin");
+        }
+        Self { keys, claims }
+    }
+
+    /// Returns a token with the current state of the participant. `None` if the key no longer exists.
+    pub(super) fn token(&self, info: &ParticipantInfo, room: &RoomName) -> Option<String> {
+        let mut claims = self.claims.clone();
+        let now = get_current_timestamp();
+        let first = claims
+            .get("exp")
+            .and_then(Value::as_f64)
+            .unwrap_or_default();
+        let expiry = (now + VALIDITY_S).max(first as u64);
+        claims.insert("exp".to_owned(), json!(expiry));
+        claims.insert("nbf".to_owned(), json!(now));
+        claims.insert("name".to_owned(), json!(info.name));
+        let attributes = info
+            .attributes
+            .iter()
+            .map(|(name, value)| name.len() + value.len());
+        if info.metadata.len() + attributes.sum::<usize>() <= MAX_DESCRIPTION {
+            claims.insert("metadata".to_owned(), json!(info.metadata));
+            claims.insert("attributes".to_owned(), json!(info.attributes));
+        }
+        if let Some(Value::Object(video)) = claims.get_mut("video") {
+            if video.get("room") != Some(&json!(room.as_str())) {
+                // The participant was moved, and does not administer its new room.
+                video.remove("roomAdmin");
+            }
+            video.extend(grants(room, &info.permissions));
+        }
+        self.keys.sign(&claims)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn renewal_keeps_only_the_room() {
+        let first = json!({
+            "iss": "key", "sub": "ann", "sip": {"admin": true, "call": true}, "observability": {"write": true},
+            "video": {"room": "desk", "roomAdmin": true, "roomCreate": true, "roomList": true, "roomRecord": true,
+                "agent": true, "destinationRoom": "board"},
+        });
+        let renewal = TokenRenewal::new(Keys::new([]), first.as_object().expect("an object"));
+        let expected =
+            json!({"iss": "key", "sub": "ann", "video": {"room": "desk", "roomAdmin": true}});
+        assert_eq!(Value::Object(renewal.claims), expected);
+    }
+}

@@ -1,0 +1,198 @@
+//! `AgentDispatchService`, and the operator's view of workers and jobs.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::call::{ADMIN_SERVICE, Call};
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::from_wire::{agent, room_name};
+use tandem_api_base::messages::limits::{LONGEST_NAME, check_participant};
+use tandem_api_base::rooms::{room_here, room_unreachable};
+use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
+use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
+use tandem_rooms::{Cluster, Dispatch, NoSuchRoom};
+use tandem_wire::{admin, livekit as wire};
+
+use crate::agents::{Agents, to_wire};
+
+const SERVICE: &str = "livekit.AgentDispatchService";
+
+/// The methods of `livekit.AgentDispatchService`, and `ListAgents`.
+#[derive(Clone)]
+pub struct DispatchService {
+    rooms: Cluster,
+    forwarder: Forwarder,
+    agents: Agents,
+}
+
+impl DispatchService {
+    /// Clones the handles that it needs.
+    #[must_use]
+    pub fn new(handles: &Handles, agents: Agents) -> Self {
+        Self {
+            rooms: handles.rooms.clone(),
+            forwarder: handles.forwarder.clone(),
+            agents,
+        }
+    }
+
+    pub(crate) async fn create_dispatch(
+        &self,
+        context: &Context,
+        request: wire::CreateAgentDispatchRequest,
+    ) -> Outcome<wire::AgentDispatch> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        check_deployment(&request.deployment)?;
+        check_participant(
+            &request.agent_name,
+            &request.metadata,
+            &request.attributes,
+            &Attributes::new(),
+        )?;
+        let (name, now) = (room_name("room", &request.room)?, tandem_telemetry::now());
+        self.rooms
+            .create_room(&name, &RoomConfig::default(), now)
+            .await
+            .map_err(room_unreachable)?;
+        if !self.rooms.here().has(&name) {
+            return self
+                .forwarder
+                .to_room_node(context, (SERVICE, "CreateDispatch"), &request)
+                .await;
+        }
+        let dispatch = Dispatch {
+            id: DispatchId::from_random(rand::random()),
+            agent: agent(wire::RoomAgentDispatch {
+                agent_name: request.agent_name,
+                metadata: request.metadata,
+                restart_policy: request.restart_policy,
+                deployment: request.deployment,
+                attributes: request.attributes,
+            }),
+            created_at: now,
+        };
+        let shown = to_wire::dispatch(&dispatch, &name, Vec::new());
+        match self.rooms.here().add_dispatch(&name, dispatch) {
+            Some(Ok(())) => Ok(shown.into()),
+            Some(Err(error)) => Err(ApiError::new(Code::FailedPrecondition, error.to_string())),
+            None => Err(ApiError::new(Code::NotFound, NoSuchRoom.to_string())),
+        }
+    }
+
+    pub(crate) async fn delete_dispatch(
+        &self,
+        context: &Context,
+        request: wire::DeleteAgentDispatchRequest,
+    ) -> Outcome<wire::AgentDispatch> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        let Some(name) = room_here(&self.rooms, &request.room)? else {
+            return self
+                .forwarder
+                .to_room_node(context, (SERVICE, "DeleteDispatch"), &request)
+                .await;
+        };
+        let found = self
+            .dispatches(&name)
+            .into_iter()
+            .find(|one| one.id == request.dispatch_id);
+        let found = found.ok_or_else(|| ApiError::new(Code::NotFound, "dispatch ID not found"))?;
+        self.rooms.here().remove_dispatch(&name, &found.id);
+        Ok(found.into())
+    }
+
+    pub(crate) async fn list_dispatch(
+        &self,
+        context: &Context,
+        request: wire::ListAgentDispatchRequest,
+    ) -> Outcome<wire::ListAgentDispatchResponse> {
+        context.caller.check(Grant::RoomAdmin(&request.room))?;
+        let Some(name) = room_here(&self.rooms, &request.room)? else {
+            return self
+                .forwarder
+                .to_room_node(context, (SERVICE, "ListDispatch"), &request)
+                .await;
+        };
+        let mut agent_dispatches = self.dispatches(&name);
+        agent_dispatches
+            .retain(|one| request.dispatch_id.is_empty() || one.id == request.dispatch_id);
+        Ok(wire::ListAgentDispatchResponse { agent_dispatches }.into())
+    }
+
+    pub(crate) async fn list_agents(
+        &self,
+        context: &Context,
+        request: admin::ListAgentsRequest,
+    ) -> Outcome<admin::ListAgentsResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let mut all = self.agents.read(|dispatcher| {
+            let workers = dispatcher.workers().map(|(id, worker)| admin::AgentWorker {
+                id: id.to_string(),
+                agent_name: worker.agent_name.to_string(),
+                deployment: worker.deployment.to_string(),
+                r#type: to_wire::kind(worker.kind).into(),
+                full: worker.status.is_full,
+                load_percent: (worker.status.load * 100.0).round() as u32,
+                jobs: worker.status.jobs,
+            });
+            admin::ListAgentsResponse {
+                workers: workers.collect(),
+                jobs: dispatcher.jobs().map(to_wire::job).collect(),
+            }
+        });
+        let (method, call) = (
+            (ADMIN_SERVICE, "ListAgents"),
+            Call::protobuf(context, &request),
+        );
+        for reply in self.forwarder.ask_other_nodes(method, &call).await {
+            all.jobs
+                .extend(reply.read::<admin::ListAgentsResponse>()?.jobs);
+        }
+        all.jobs
+            .sort_by_key(|job| job.state.as_ref().map(|state| state.started_at));
+        Ok(all.into())
+    }
+
+    /// The dispatches of a room on this node, with their jobs.
+    fn dispatches(&self, name: &RoomName) -> Vec<wire::AgentDispatch> {
+        let dispatches = self
+            .rooms
+            .here()
+            .snapshot(name)
+            .into_iter()
+            .flat_map(|room| room.dispatches);
+        self.agents.read(|dispatcher| {
+            let shown = dispatches.map(|dispatch| {
+                let jobs = dispatcher
+                    .jobs()
+                    .filter(|job| job.dispatch.id == dispatch.id);
+                to_wire::dispatch(&dispatch, name, jobs.map(to_wire::job).collect())
+            });
+            shown.collect()
+        })
+    }
+}
+
+/// Refuses the names of deployments that LiveKit's server refuses, so that workers can move between both.
+pub(crate) fn check_deployment(deployment: &str) -> Result<(), ApiError> {
+    let is_reserved =
+        |character: &char| *character == '_' || character.is_whitespace() || character.is_control();
+    let text = match deployment.chars().find(is_reserved) {
+        Some(character) => format!("deployment contains reserved character {character:?}"),
+        None if deployment.len() > LONGEST_NAME => {
+            format!("deployment is longer than {LONGEST_NAME} bytes")
+        }
+        None => return Ok(()),
+    };
+    Err(ApiError::invalid(text).with("argument", "deployment"))
+}
+
+method_table! {
+    DispatchService;
+    "livekit.AgentDispatchService" {
+        AnyNode "CreateDispatch" => create_dispatch,
+        AnyNode "DeleteDispatch" => delete_dispatch,
+        AnyNode "ListDispatch" => list_dispatch,
+    }
+    "tandem.admin.v1.Admin" {
+        AnyNode "ListAgents" => list_agents,
+    }
+}

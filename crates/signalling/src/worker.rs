@@ -1,0 +1,298 @@
+//! The WebSocket of an agent worker, and its streams to the other nodes.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{Message as Frame, WebSocket, WebSocketUpgrade};
+use axum::extract::{Query, State};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use http::{HeaderMap, StatusCode};
+use prost::Message as _;
+use serde_json::Value;
+use tandem_api_base::Handles;
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::messages::limits::LONGEST_NAME;
+use tandem_control_plane::ControlPlane;
+use tandem_model::WorkerId;
+use tandem_wire::internal::forward_client::ForwardClient;
+use tandem_wire::internal::signal_frame::Frame as NodeFrame;
+use tandem_wire::internal::{SignalFrame, WorkerJoin};
+use tandem_wire::livekit::JobType;
+use tandem_wire::{Bounded as _, livekit_rtc as wire};
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout};
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::Status;
+use wire::server_message::Message;
+use wire::worker_message::Message as WorkerMessage;
+
+use crate::agents::{Agents, Registration, to_wire};
+use crate::client::Signal;
+use crate::client::connection::Transport;
+use crate::client::request::Parameters;
+use crate::client::route::limited;
+use crate::client::to_wire::{now_ms, server_info};
+use crate::dispatches::check_deployment;
+
+/// How long a worker may take to register, or to accept a message, and how long it may be silent despite pings.
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(10);
+/// The interval of pings, and of attempts to reach nodes that do not have the worker.
+const PING_INTERVAL: Duration = Duration::from_secs(1);
+/// Messages that may wait for the worker, or for another node. A new worker is offered all waiting jobs at once.
+const MESSAGE_BOUND: usize = 1_024;
+
+/// Connects workers to the jobs of all nodes.
+#[derive(Clone)]
+pub(crate) struct Workers {
+    plane: ControlPlane,
+    forwarder: Forwarder,
+    agents: Agents,
+    /// Checks the tokens of workers, and runs their connections beside those of the clients.
+    signal: Signal,
+}
+
+impl Workers {
+    pub(crate) fn new(handles: &Handles, agents: Agents, signal: Signal) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            forwarder: handles.forwarder.clone(),
+            agents,
+            signal,
+        }
+    }
+
+    /// Offers this node's jobs to a worker that is connected to another node.
+    ///
+    /// # Errors
+    /// The request is malformed or from another cluster, or the worker cannot be registered.
+    pub(crate) async fn serve_for_node(
+        &self,
+        join: WorkerJoin,
+        mut node: Transport,
+    ) -> Result<(), Status> {
+        if join.cluster != self.forwarder.cluster_name().unwrap_or_default() {
+            return Err(Status::unavailable("the other node is in another cluster"));
+        }
+        let (Ok(id), Ok(request)) = (
+            WorkerId::try_new(join.id),
+            wire::RegisterWorkerRequest::decode(join.request),
+        ) else {
+            return Err(Status::invalid_argument("the registration is malformed"));
+        };
+        let (sender, mut outgoing) = mpsc::channel(MESSAGE_BOUND);
+        let worker = self.agents.register(
+            Registration {
+                id,
+                key: join.key,
+                request,
+            },
+            sender,
+        );
+        let worker =
+            worker.ok_or_else(|| Status::unavailable("the worker cannot be registered now"))?;
+        self.signal
+            .spawn(async move {
+                loop {
+                    tokio::select! {
+                        octets = node.receive() => if let Some(message) = decoded(&octets?) {
+                            worker.handle(message);
+                        },
+                        octets = outgoing.recv() => node.send(octets?).await.then_some(())?,
+                    }
+                }
+            })
+            .await;
+        Ok(())
+    }
+}
+
+/// Accepts a worker whose token has the grant `agent`.
+pub(crate) async fn connect(
+    State(workers): State<Workers>,
+    Query(parameters): Query<Parameters>,
+    headers: HeaderMap,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> Response {
+    let Ok(upgrade) = upgrade else {
+        return StatusCode::NOT_FOUND.into_response();
+    };
+    let claims = match workers.signal.claims(&headers, &parameters) {
+        Ok(claims) => Value::Object(claims),
+        Err(refusal) => return refusal.into_response(),
+    };
+    // The agents of a worker have the same grant, but only for their room.
+    if claims["video"]["agent"] != true || claims["kind"] == "agent" {
+        return (StatusCode::UNAUTHORIZED, "permissions denied").into_response();
+    }
+    let key = claims["iss"].as_str().unwrap_or_default().to_owned();
+    limited(upgrade).on_upgrade(async move |socket| {
+        let socket = WorkerSocket {
+            workers: workers.clone(),
+            socket,
+            heard_at: Instant::now(),
+            nodes: BTreeMap::new(),
+            streams: JoinSet::new(),
+        };
+        workers.signal.spawn(socket.serve(key)).await;
+    })
+}
+
+/// The connection of a worker. Its methods return `None` once it has ended.
+struct WorkerSocket {
+    workers: Workers,
+    socket: WebSocket,
+    heard_at: Instant,
+    /// The streams to the other nodes, by their addresses.
+    nodes: BTreeMap<String, mpsc::Sender<SignalFrame>>,
+    streams: JoinSet<Option<()>>,
+}
+
+impl WorkerSocket {
+    async fn serve(mut self, key: String) -> Option<()> {
+        let registration = timeout(SILENCE_TIMEOUT, self.register(key)).await.ok()??;
+        let (sender, mut outgoing) = mpsc::channel(MESSAGE_BOUND);
+        let worker = self
+            .workers
+            .agents
+            .register(registration.clone(), sender.clone())?;
+        tracing::info!(worker = %registration.id, agent = registration.request.agent_name, "a worker has registered");
+        self.connect_nodes(&registration, &sender);
+        let mut pings = tokio::time::interval(PING_INTERVAL);
+        while self.heard_at.elapsed() < SILENCE_TIMEOUT {
+            tokio::select! {
+                frame = self.socket.recv() => if let Some(message) = self.handle_frame(frame?.ok()?).await {
+                    worker.handle(message);
+                },
+                octets = outgoing.recv() => self.send(Frame::Binary(octets?)).await?,
+                _ = pings.tick() => {
+                    self.send(Frame::Ping(Bytes::new())).await?;
+                    self.connect_nodes(&registration, &sender);
+                }
+            }
+        }
+        None
+    }
+
+    /// Answers the first message, which must be a valid registration.
+    async fn register(&mut self, key: String) -> Option<Registration> {
+        let first = loop {
+            let frame = self.socket.recv().await?.ok()?;
+            if let Some(message) = self.handle_frame(frame).await {
+                break message;
+            }
+        };
+        let WorkerMessage::Register(request) = first else {
+            return None;
+        };
+        if JobType::try_from(request.r#type).is_err()
+            || request.agent_name.len() > LONGEST_NAME
+            || check_deployment(&request.deployment).is_err()
+        {
+            tracing::warn!("a worker was refused: check its type, agent name and deployment");
+            return None;
+        }
+        let id = WorkerId::from_random(rand::random());
+        let response = wire::RegisterWorkerResponse {
+            worker_id: id.to_string(),
+            server_info: Some(server_info()),
+        };
+        self.send(Frame::Binary(to_wire::encoded(Message::Register(response))))
+            .await?;
+        Some(Registration { id, key, request })
+    }
+
+    /// Answers a ping. Other messages go to all nodes, and are returned for this one.
+    async fn handle_frame(&mut self, frame: Frame) -> Option<WorkerMessage> {
+        self.heard_at = Instant::now();
+        let Frame::Binary(octets) = frame else {
+            return None;
+        };
+        let message = decoded(&octets)?;
+        if let WorkerMessage::Ping(ping) = message {
+            let pong = wire::WorkerPong {
+                last_timestamp: ping.timestamp,
+                timestamp: now_ms(),
+            };
+            self.send(Frame::Binary(to_wire::encoded(Message::Pong(pong))))
+                .await;
+            return None;
+        }
+        let frame = SignalFrame {
+            frame: Some(NodeFrame::Message(octets)),
+        };
+        // A node that is too slow loses the worker, and gets it again with the next ping.
+        self.nodes
+            .retain(|_, node| node.try_send(frame.clone()).is_ok());
+        Some(message)
+    }
+
+    async fn send(&mut self, frame: Frame) -> Option<()> {
+        timeout(SILENCE_TIMEOUT, self.socket.send(frame))
+            .await
+            .ok()?
+            .ok()
+    }
+
+    /// Registers the worker at the nodes that do not have it.
+    fn connect_nodes(&mut self, registration: &Registration, worker: &mpsc::Sender<Bytes>) {
+        while self.streams.try_join_next().is_some() {}
+        let addresses = self.workers.forwarder.other_addresses();
+        self.nodes
+            .retain(|address, node| addresses.contains(address) && !node.is_closed());
+        for address in addresses {
+            self.nodes.entry(address.clone()).or_insert_with(|| {
+                let join = WorkerJoin {
+                    id: registration.id.to_string(),
+                    key: registration.key.clone(),
+                    request: registration.request.encode_to_vec().into(),
+                    cluster: self
+                        .workers
+                        .forwarder
+                        .cluster_name()
+                        .unwrap_or_default()
+                        .to_owned(),
+                };
+                let (node, frames) = mpsc::channel(MESSAGE_BOUND);
+                // Cannot fail: the channel is new and empty.
+                let _ = node.try_send(SignalFrame {
+                    frame: Some(NodeFrame::Worker(join)),
+                });
+                self.streams.spawn(relay(
+                    self.workers.plane.clone(),
+                    address,
+                    frames,
+                    worker.clone(),
+                ));
+                node
+            });
+        }
+    }
+}
+
+/// Sends `frames` to another node, and its messages to the worker.
+async fn relay(
+    plane: ControlPlane,
+    address: String,
+    frames: mpsc::Receiver<SignalFrame>,
+    worker: mpsc::Sender<Bytes>,
+) -> Option<()> {
+    let mut client = ForwardClient::new(plane.channel(&address).ok()?);
+    let mut from = client
+        .signal(ReceiverStream::new(frames))
+        .await
+        .ok()?
+        .into_inner();
+    loop {
+        if let Some(NodeFrame::Message(octets)) = from.message().await.ok()??.frame {
+            worker.send(octets).await.ok()?;
+        }
+    }
+}
+
+/// `None` for messages that only later versions know.
+fn decoded(octets: &[u8]) -> Option<WorkerMessage> {
+    wire::WorkerMessage::decode_bounded(octets).ok()?.message
+}
