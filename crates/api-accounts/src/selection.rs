@@ -29,6 +29,7 @@ impl Selection {
         }
     }
 
+    /// Whether the request asks for this account.
     pub fn contains(&self, account: &Account) -> bool {
         let spec = &account.spec;
         let texts = [

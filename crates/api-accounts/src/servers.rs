@@ -1,3 +1,5 @@
+//! The addresses at which phones register.
+
 use std::sync::{Arc, OnceLock};
 
 use tandem_api_base::Outcome;

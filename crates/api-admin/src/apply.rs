@@ -59,16 +59,19 @@ impl DraftService {
         context.expected_revision = expected.or(context.expected_revision);
         let catalog = self.plane.catalog();
         self.check_expected(&context, catalog.revision())?;
-        let (base, message) = (Arc::clone(&catalog), request.draft.unwrap_or_default());
+        let base = Arc::clone(&catalog);
+        let message = request.draft.unwrap_or_default();
         let planned = on_blocking_thread(self, move |this| this.planner.plan_draft(&base, message));
         let (mut draft, plan) = planned.await??;
-        let (drafted, warnings) = (draft.put.len(), self.draft_warnings(&draft, &plan.catalog));
+        let drafted = draft.put.len();
+        let warnings = self.draft_warnings(&draft, &plan.catalog);
         let tests = request
             .required_tests
             .map(|file| policy_tests(self.plane.vault(), file.tests))
             .transpose()?;
         let (revision, events) = if request.dry_run {
-            let (base, mut events) = (Arc::clone(&catalog), plan.events);
+            let base = Arc::clone(&catalog);
+            let mut events = plan.events;
             events.extend(tests.map(|tests| Event::PolicyTestsSet(tests.into())));
             let checked = on_blocking_thread(self, move |this| {
                 check_change(&this.plane.routing(), &base, &events).map(|()| events)
@@ -93,8 +96,8 @@ impl DraftService {
                 .iter()
                 .filter_map(|event| change_of(this.plane.vault(), &catalog, event));
             changes.collect::<Vec<_>>()
-        });
-        let changes = changes.await?;
+        })
+        .await?;
         let message = wire::ApplyResponse {
             recorded: !request.dry_run && !changes.is_empty(),
             changes,
@@ -176,7 +179,8 @@ fn change_of(vault: &Vault, before: &Catalog, event: &Event) -> Option<wire::Obj
     if let Event::PolicyTestsSet(tests) = event {
         return setting(event).filter(|_| before.policy_tests() != tests);
     }
-    let (id, after) = (event.object_id()?, event.object());
+    let id = event.object_id()?;
+    let after = event.object();
     change(vault, before.object(&id).as_ref(), after.as_ref()).or_else(|| {
         // The request is a repeat, so `before` already contains the event, and the former values are gone.
         let action = match after.clone().map(Object::created) {

@@ -51,8 +51,8 @@ impl RegionService {
         let command = Command::SetCountryRoute(destination, Box::new(spec));
         let receipt = self.commands.execute(context, command).await?;
         let stored = self.plane.catalog().country_route(destination).cloned();
-        let route = recorded_or_stored(&receipt, Event::country_route, stored);
-        let route = route.ok_or_else(|| ApiError::new(Code::NotFound, texts::ROUTE_NOT_FOUND))?;
+        let route = recorded_or_stored(&receipt, Event::country_route, stored)
+            .ok_or_else(|| ApiError::new(Code::NotFound, texts::ROUTE_NOT_FOUND))?;
         Ok(Answer::at(receipt.revision, country_route(&route)))
     }
 
@@ -229,9 +229,10 @@ pub(crate) fn regions(texts: &[String]) -> Result<Vec<Region>, ApiError> {
 pub(crate) fn policy(word: &str) -> Result<RoutePolicy, ApiError> {
     let known = [RoutePolicy::FallBack, RoutePolicy::NeverLeave];
     let named = known.into_iter().find(|policy| policy.as_str() == word);
-    let named = named.or_else(|| word.is_empty().then(RoutePolicy::default));
-    named.ok_or_else(|| {
-        let text = format!("policy: {word:?} is not \"fall_back\" or \"never_leave\"");
-        ApiError::invalid(text).with("field", "policy")
-    })
+    named
+        .or_else(|| word.is_empty().then(RoutePolicy::default))
+        .ok_or_else(|| {
+            let text = format!("policy: {word:?} is not \"fall_back\" or \"never_leave\"");
+            ApiError::invalid(text).with("field", "policy")
+        })
 }

@@ -78,6 +78,7 @@ pub struct Watch {
 }
 
 impl Watchers {
+    /// All watches end when `stopped` is set.
     pub fn new(plane: ControlPlane, bounds: WatchBounds, stopped: watch::Receiver<bool>) -> Self {
         Self {
             plane,

@@ -75,8 +75,11 @@ impl WebhookService {
             limit => MAX_LIMIT.min(limit as usize),
         };
         let here = self.webhooks.list(selector(&filter)?, limit).into_iter();
-        let (node_id, has_body) = (self.plane.node_id(), !filter.id.is_empty());
-        let mut events: Vec<_> = here.map(|entry| event(entry, node_id, has_body)).collect();
+        let node_id = self.plane.node_id();
+        let has_body = !filter.id.is_empty();
+        let mut events: Vec<_> = here
+            .map(|(delivery, status)| event(delivery, status, node_id, has_body))
+            .collect();
         let (replies, unreachable_nodes) = self
             .ask_others(context, "ListWebhookEvents", &request)
             .await;
@@ -175,7 +178,8 @@ fn state_name(state: DeliveryState) -> &'static str {
 }
 
 fn event(
-    (delivery, status): (Delivery, DeliveryStatus),
+    delivery: Delivery,
+    status: DeliveryStatus,
     node_id: u64,
     has_body: bool,
 ) -> wire::WebhookEvent {

@@ -9,22 +9,22 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{
     Algorithm, DecodingKey, EncodingKey, Header, Validation, decode, encode, get_current_timestamp,
 };
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use tandem_wire::internal as wire;
 
 use crate::{ApiError, Code};
 
 /// The longest token, in octets.
-const LONGEST_TOKEN: usize = 16 << 10;
+const MAX_TOKEN_LEN: usize = 16 << 10;
 /// The tolerated clock difference between nodes and clients, in seconds.
 const LEEWAY_S: u64 = 60;
 
 /// The most cached tokens: enough for some hundred clients that each reuse one token. A full cache is cleared.
-const MOST_CACHED_TOKENS: usize = 1_024;
+const MAX_CACHED_TOKENS: usize = 1_024;
 /// The longest cached token, in octets. Usual tokens have some hundred.
-const LONGEST_CACHED_TOKEN: usize = 2 << 10;
+const MAX_CACHED_TOKEN_LEN: usize = 2 << 10;
 
 /// API keys and their secrets.
 #[derive(Clone)]
@@ -69,9 +69,9 @@ impl Keys {
             return Ok(caller);
         }
         let caller = self.verify(token)?;
-        if token.len() <= LONGEST_CACHED_TOKEN {
+        if token.len() <= MAX_CACHED_TOKEN_LEN {
             let mut cached = self.lock();
-            if cached.len() >= MOST_CACHED_TOKENS {
+            if cached.len() >= MAX_CACHED_TOKENS {
                 cached.clear();
             }
             cached.insert(token.into(), caller.clone());
@@ -109,15 +109,18 @@ impl Keys {
     }
 
     /// Signs claims with the key that `iss` names; `None` if there is none.
-    pub fn sign(&self, claims: &Map<String, Value>) -> Option<String> {
+    pub fn sign(&self, claims: &impl Serialize) -> Option<String> {
+        let claims = serde_json::to_value(claims).expect("claims have a JSON form");
         let issuer = claims.get("iss")?.as_str()?;
         let key = self.0.signing_key_by_name.get(issuer)?;
-        encode(&Header::default(), claims, key).ok()
+        encode(&Header::default(), &claims, key).ok()
     }
 
     fn key(&self, issuer: &Issuer) -> Result<&DecodingKey, String> {
-        let key = self.0.key_by_name.get(&issuer.iss);
-        key.ok_or_else(|| "invalid API key".to_owned())
+        self.0
+            .key_by_name
+            .get(&issuer.iss)
+            .ok_or_else(|| "invalid API key".to_owned())
     }
 
     /// The caller of a cached token that has not expired. `nbf` needs no second check.
@@ -164,12 +167,12 @@ fn refuse_critical(token: &str) -> Result<(), String> {
     let header = decoded_part(token, 0)?;
     let header: Map<String, Value> =
         serde_json::from_slice(&header).map_err(|_| INVALID.to_owned())?;
-    match header.contains_key("crit") {
-        false => Ok(()),
-        true => Err(format!(
+    if header.contains_key("crit") {
+        return Err(format!(
             "{INVALID}: its header demands extensions (crit), and none is supported"
-        )),
+        ));
     }
+    Ok(())
 }
 
 /// Reads claims before the signature is checked, to find the API key.
@@ -184,7 +187,7 @@ fn decoded_part(token: &str, number: usize) -> Result<Vec<u8>, String> {
     let part = token
         .split('.')
         .nth(number)
-        .filter(|_| token.len() <= LONGEST_TOKEN)
+        .filter(|_| token.len() <= MAX_TOKEN_LEN)
         .ok_or_else(invalid)?;
     let part = part.trim_end_matches('=');
     URL_SAFE_NO_PAD.decode(part).map_err(|_| invalid())
@@ -207,8 +210,8 @@ pub fn verified<T: DeserializeOwned>(token: &str, key: &DecodingKey) -> Result<T
     validation.validate_nbf = true;
     validation.validate_aud = false;
     validation.set_required_spec_claims(&["exp"]);
-    let decoded = decode::<T>(token, key, &validation);
-    let decoded = decoded.map_err(|error| format!("{INVALID}: {error}"))?;
+    let decoded =
+        decode::<T>(token, key, &validation).map_err(|error| format!("{INVALID}: {error}"))?;
     Ok(decoded.claims)
 }
 

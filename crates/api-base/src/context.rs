@@ -16,10 +16,10 @@ use crate::auth::Caller;
 /// The part of a client's timeout that is reserved for sending the response.
 const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
 /// The longest idempotency key, in octets.
-const LONGEST_KEY: usize = 255;
+const MAX_KEY_LEN: usize = 255;
 
 /// The longest comment, in bytes. The journal keeps it for ever.
-const LONGEST_COMMENT: usize = 4_096;
+const MAX_COMMENT_LEN: usize = 4_096;
 
 /// Replaces a header value that is not text, so that the header does not count as absent.
 pub const NO_TEXT: &str = "\u{fffd}";
@@ -77,7 +77,7 @@ impl Context {
         Ok(context)
     }
 
-    /// The time left for the work, without [`RESPONSE_RESERVE`] but never less than it. `None` if the client sets no
+    /// The time left for the work, without the reserve for the response but never less than it. `None` if the client sets no
     /// timeout.
     pub fn time_left(&self) -> Option<Duration> {
         let left = self.deadline?.saturating_duration_since(Instant::now());
@@ -105,9 +105,9 @@ impl Context {
             return Err(ApiError::invalid(text).with("field", IF_MATCH));
         }
         let key = header(KEY);
-        if key.len() > LONGEST_KEY {
+        if key.len() > MAX_KEY_LEN {
             let text = format!(
-                "{KEY} has {} bytes, and the maximum is {LONGEST_KEY}: send a shorter key",
+                "{KEY} has {} bytes, and the maximum is {MAX_KEY_LEN}: send a shorter key",
                 key.len()
             );
             return Err(ApiError::invalid(text).with("field", KEY));
@@ -144,9 +144,9 @@ fn comment(text: &str) -> Result<Box<str>, ApiError> {
 
 fn bounded_comment(field: &'static str, comment: &str) -> Result<Box<str>, ApiError> {
     let length = comment.len();
-    if length > LONGEST_COMMENT {
+    if length > MAX_COMMENT_LEN {
         let text =
-            format!("{field} has {length} bytes, and the maximum is {LONGEST_COMMENT}: shorten it");
+            format!("{field} has {length} bytes, and the maximum is {MAX_COMMENT_LEN}: shorten it");
         return Err(ApiError::invalid(text).with("field", field));
     }
     Ok(comment.into())
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn unreadable_headers() {
-        let long = "k".repeat(LONGEST_KEY + 1).leak();
+        let long = "k".repeat(MAX_KEY_LEN + 1).leak();
         for (headers, field) in [
             (&[(EXPECTED, "-1")][..], EXPECTED),
             (&[(EXPECTED, "\u{fffd}")], EXPECTED),

@@ -13,7 +13,7 @@ use crate::context::NO_TEXT;
 use crate::{ApiError, Code};
 
 /// The longest body of a request without a token, which is refused in any case.
-pub const LONGEST_ANONYMOUS_BODY: usize = 64 << 10;
+pub const MAX_ANONYMOUS_BODY_LEN: usize = 64 << 10;
 /// The most octets of a refused body that are read before the response.
 const DISCARDED_BYTES: usize = 1 << 20;
 /// The time limit for reading them.
@@ -40,6 +40,7 @@ pub fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
 #[derive(Clone, Copy)]
 pub struct ClientAddress(pub IpAddr);
 
+/// The [`ClientAddress`] of a request.
 pub fn client_address(extensions: &Extensions) -> Option<IpAddr> {
     extensions.get::<ClientAddress>().map(|client| client.0)
 }

@@ -74,10 +74,7 @@ impl From<BackendError> for ApiError {
 }
 
 /// The node that has the room is unreachable. The request may have been carried out.
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "the end of a result is mapped by it"
-)]
+#[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
 pub fn room_unreachable(error: NodeUnreachable) -> ApiError {
     ApiError::new(Code::Unavailable, error.to_string())
 }

@@ -36,16 +36,17 @@ impl SigningKeyGenerator {
         };
         let kept = Arc::clone(&self.0);
         let vault = vault.clone();
-        let made = spawn_blocking(move || {
+        spawn_blocking(move || {
             // Concurrent requests wait here for the same keys.
             let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);
             match &*kept {
                 Some(key) => Ok(key.clone()),
                 None => new_key(&vault).map(|key| kept.insert(key).clone()),
             }
-        });
-        let made = made.await.map_err(|error| fault(error.to_string()))?;
-        made.map_err(|error| fault(error.to_string()))
+        })
+        .await
+        .map_err(|error| fault(error.to_string()))?
+        .map_err(|error| fault(error.to_string()))
     }
 }
 
@@ -69,8 +70,9 @@ impl Signer {
     /// # Errors
     /// The reason why the key, or the one that it is sealed with, is unusable.
     pub fn open(vault: &Vault, key: &WebhookKey) -> Result<Self, String> {
-        let pem = vault.open_signing_key(&key.private);
-        let pem = pem.map_err(|error| error.to_string())?;
+        let pem = vault
+            .open_signing_key(&key.private)
+            .map_err(|error| error.to_string())?;
         let private = RsaPrivateKey::from_pkcs8_pem(&pem).map_err(|error| error.to_string())?;
         let der = private.to_pkcs8_der().map_err(|error| error.to_string())?;
         let pair = RsaKeyPair::from_pkcs8(der.as_bytes());

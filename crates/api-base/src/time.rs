@@ -3,14 +3,12 @@
 use std::time::Duration;
 
 use tandem_model::Timestamp;
-use tandem_wire::well_known::Timestamp as WireTimestamp;
+
+use crate::messages::to_wire::timestamp;
 
 /// A time as in the JSON form of protobuf; empty for `None`.
 pub fn rfc3339(at: Option<Timestamp>) -> String {
-    let wire = at.map(|at| WireTimestamp {
-        seconds: i64::try_from(at.unix_nanos / 1_000_000_000).unwrap_or(i64::MAX),
-        nanos: i32::try_from(at.unix_nanos % 1_000_000_000).unwrap_or(0),
-    });
+    let wire = at.map(timestamp);
     // The JSON form of a Timestamp is RFC 3339.
     let json = wire.and_then(|wire| serde_json::to_value(wire).ok());
     json.and_then(|json| json.as_str().map(str::to_owned))

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::{ApiError, Code};
 
 /// The longest timeout that a client may set.
-pub const LONGEST_TIMEOUT: Duration = Duration::from_secs(600);
+pub const MAX_TIMEOUT: Duration = Duration::from_secs(600);
 /// The default timeout of requests that wait for a person to answer the phone.
 pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(80);
 

@@ -15,7 +15,7 @@ use crate::messages::to_wire::account::number;
 
 /// Warnings of one response, and characters of a name in them. Clients limit the size of headers.
 const MAX_WARNINGS: usize = 4;
-const LONGEST_NAME: usize = 64;
+const MAX_NAME_LEN: usize = 64;
 
 /// The agent workers of the cluster. The trait keeps the services of rules independent of the signalling.
 pub trait KnownWorkers: Send + Sync {
@@ -115,7 +115,7 @@ impl RuleWarnings {
 
 /// A name in printable ASCII, as headers and gRPC metadata require.
 fn quoted(name: &str) -> String {
-    let escaped: String = name.escape_default().take(LONGEST_NAME).collect();
+    let escaped: String = name.escape_default().take(MAX_NAME_LEN).collect();
     format!("\"{escaped}\"")
 }
 
@@ -159,6 +159,7 @@ fn unknown_names(rule: &DispatchRule, accounts: &Accounts) -> impl Iterator<Item
 }
 
 fn warning(rule: &DispatchRule, name: &str) -> String {
-    let (rule, name) = (quoted(rule.id.as_str()), quoted(name));
+    let rule = quoted(rule.id.as_str());
+    let name = quoted(name);
     format!("rule {rule} rings the unknown account {name}: create the account, or change the rule")
 }

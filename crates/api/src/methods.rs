@@ -75,3 +75,15 @@ impl LocalMethods for NodeMethods {
         self.signalling.serve_peer(commands).await
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn each_method_is_in_one_part_of_the_table() {
+        assert_eq!(BTreeSet::from_iter(METHODS.iter()).len(), METHODS.len());
+    }
+}

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{AdminMethods, Watchers};
 use tandem_api_base::Handles;
@@ -52,9 +53,9 @@ use crate::webhooks::notifier::NotifierOwner;
 /// The interval of keep-alive pings on gRPC connections.
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
 /// The most requests at once on one gRPC connection.
-const MOST_STREAMS: u32 = 256;
+const MAX_STREAMS: u32 = 256;
 /// The longest request for health or reflection, in octets. These need no token.
-const LONGEST_PUBLIC_MESSAGE: usize = 4 << 10;
+const MAX_PUBLIC_MESSAGE_LEN: usize = 4 << 10;
 
 /// The most octets that a forwarded request adds to its body: claims, headers, names.
 const FORWARD_HEADER: usize = 64 << 10;
@@ -84,20 +85,31 @@ pub struct Running {
 ///
 /// # Errors
 /// [`ServeError`].
-pub async fn serve(
+pub fn serve(
     config: ApiConfig,
     coordination: Coordination,
     rooms: Cluster,
     metrics: MetricsPage,
-) -> Result<Running, ServeError> {
-    serve_with(config, coordination, rooms, metrics, Options::default()).await
+) -> BoxFuture<'static, Result<Running, ServeError>> {
+    serve_with(config, coordination, rooms, metrics, Options::default())
 }
 
 /// [`serve`] with other limits.
 ///
 /// # Errors
 /// As [`serve`].
-pub async fn serve_with(
+pub fn serve_with(
+    config: ApiConfig,
+    coordination: Coordination,
+    rooms: Cluster,
+    metrics: MetricsPage,
+    options: Options,
+) -> BoxFuture<'static, Result<Running, ServeError>> {
+    // Boxed, so that the servers are compiled in this crate, and not with each change of the binary.
+    Box::pin(start(config, coordination, rooms, metrics, options))
+}
+
+async fn start(
     config: ApiConfig,
     coordination: Coordination,
     rooms: Cluster,
@@ -111,6 +123,7 @@ pub async fn serve_with(
     let (stop, stopped) = watch::channel(false);
     let mut tasks = JoinSet::new();
 
+    // First, because agents, recordings and the limits of clients all send events to it.
     let notifier = NotifierOwner::start(&config, &coordination, rooms.here()).await?;
     let (forwarder, leader_connection) =
         Forwarder::new(coordination.plane().clone(), options.forward_timeout);
@@ -200,6 +213,7 @@ pub async fn serve_with(
         videosdk,
         signalling,
     });
+    // Weak, so that the open connections of other nodes do not keep the services alive after a shutdown.
     let forward = ForwardServer::new(ForwardService::new(Arc::downgrade(&served)))
         .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
@@ -308,10 +322,10 @@ fn grpc_services(
     let methods = sites::only_for(config.access.local_sites.as_ref(), methods);
     let server = Server::builder()
         .http2_keepalive_interval(Some(KEEP_ALIVE))
-        .max_concurrent_streams(MOST_STREAMS)
+        .max_concurrent_streams(MAX_STREAMS)
         .add_routes(methods.into())
-        .add_service(HealthServer::new(health).max_decoding_message_size(LONGEST_PUBLIC_MESSAGE))
-        .add_service(reflection.max_decoding_message_size(LONGEST_PUBLIC_MESSAGE));
+        .add_service(HealthServer::new(health).max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN))
+        .add_service(reflection.max_decoding_message_size(MAX_PUBLIC_MESSAGE_LEN));
     Ok(server)
 }
 

@@ -5,7 +5,7 @@ use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::from_wire::{agent, room_name};
-use tandem_api_base::messages::limits::{LONGEST_NAME, check_participant};
+use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_participant};
 use tandem_api_base::rooms::{room_here, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
@@ -48,7 +48,8 @@ impl DispatchService {
             &request.attributes,
             &Attributes::new(),
         )?;
-        let (name, now) = (room_name("room", &request.room)?, tandem_telemetry::now());
+        let name = room_name("room", &request.room)?;
+        let now = tandem_telemetry::now();
         self.rooms
             .create_room(&name, &RoomConfig::default(), now)
             .await
@@ -93,8 +94,8 @@ impl DispatchService {
         let found = self
             .dispatches(&name)
             .into_iter()
-            .find(|one| one.id == request.dispatch_id);
-        let found = found.ok_or_else(|| ApiError::new(Code::NotFound, "dispatch ID not found"))?;
+            .find(|one| one.id == request.dispatch_id)
+            .ok_or_else(|| ApiError::new(Code::NotFound, "dispatch ID not found"))?;
         self.rooms.here().remove_dispatch(&name, &found.id);
         Ok(found.into())
     }
@@ -138,10 +139,8 @@ impl DispatchService {
                 jobs: dispatcher.jobs().map(to_wire::job).collect(),
             }
         });
-        let (method, call) = (
-            (ADMIN_SERVICE, "ListAgents"),
-            Call::protobuf(context, &request),
-        );
+        let method = (ADMIN_SERVICE, "ListAgents");
+        let call = Call::protobuf(context, &request);
         for reply in self.forwarder.ask_other_nodes(method, &call).await {
             all.jobs
                 .extend(reply.read::<admin::ListAgentsResponse>()?.jobs);
@@ -177,8 +176,8 @@ pub(crate) fn check_deployment(deployment: &str) -> Result<(), ApiError> {
         |character: &char| *character == '_' || character.is_whitespace() || character.is_control();
     let text = match deployment.chars().find(is_reserved) {
         Some(character) => format!("deployment contains reserved character {character:?}"),
-        None if deployment.len() > LONGEST_NAME => {
-            format!("deployment is longer than {LONGEST_NAME} bytes")
+        None if deployment.len() > MAX_NAME_LEN => {
+            format!("deployment is longer than {MAX_NAME_LEN} bytes")
         }
         None => return Ok(()),
     };

@@ -1,6 +1,7 @@
 //! The WebSocket of an agent worker, and its streams to the other nodes.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::time::Duration;
 
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
@@ -10,10 +11,11 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use http::{HeaderMap, StatusCode};
 use prost::Message as _;
+use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::Handles;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::messages::limits::LONGEST_NAME;
+use tandem_api_base::messages::limits::MAX_NAME_LEN;
 use tandem_control_plane::ControlPlane;
 use tandem_model::WorkerId;
 use tandem_wire::internal::forward_client::ForwardClient;
@@ -83,29 +85,60 @@ impl Workers {
             return Err(Status::invalid_argument("the registration is malformed"));
         };
         let (sender, mut outgoing) = mpsc::channel(MESSAGE_BOUND);
-        let worker = self.agents.register(
-            Registration {
-                id,
-                key: join.key,
-                request,
-            },
-            sender,
-        );
-        let worker =
-            worker.ok_or_else(|| Status::unavailable("the worker cannot be registered now"))?;
+        let worker = self
+            .agents
+            .register(
+                Registration {
+                    id,
+                    key: join.key,
+                    request,
+                },
+                sender,
+            )
+            .ok_or_else(|| Status::unavailable("the worker cannot be registered now"))?;
         self.signal
             .spawn(async move {
                 loop {
                     tokio::select! {
-                        octets = node.receive() => if let Some(message) = decoded(&octets?) {
-                            worker.handle(message);
-                        },
-                        octets = outgoing.recv() => node.send(octets?).await.then_some(())?,
+                        octets = node.receive() => {
+                            let Some(octets) = octets else { return };
+                            if let Some(message) = decoded(&octets) {
+                                worker.handle(message);
+                            }
+                        }
+                        octets = outgoing.recv() => {
+                            let Some(octets) = octets else { return };
+                            if !node.send(octets).await {
+                                return;
+                            }
+                        }
                     }
                 }
             })
             .await;
         Ok(())
+    }
+}
+
+/// The claims that admit a worker.
+#[derive(Deserialize)]
+struct WorkerClaims {
+    iss: String,
+    #[serde(default)]
+    kind: Value,
+    video: WorkerGrants,
+}
+
+#[derive(Deserialize)]
+struct WorkerGrants {
+    agent: bool,
+}
+
+impl WorkerClaims {
+    /// The API key that has signed the token, if it is that of a worker.
+    fn into_key(self) -> Option<String> {
+        // The agents of a worker have the same grant, but only for their room.
+        (self.video.agent && self.kind != "agent").then_some(self.iss)
     }
 }
 
@@ -123,11 +156,12 @@ pub(crate) async fn connect(
         Ok(claims) => Value::Object(claims),
         Err(refusal) => return refusal.into_response(),
     };
-    // The agents of a worker have the same grant, but only for their room.
-    if claims["video"]["agent"] != true || claims["kind"] == "agent" {
+    let Some(key) = WorkerClaims::deserialize(claims)
+        .ok()
+        .and_then(WorkerClaims::into_key)
+    else {
         return (StatusCode::UNAUTHORIZED, "permissions denied").into_response();
-    }
-    let key = claims["iss"].as_str().unwrap_or_default().to_owned();
+    };
     limited(upgrade).on_upgrade(async move |socket| {
         let socket = WorkerSocket {
             workers: workers.clone(),
@@ -140,59 +174,81 @@ pub(crate) async fn connect(
     })
 }
 
-/// The connection of a worker. Its methods return `None` once it has ended.
+/// Why the connection of a worker ends.
+#[derive(Clone, Copy, Debug)]
+enum End {
+    /// The WebSocket was closed, or has failed.
+    Closed,
+    /// The worker has sent nothing, or read nothing, for [`SILENCE_TIMEOUT`].
+    Silent,
+    /// Its registration is invalid, or the cluster has too many workers.
+    Refused,
+}
+
+/// The connection of a worker.
 struct WorkerSocket {
     workers: Workers,
     socket: WebSocket,
     heard_at: Instant,
     /// The streams to the other nodes, by their addresses.
     nodes: BTreeMap<String, mpsc::Sender<SignalFrame>>,
-    streams: JoinSet<Option<()>>,
+    streams: JoinSet<()>,
 }
 
 impl WorkerSocket {
-    async fn serve(mut self, key: String) -> Option<()> {
-        let registration = timeout(SILENCE_TIMEOUT, self.register(key)).await.ok()??;
+    async fn serve(mut self, key: String) {
+        let registered = timeout(SILENCE_TIMEOUT, self.register(key)).await;
+        match registered.unwrap_or(Err(End::Silent)) {
+            Ok(registration) => {
+                let Err(cause) = self.serve_registered(&registration).await;
+                tracing::debug!(worker = %registration.id, ?cause, "a worker has left");
+            }
+            Err(cause) => tracing::debug!(?cause, "a worker has not registered"),
+        }
+    }
+
+    async fn serve_registered(&mut self, registration: &Registration) -> Result<Infallible, End> {
         let (sender, mut outgoing) = mpsc::channel(MESSAGE_BOUND);
         let worker = self
             .workers
             .agents
-            .register(registration.clone(), sender.clone())?;
+            .register(registration.clone(), sender.clone())
+            .ok_or(End::Refused)?;
         tracing::info!(worker = %registration.id, agent = registration.request.agent_name, "a worker has registered");
-        self.connect_nodes(&registration, &sender);
+        self.connect_nodes(registration, &sender);
         let mut pings = tokio::time::interval(PING_INTERVAL);
         while self.heard_at.elapsed() < SILENCE_TIMEOUT {
             tokio::select! {
-                frame = self.socket.recv() => if let Some(message) = self.handle_frame(frame?.ok()?).await {
+                frame = receive(&mut self.socket) => if let Some(message) = self.handle_frame(frame?).await {
                     worker.handle(message);
                 },
-                octets = outgoing.recv() => self.send(Frame::Binary(octets?)).await?,
+                Some(octets) = outgoing.recv() => self.send(Frame::Binary(octets)).await?,
                 _ = pings.tick() => {
                     self.send(Frame::Ping(Bytes::new())).await?;
-                    self.connect_nodes(&registration, &sender);
+                    self.connect_nodes(registration, &sender);
                 }
             }
         }
-        None
+        Err(End::Silent)
     }
 
     /// Answers the first message, which must be a valid registration.
-    async fn register(&mut self, key: String) -> Option<Registration> {
+    async fn register(&mut self, key: String) -> Result<Registration, End> {
         let first = loop {
-            let frame = self.socket.recv().await?.ok()?;
+            let frame = receive(&mut self.socket).await?;
             if let Some(message) = self.handle_frame(frame).await {
                 break message;
             }
         };
         let WorkerMessage::Register(request) = first else {
-            return None;
+            return Err(End::Refused);
         };
         if JobType::try_from(request.r#type).is_err()
-            || request.agent_name.len() > LONGEST_NAME
+            || request.agent_name.len() > MAX_NAME_LEN
             || check_deployment(&request.deployment).is_err()
         {
             tracing::warn!("a worker was refused: check its type, agent name and deployment");
-            return None;
+            return Err(End::Refused);
         }
         let id = WorkerId::from_random(rand::random());
         let response = wire::RegisterWorkerResponse {
@@ -201,7 +257,7 @@ impl WorkerSocket {
         };
         self.send(Frame::Binary(to_wire::encoded(Message::Register(response))))
             .await?;
-        Some(Registration { id, key, request })
+        Ok(Registration { id, key, request })
     }
 
     /// Answers a ping. Other messages go to all nodes, and are returned for this one.
@@ -216,7 +272,9 @@ impl WorkerSocket {
                 last_timestamp: ping.timestamp,
                 timestamp: now_ms(),
             };
-            self.send(Frame::Binary(to_wire::encoded(Message::Pong(pong))))
+            // A broken connection ends with the next read or ping.
+            let _ = self
+                .send(Frame::Binary(to_wire::encoded(Message::Pong(pong))))
                 .await;
             return None;
         }
@@ -229,11 +287,11 @@ impl WorkerSocket {
         Some(message)
     }
 
-    async fn send(&mut self, frame: Frame) -> Option<()> {
+    async fn send(&mut self, frame: Frame) -> Result<(), End> {
         timeout(SILENCE_TIMEOUT, self.socket.send(frame))
             .await
-            .ok()?
-            .ok()
+            .map_err(|_| End::Silent)?
+            .map_err(|_| End::Closed)
     }
 
     /// Registers the worker at the nodes that do not have it.
@@ -272,22 +330,35 @@ impl WorkerSocket {
     }
 }
 
+async fn receive(socket: &mut WebSocket) -> Result<Frame, End> {
+    match socket.recv().await {
+        Some(Ok(frame)) => Ok(frame),
+        Some(Err(_)) | None => Err(End::Closed),
+    }
+}
+
 /// Sends `frames` to another node, and its messages to the worker.
+///
+/// Failures are not logged: the stream is opened again with every ping for as long as the node is down.
 async fn relay(
     plane: ControlPlane,
     address: String,
     frames: mpsc::Receiver<SignalFrame>,
     worker: mpsc::Sender<Bytes>,
-) -> Option<()> {
-    let mut client = ForwardClient::new(plane.channel(&address).ok()?);
-    let mut from = client
-        .signal(ReceiverStream::new(frames))
-        .await
-        .ok()?
-        .into_inner();
-    loop {
-        if let Some(NodeFrame::Message(octets)) = from.message().await.ok()??.frame {
-            worker.send(octets).await.ok()?;
+) {
+    let Ok(channel) = plane.channel(&address) else {
+        return;
+    };
+    let mut client = ForwardClient::new(channel);
+    let Ok(response) = client.signal(ReceiverStream::new(frames)).await else {
+        return;
+    };
+    let mut from = response.into_inner();
+    while let Ok(Some(message)) = from.message().await {
+        if let Some(NodeFrame::Message(octets)) = message.frame
+            && worker.send(octets).await.is_err()
+        {
+            return;
         }
     }
 }

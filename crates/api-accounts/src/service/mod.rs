@@ -58,6 +58,7 @@ impl AccountService {
             .await
     }
 
+    /// `UpdateSIPAccount`: replaces an account, or changes some of its fields.
     pub async fn update_sip_account(
         &self,
         context: &Context,
@@ -65,7 +66,8 @@ impl AccountService {
     ) -> Outcome<wire::SipAccountInfo> {
         context.caller.check(Grant::SipAdmin)?;
         let stored = self.named_account(&request.sip_account_id)?;
-        let (id, reader) = (stored.id.clone(), self.secrets.reader());
+        let id = stored.id.clone();
+        let reader = self.secrets.reader();
         let command = match request.action {
             Some(Action::Replace(info)) => {
                 if !["", id.as_str()].contains(&info.sip_account_id.as_str()) {
@@ -84,6 +86,7 @@ impl AccountService {
         self.write_account(context, command, Some(stored)).await
     }
 
+    /// `GetSIPAccount`, by id, user or number.
     pub async fn get_sip_account(
         &self,
         context: &Context,
@@ -106,8 +109,10 @@ impl AccountService {
         context.caller.check(Grant::SipRead)?;
         let context = context.clone();
         on_blocking_thread(self, move |this| {
-            let (catalog, writer) = (this.plane.catalog(), this.secrets.writer_for(&context));
-            let (accounts, page) = (catalog.accounts(), request.page.unwrap_or_default());
+            let catalog = this.plane.catalog();
+            let writer = this.secrets.writer_for(&context);
+            let accounts = catalog.accounts();
+            let page = request.page.unwrap_or_default();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
             let items = accounts
                 .after_id(&page.after_id)
@@ -122,6 +127,7 @@ impl AccountService {
         .await
     }
 
+    /// `DeleteSIPAccount`: warns about the rules that still name the account.
     pub async fn delete_sip_account(
         &self,
         context: &Context,

@@ -14,7 +14,7 @@ use tandem_wire::admin as wire;
 use super::AccountService;
 use crate::selection::{Selection, take_page};
 
-/// The values of [`state`].
+/// The values of `state` in a presence.
 pub const STATES: [&str; 5] = ["offline", "available", "ringing", "busy", "disabled"];
 
 impl AccountService {
@@ -27,7 +27,8 @@ impl AccountService {
         let has_state = state_filter(request.state)?;
         on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
-            let (accounts, page) = (catalog.accounts(), request.page.unwrap_or_default());
+            let accounts = catalog.accounts();
+            let page = request.page.unwrap_or_default();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
             let items = accounts
                 .after_user(&page.after_id)
@@ -43,6 +44,7 @@ impl AccountService {
         .await
     }
 
+    /// `SetMessageWaiting`: sets the counts of messages that the account's phones show.
     pub async fn set_message_waiting(
         &self,
         context: &Context,
@@ -75,6 +77,7 @@ impl AccountService {
         Ok(self.presence(&account).into())
     }
 
+    /// The state of an account's phones in the whole cluster.
     pub fn presence(&self, account: &Account) -> wire::SipPresence {
         let presence = self.phones.presence(&account.id);
         wire::SipPresence {

@@ -21,7 +21,7 @@ use crate::call_to_wire::call_to_wire;
 /// The default size of a page.
 const DEFAULT_CALLS: usize = 100;
 /// The largest page.
-const MOST_CALLS: usize = 10_000;
+const MAX_CALLS: usize = 10_000;
 
 impl CallLogService {
     pub(crate) async fn list_calls(
@@ -30,10 +30,11 @@ impl CallLogService {
         request: wire::ListCallsRequest,
     ) -> Outcome<wire::ListCallsResponse> {
         context.caller.check(Grant::SipRead)?;
-        let (query, cursor) = (query(&request)?, Cursor::read(&request.page_token)?);
+        let query = query(&request)?;
+        let cursor = Cursor::read(&request.page_token)?;
         let limit = match request.limit {
             0 => DEFAULT_CALLS,
-            limit => MOST_CALLS.min(limit as usize),
+            limit => MAX_CALLS.min(limit as usize),
         };
         let mut answer = wire::ListCallsResponse {
             listed_at: Some(timestamp(tandem_telemetry::now())),
@@ -157,7 +158,7 @@ impl Cursor {
         };
         self.admitted = last(false).or(self.admitted);
         self.refused = last(true).or(self.refused);
-        URL_SAFE_NO_PAD.encode(serde_json::json!(self).to_string())
+        URL_SAFE_NO_PAD.encode(serde_json::to_string(&self).expect("a cursor has a JSON form"))
     }
 }
 

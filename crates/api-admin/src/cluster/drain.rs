@@ -44,17 +44,17 @@ impl ClusterService {
             .member
             .address;
         let call = Call::protobuf(context, &wire::DrainRequest { node_id });
-        let reply = self
-            .forwarder
-            .to_node(&address, (ADMIN_SERVICE, method), &call)
-            .await;
-        reply.map_err(|error| {
+        let unconfirmed = |error: ApiError| {
             let text = format!(
                 "node {node_id} did not confirm the request; check that it runs this release: {}",
                 error.message
             );
             ApiError::new(error.code, text)
-        })?;
+        };
+        self.forwarder
+            .to_node(&address, (ADMIN_SERVICE, method), &call)
+            .await
+            .map_err(unconfirmed)?;
         self.nodes.fetch_heartbeats().await;
         Ok(())
     }

@@ -56,7 +56,8 @@ impl ClusterService {
                 let known = leader.members.iter();
                 let known = known.filter(|known| known.node_id == member.node_id);
                 for known in known {
-                    (member.matched_index, member.lag) = (known.matched_index, known.lag);
+                    member.matched_index = known.matched_index;
+                    member.lag = known.lag;
                 }
             }
         }

@@ -103,7 +103,8 @@ impl<'a> Diagnosis<'a> {
         let limits = options
             .map(|options| options.limits.clone())
             .unwrap_or_default();
-        let (trunk, quota) = (self.trunk_label(), limits.quota);
+        let trunk = self.trunk_label();
+        let quota = limits.quota;
         let quotas = [
             (ReasonCode::CallsPerDay, quota.calls_per_day),
             (ReasonCode::MinutesPerDay, quota.minutes_per_day),
@@ -141,9 +142,10 @@ impl<'a> Diagnosis<'a> {
 
     /// The object to change for a media option: the rule if it overrides the trunk's option.
     fn media_owner(&self, rule: &DispatchRule, is_set: impl Fn(&MediaConfig) -> bool) -> String {
-        match self.inbound.is_none() || is_set(&merged_media(None, rule)) {
-            true => format!("rule {}", label(rule.id.as_str(), &rule.spec.name)),
-            false => self.trunk_label(),
+        if self.inbound.is_none() || is_set(&merged_media(None, rule)) {
+            format!("rule {}", label(rule.id.as_str(), &rule.spec.name))
+        } else {
+            self.trunk_label()
         }
     }
 
@@ -168,7 +170,8 @@ impl<'a> Diagnosis<'a> {
     }
 
     fn wrong_credentials(&self) -> Option<Finding> {
-        let (wanted, trunk) = (&*self.inbound?.spec.auth.username, self.trunk_label());
+        let wanted = &*self.inbound?.spec.auth.username;
+        let trunk = self.trunk_label();
         let (cause, remedy) = match self.evidence.username() {
             Some(sent) if sent != wanted => (
                 format!(
@@ -195,7 +198,8 @@ impl<'a> Diagnosis<'a> {
     }
 
     fn codecs(&self) -> Option<Finding> {
-        let (offer, rule) = (self.evidence.offer()?, self.rule?);
+        let offer = self.evidence.offer()?;
+        let rule = self.rule?;
         let media = merged_media(self.inbound, rule);
         let allowed = Codec::ALL
             .into_iter()
@@ -217,7 +221,8 @@ impl<'a> Diagnosis<'a> {
     }
 
     fn encryption(&self) -> Option<Finding> {
-        let (offer, rule) = (self.evidence.offer()?, self.rule?);
+        let offer = self.evidence.offer()?;
+        let rule = self.rule?;
         let owner = self.media_owner(rule, |media| media.encryption.is_some());
         let allow = format!("Set media.encryption of {owner} to SIP_MEDIA_ENCRYPT_ALLOW.");
         let (cause, remedy) = match merged_media(self.inbound, rule)
@@ -236,10 +241,10 @@ impl<'a> Diagnosis<'a> {
             | MediaEncryption::Allow
             | MediaEncryption::Require) => (
                 "The peer offered only encrypted media, without a supported SDES key.".to_owned(),
-                match setting == MediaEncryption::Disable {
-                    true => "Let the peer offer plain RTP/AVP.".to_owned(),
-                    false => "Let the peer offer RTP/SAVP with SDES and AES_CM_128_HMAC_SHA1_80."
-                        .to_owned(),
+                if setting == MediaEncryption::Disable {
+                    "Let the peer offer plain RTP/AVP.".to_owned()
+                } else {
+                    "Let the peer offer RTP/SAVP with SDES and AES_CM_128_HMAC_SHA1_80.".to_owned()
                 },
             ),
         };

@@ -50,7 +50,9 @@ impl Evidence {
             return;
         }
         if message.is_request() && message.to().is_ok_and(|to| to.tag().is_none()) {
-            (self.invite, self.source, self.response) = (Some(message), source, None);
+            self.invite = Some(message);
+            self.source = source;
+            self.response = None;
         } else if !message.is_request() && message.status() >= 200 {
             self.response.get_or_insert(message);
         }

@@ -79,9 +79,12 @@ impl Offer {
         if !has_encryption && !self.is_webrtc {
             return Some(ReasonCode::NoCommonCrypto);
         }
-        let is_allowed = |codec: Codec| match self.is_webrtc {
-            true => media.allows_codec(codec.name(), codec.clock(), true),
-            false => allows(media, codec),
+        let is_allowed = |codec: Codec| {
+            if self.is_webrtc {
+                media.allows_codec(codec.name(), codec.clock(), true)
+            } else {
+                allows(media, codec)
+            }
         };
         (!self.supported().any(is_allowed)).then_some(ReasonCode::NoCommonCodec)
     }

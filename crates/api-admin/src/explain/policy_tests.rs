@@ -30,9 +30,10 @@ impl ExplainService {
         request: wire::RunPolicyTestsRequest,
     ) -> Outcome<wire::RunPolicyTestsResponse> {
         let stored = self.plane.routing();
-        let tests = match request.tests.is_empty() {
-            true => stored.catalog().policy_tests().to_vec(),
-            false => from_wire::policy_tests(self.plane.vault(), request.tests)?,
+        let tests = if request.tests.is_empty() {
+            stored.catalog().policy_tests().to_vec()
+        } else {
+            from_wire::policy_tests(self.plane.vault(), request.tests)?
         };
         let routing = self.drafted(&stored, request.draft)?;
         let mut results = Vec::new();

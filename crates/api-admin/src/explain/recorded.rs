@@ -15,6 +15,9 @@ use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, unknown};
 
+const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
+    its INVITE reached no node.";
+
 impl ExplainService {
     /// Explains the call with this id or `Call-ID`, at the node that has it.
     pub(super) async fn explain_call(
@@ -22,7 +25,8 @@ impl ExplainService {
         context: &Context,
         request: &wire::ExplainRequest,
     ) -> Result<wire::ExplainResponse, ApiError> {
-        let (name, calls) = (&request.call_id, self.plane.calls());
+        let name = &request.call_id;
+        let calls = self.plane.calls();
         let by_id = CallId::try_new(name).ok().and_then(|id| calls.get(&id));
         if let Some(record) = by_id.or_else(|| calls.find(CallKey::SipCallId(name))) {
             return self.explain_record(record).await;
@@ -36,14 +40,10 @@ impl ExplainService {
         let name = name.clone();
         let here = on_blocking_thread(self, move |this| this.explain_challenge(&name)).await?;
         // Behind a load balancer, one node may have challenged the call and another may have its record.
-        let best = answers
+        answers
             .chain(here)
-            .max_by_key(|answer: &wire::ExplainResponse| !answer.call_id.is_empty());
-        best.ok_or_else(|| {
-            let remedy = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
-                          its INVITE reached no node.";
-            unknown().with("remedy", remedy)
-        })
+            .max_by_key(|answer: &wire::ExplainResponse| !answer.call_id.is_empty())
+            .ok_or_else(|| unknown().with("remedy", UNKNOWN_CALL_REMEDY))
     }
 
     /// The record of a call, with its explanation in place of the general texts.
@@ -108,7 +108,8 @@ impl ExplainService {
         answer.considered = explained.considered;
         answer.candidates_left_out = explained.candidates_left_out;
         if record.reason.is_none() || routed.reason().is_some() {
-            (answer.cause, answer.remedy) = (explained.cause, explained.remedy);
+            answer.cause = explained.cause;
+            answer.remedy = explained.remedy;
         } else if record.reason != Some(ReasonCode::AuthFailed) {
             answer.cause = format!("{} {}", explained.cause, answer.cause);
         }

@@ -64,11 +64,12 @@ impl ExplainService {
         let offer = offer.flatten();
         let outcome = |routed: &Routed| {
             let mut routing = to_wire::routing(routed);
-            let rejection = match routed.decision.verdict == Verdict::Challenge {
-                true => known.map(|_| ReasonCode::AuthFailed),
-                false => offer
+            let rejection = if routed.decision.verdict == Verdict::Challenge {
+                known.map(|_| ReasonCode::AuthFailed)
+            } else {
+                offer
                     .as_ref()
-                    .and_then(|offer| offer.rejection(&media(routed)?)),
+                    .and_then(|offer| offer.rejection(&media(routed)?))
             };
             if let Some(reason) = rejection {
                 routing.verdict = reason.code().to_owned();

@@ -109,9 +109,10 @@ fn entries(
         let start = start.map_or(until, Revision);
         (Order::LatestFirst, (after, until.min(start)))
     };
-    let max_changes = match request.all_changes {
-        true => usize::MAX,
-        false => LISTED_CHANGES,
+    let max_changes = if request.all_changes {
+        usize::MAX
+    } else {
+        LISTED_CHANGES
     };
     let revisions = history.revisions(&filter, range, order, limit(request.limit) + 1)?;
     let found = revisions.into_iter().map(|one| Ok((one, one)));
@@ -168,7 +169,8 @@ fn page<T, M: Message>(
     wanted: u32,
     convert: impl Fn(T) -> Result<Option<M>, JournalError>,
 ) -> Result<(Vec<M>, String), JournalError> {
-    let (mut messages, mut bytes) = (Vec::new(), 0);
+    let mut messages = Vec::new();
+    let mut bytes = 0;
     for item in items {
         let (position, item) = item?;
         if messages.len() == limit(wanted) || bytes >= PAGE_BYTES {

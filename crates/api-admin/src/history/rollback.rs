@@ -27,7 +27,8 @@ impl HistoryService {
             self.commands.check_key_may_change(&context.caller)?;
         }
         let mut context = context.with_comment(&request.comment)?;
-        let (is_dry_run, expected) = (request.dry_run, context.expected_revision);
+        let is_dry_run = request.dry_run;
+        let expected = context.expected_revision;
         let resolved = self
             .plane
             .read_history(move |history| resolve(history, &request));
@@ -114,7 +115,8 @@ impl HistoryService {
         let Ok((revision, envelope)) = found.await else {
             return error;
         };
-        let (key, time) = (envelope.actor.key, rfc3339(Some(envelope.recorded_at)));
+        let key = envelope.actor.key;
+        let time = rfc3339(Some(envelope.recorded_at));
         error.message +=
             &format!(". {other} was last changed in revision {revision}, by {key} at {time}");
         let remedy = format!(

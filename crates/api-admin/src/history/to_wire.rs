@@ -1,6 +1,6 @@
 //! Converts entries of the history to messages, without secrets.
 
-use serde_json::json;
+use serde_json::Value;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_control_plane::Vault;
 use tandem_control_plane::history::Entry;
@@ -53,7 +53,7 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
         fields: vec![wire::FieldChange {
             path: "required".to_owned(),
             before: String::new(),
-            after: json!(names).to_string(),
+            after: Value::from(names).to_string(),
         }],
         ..update("policy_tests")
     })

@@ -67,7 +67,8 @@ impl DraftPlanner {
 #[must_use]
 pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
     let vault = Vault::from_key(rand::random());
-    let (refused, catalog) = (RefusedNetworks::default(), Catalog::default());
+    let refused = RefusedNetworks::default();
+    let catalog = Catalog::default();
     let draft = wire::Draft {
         objects,
         prune: false,
@@ -123,9 +124,10 @@ impl<'a> DraftReader<'a> {
         let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
         let mut draft = Draft::default();
         let mut names = Names::default();
-        match message.prune {
-            true => draft.delete = others.map(|stored| stored.id()).collect(),
-            false => names = Names::of(others),
+        if message.prune {
+            draft.delete = others.map(|stored| stored.id()).collect();
+        } else {
+            names = Names::of(others);
         }
         for (id, object) in &objects {
             match &object.kind {
@@ -212,9 +214,10 @@ impl<'a> DraftReader<'a> {
         let (Some(stored), Ok(id)) = (stored, TrunkId::try_new(trunk)) else {
             return false;
         };
-        let exists = match section == Section::INBOUND_TRUNKS {
-            true => self.catalog.inbound_trunk(&id).is_some(),
-            false => self.catalog.outbound_trunk(&id).is_some(),
+        let exists = if section == Section::INBOUND_TRUNKS {
+            self.catalog.inbound_trunk(&id).is_some()
+        } else {
+            self.catalog.outbound_trunk(&id).is_some()
         };
         let mut stored = to_wire::object(self.vault, stored);
         !exists
@@ -257,13 +260,14 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             ("refer_trunk_id".to_owned(), trunk.refer_trunk_id.as_mut())
         }
         Some(Kind::DispatchRule(rule)) => {
-            let section = match object
+            let section = if object
                 .rule_terms
                 .as_ref()
                 .is_some_and(|options| options.outbound)
             {
-                true => Section::OUTBOUND_TRUNKS,
-                false => Section::INBOUND_TRUNKS,
+                Section::OUTBOUND_TRUNKS
+            } else {
+                Section::INBOUND_TRUNKS
             };
             let ids = rule.trunk_ids.iter_mut().enumerate();
             let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);

@@ -33,7 +33,8 @@ pub(super) fn object(
         &mut message,
         stored.map(|stored| to_wire::with_secrets(vault, stored)),
     )?;
-    let (reader, stamps) = (Reader(vault), Stamps::default());
+    let reader = Reader(vault);
+    let stamps = Stamps::default();
     Ok(
         match (id, message.kind, message.trunk_terms, message.rule_terms) {
             (ObjectId::InboundTrunk(id), Some(Kind::InboundTrunk(trunk)), options, None) => {
@@ -135,9 +136,10 @@ fn add_rule_options(spec: &mut DispatchRuleSpec, options: wire::RuleTerms) -> Re
         )
     })?;
     let options = RuleOptions {
-        direction: match options.outbound {
-            true => RuleDirection::Outbound,
-            false => RuleDirection::Inbound,
+        direction: if options.outbound {
+            RuleDirection::Outbound
+        } else {
+            RuleDirection::Inbound
         },
         is_idle: is_idle(options.idle, &spec.scope.numbers)?,
         allowed_callers: each(

@@ -18,7 +18,7 @@ const MAX_SUGGESTIONS: usize = 20;
 /// The least Jaro-Winkler similarity of a suggestion.
 const SIMILAR: f64 = 0.8;
 /// Longer names are not compared, in bytes.
-const LONGEST_COMPARED: usize = 256;
+const MAX_COMPARED_LEN: usize = 256;
 
 /// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
 #[derive(Default)]
@@ -85,7 +85,8 @@ impl Names {
                 ));
             }
             Kind::Account(account) if account.sip_account_id.is_empty() => {
-                let (user, is_taken) = (&account.user, |id: &str| accounts.by_id(id).is_some());
+                let user = &account.user;
+                let is_taken = |id: &str| accounts.by_id(id).is_some();
                 let id = match accounts.by_user(user) {
                     Some(stored) => stored.id.to_string(),
                     None => derived_id(Section::ACCOUNTS, user, AccountId::PREFIX, is_taken),
@@ -199,7 +200,7 @@ fn check_id(id: &str) -> Result<(), ApiError> {
 
 pub(super) fn nearest<'a>(text: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     known
-        .filter(|name| name.len().max(text.len()) <= LONGEST_COMPARED)
+        .filter(|name| name.len().max(text.len()) <= MAX_COMPARED_LEN)
         .map(|name| (strsim::jaro_winkler(text, name), name))
         .filter(|(similarity, _)| *similarity >= SIMILAR)
         .max_by(|one, other| one.0.total_cmp(&other.0))

@@ -139,11 +139,11 @@ fn cached_token_expires() {
     }
     let token = valid.trim_start_matches("Bearer ");
     assert_eq!(keys.cached(token), None);
-    for more in 0..=MOST_CACHED_TOKENS as u64 {
+    for more in 0..=MAX_CACHED_TOKENS as u64 {
         let one = bearer(now + 2_000 + more);
         assert!(keys.caller(&one, "").is_ok());
     }
-    assert!(keys.lock().len() <= MOST_CACHED_TOKENS);
+    assert!(keys.lock().len() <= MAX_CACHED_TOKENS);
 }
 
 #[test]

@@ -165,13 +165,15 @@ impl Commands {
         let Some(wanted) = wanted else {
             return Ok(());
         };
-        let reached = self.plane.wait_for(wanted, self.wait_timeout).await;
-        reached.map_err(|behind| {
-            ApiError::new(Code::Unavailable, behind.to_string())
-                .with("reason", "behind")
-                .with("wait_revision", behind.wanted.to_string())
-                .with("revision", behind.at.to_string())
-        })
+        self.plane
+            .wait_for(wanted, self.wait_timeout)
+            .await
+            .map_err(|behind| {
+                ApiError::new(Code::Unavailable, behind.to_string())
+                    .with("reason", "behind")
+                    .with("wait_revision", behind.wanted.to_string())
+                    .with("revision", behind.at.to_string())
+            })
     }
 }
 

@@ -55,7 +55,8 @@ pub fn check_object(
     let Object::OutboundTrunk(trunk) = object else {
         return Ok(());
     };
-    let (address, transport) = (&trunk.spec.address, trunk.spec.transport);
+    let address = &trunk.spec.address;
+    let transport = trunk.spec.transport;
     match catalog.outbound_trunk(&trunk.id) {
         Some(old) if old.spec.address == *address && old.spec.transport == transport => Ok(()),
         Some(_) | None => check_address(address, transport, refused),
@@ -100,9 +101,10 @@ fn literal(address: &str, transport: Transport) -> Option<SocketAddr> {
 
 /// The source address that the kernel would use: the target itself if it belongs to this host. Nothing is sent.
 fn source(target: SocketAddr) -> IpAddr {
-    let any: IpAddr = match target.is_ipv4() {
-        true => Ipv4Addr::UNSPECIFIED.into(),
-        false => Ipv6Addr::UNSPECIFIED.into(),
+    let any: IpAddr = if target.is_ipv4() {
+        Ipv4Addr::UNSPECIFIED.into()
+    } else {
+        Ipv6Addr::UNSPECIFIED.into()
     };
     let found = UdpSocket::bind((any, 0)).and_then(|probe| {
         probe.connect(target)?;

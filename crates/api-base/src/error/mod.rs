@@ -1,3 +1,5 @@
+//! The errors of all protocols, and their conversions from those of the log.
+
 pub mod status_details;
 
 use std::borrow::Cow;
@@ -5,7 +7,7 @@ use std::collections::BTreeMap;
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
-use serde_json::{Value, json};
+use serde::Serialize;
 use tandem_control_plane::{ExecuteError, JournalError, MembershipError, NotApplied};
 use tandem_provisioning::Refusal;
 
@@ -258,14 +260,25 @@ impl From<MembershipError> for ApiError {
     }
 }
 
+/// The JSON form of a Twirp error.
+#[derive(Serialize)]
+struct TwirpError<'a> {
+    code: &'static str,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    meta: &'a BTreeMap<Cow<'static, str>, String>,
+    msg: &'a str,
+}
+
 impl ApiError {
-    /// The body of a Twirp error.
-    pub fn body(&self) -> Value {
-        let mut body = json!({ "code": self.code.name(), "msg": self.message });
-        if !self.meta.is_empty() {
-            body["meta"] = json!(self.meta);
-        }
-        body
+    /// The body of a Twirp error, in JSON.
+    #[must_use]
+    pub fn body(&self) -> String {
+        let body = TwirpError {
+            code: self.code.name(),
+            meta: &self.meta,
+            msg: &self.message,
+        };
+        serde_json::to_string(&body).expect("texts have a JSON form")
     }
 }
 
@@ -273,7 +286,7 @@ impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let body = self.body();
         let headers = [(http::header::CONTENT_TYPE, "application/json")];
-        (self.code.status(), headers, body.to_string()).into_response()
+        (self.code.status(), headers, body).into_response()
     }
 }
 

@@ -1,5 +1,7 @@
+//! Events, and the bodies of their requests.
+
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 use tandem_model::{CallId, IdSuffix, RoomName, Timestamp, WebhookEvent};
 use tandem_webhooks::Delivery;
 
@@ -33,16 +35,38 @@ pub struct Report {
     pub final_event: Option<Event>,
 }
 
+/// The body of a request in LiveKit's form.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct LiveKitBody<'a> {
+    id: &'a str,
+    event: &'a str,
+    /// Seconds since 1970. The JSON form of protobuf has 64-bit numbers as text.
+    created_at: String,
+    #[serde(flatten)]
+    fields: &'a Value,
+}
+
+/// The body of a request in VideoSDK's form.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct VideoSdkBody<'a> {
+    id: &'a str,
+    webhook_type: &'a str,
+    timestamp: String,
+    data: &'a Value,
+}
+
 impl Event {
-    /// An event of [`LiveKitWebhooks::EVENTS`](super::LiveKitWebhooks::EVENTS). `fields` must be a JSON object, whose
+    /// An event in LiveKit's form, with a name of `LiveKitWebhooks::EVENTS`. `fields` must be a struct, whose
     /// messages come from [`tandem_wire::canonical_json`]. Events of one room arrive in order.
-    pub fn livekit(name: &str, room: Option<&RoomName>, fields: Value) -> Self {
+    pub fn livekit(name: &str, room: Option<&RoomName>, fields: impl Serialize) -> Self {
         Self {
             format: Format::LiveKit,
             name: name.to_owned(),
             room: room.map(|room| room.as_str().to_owned()),
             call: None,
-            fields,
+            fields: serde_json::to_value(fields).expect("the fields of an event have a JSON form"),
         }
     }
 
@@ -70,18 +94,22 @@ impl Event {
     /// Gives the event its id and time, and addresses it to each receiver.
     pub fn into_deliveries(self, receivers: Vec<String>, at: Timestamp) -> Vec<Delivery> {
         let id = format!("EV_{}", IdSuffix::from_random(rand::random()).as_str());
-        let mut body = match self.format {
-            Format::LiveKit => {
-                let mut body = self.fields;
-                body["event"] = self.name.as_str().into();
-                body["createdAt"] = seconds(at).to_string().into();
-                body
-            }
-            Format::VideoSdk => {
-                json!({"webhookType": self.name, "timestamp": rfc3339_millis(at), "data": self.fields})
-            }
-        };
-        body["id"] = id.as_str().into();
+        // Through a `Value`, which sorts all keys: the bytes of a body do not depend on how its event was made.
+        let body = match self.format {
+            Format::LiveKit => serde_json::to_value(LiveKitBody {
+                id: &id,
+                event: &self.name,
+                created_at: seconds(at).to_string(),
+                fields: &self.fields,
+            }),
+            Format::VideoSdk => serde_json::to_value(VideoSdkBody {
+                id: &id,
+                webhook_type: &self.name,
+                timestamp: rfc3339_millis(at),
+                data: &self.fields,
+            }),
+        }
+        .expect("an event has a JSON form");
         let delivery = Delivery {
             event_id: id,
             event: self.name,

@@ -1,3 +1,5 @@
+//! Orders waiting events, so that no room can delay the others.
+
 use std::collections::VecDeque;
 
 use tandem_model::Timestamp;
@@ -21,15 +23,18 @@ pub struct Intake {
     dropped: u64,
 }
 
-impl Intake {
-    pub fn new() -> Self {
+impl Default for Intake {
+    fn default() -> Self {
         Self {
             backlog: Backlog::new(MAX_OCTETS),
             flushes: VecDeque::new(),
             dropped: 0,
         }
     }
+}
 
+impl Intake {
+    /// Takes an element of the queue. If the intake is full, inputs of the largest room are dropped.
     pub fn push(&mut self, queued: Queued) {
         match queued {
             Queued::Input(input, at) => self.dropped += self.backlog.push(waiting(input, at)),
@@ -45,6 +50,7 @@ impl Intake {
         }
     }
 
+    /// The next input, with the time at which it was queued.
     pub fn pop(&mut self) -> Option<Waiting<(Input, Timestamp)>> {
         self.backlog.pop()
     }
@@ -60,6 +66,7 @@ impl Intake {
         }
     }
 
+    /// The number of inputs that were dropped since the last call.
     pub fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
     }
@@ -151,7 +158,7 @@ mod tests {
 
     #[test]
     fn large_events_of_one_room_give_way() {
-        let mut intake = Intake::new();
+        let mut intake = Intake::default();
         (0..4).for_each(|_| intake.push(event("flood", MAX_OCTETS / 4)));
         intake.push(event("other", 0));
         assert_eq!(intake.take_dropped(), 1);

@@ -1,8 +1,10 @@
+//! The queue that rooms, calls and services send their events to.
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use serde_json::json;
+use serde::Serialize;
 use tandem_call_log::{CallEvent, CallObserver, CallRecord, Direction, LockoutEvent};
 use tandem_model::Timestamp;
 use tandem_rooms::{LifecycleEvent, RoomObserver};
@@ -53,6 +55,7 @@ impl From<Report> for Input {
 }
 
 impl EventQueue {
+    /// Also returns the end that the notifier reads.
     pub fn new() -> (Self, mpsc::Receiver<Queued>) {
         let (inputs, received) = mpsc::channel(QUEUE_BOUND);
         (
@@ -75,6 +78,7 @@ impl EventQueue {
         }
     }
 
+    /// The number of events that were dropped since the last call.
     pub fn take_dropped(&self) -> u64 {
         self.dropped.swap(0, Ordering::Relaxed)
     }
@@ -107,18 +111,32 @@ impl CallObserver for EventQueue {
     }
 
     fn locked_out(&self, event: &LockoutEvent) {
-        let lockout = json!({
-            "source": event.source,
-            "interface": event.interface,
-            "user": event.user,
-            "seconds": event.duration.as_secs(),
-        });
+        let lockout = Lockout {
+            source: &event.source,
+            interface: event.interface,
+            user: event.user.as_deref(),
+            seconds: event.duration.as_secs(),
+        };
         self.send(Event::livekit(
             "source_locked_out",
             None,
-            json!({"lockout": lockout}),
+            LockoutFields { lockout },
         ));
     }
+}
+
+/// The fields of `source_locked_out`.
+#[derive(Serialize)]
+struct LockoutFields<'a> {
+    lockout: Lockout<'a>,
+}
+
+#[derive(Serialize)]
+struct Lockout<'a> {
+    source: &'a str,
+    interface: &'a str,
+    user: Option<&'a str>,
+    seconds: u64,
 }
 
 /// Whether a call matched no trunk and no rule. Network scans must not load the receivers.

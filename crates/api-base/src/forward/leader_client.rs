@@ -18,17 +18,17 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use super::message::{LONGEST_ANSWER, unreachable};
+use super::message::{MAX_ANSWER_LEN, unreachable};
 use crate::ApiError;
 
 /// Requests that wait to be sent; further callers wait for room in the queue.
 const QUEUE: usize = 1_024;
 /// The most requests in one message.
-const MOST_BATCHED: usize = 256;
+const MAX_BATCHED: usize = 256;
 /// Messages that wait for the connection.
-const MOST_BATCHES: usize = 64;
+const MAX_BATCHES: usize = 64;
 /// Requests that wait for their answers.
-const MOST_WAITING: usize = 4_096;
+const MAX_WAITING: usize = 4_096;
 
 type Answer = Result<wire::CallResponse, ApiError>;
 
@@ -51,8 +51,10 @@ impl LeaderClient {
             call,
             answer,
         };
-        let sent = self.0.send(request).await;
-        sent.map_err(|_| ApiError::not_applied("this node is shutting down"))?;
+        self.0
+            .send(request)
+            .await
+            .map_err(|_| ApiError::not_applied("this node is shutting down"))?;
         let lost = |_| Err(ApiError::unknown("another node has become the leader"));
         answered.await.unwrap_or_else(lost)
     }
@@ -92,11 +94,11 @@ impl LeaderConnection {
 
     /// Runs until the last handle is dropped.
     pub(crate) async fn run(mut self) {
-        let mut taken = Vec::with_capacity(MOST_BATCHED);
+        let mut taken = Vec::with_capacity(MAX_BATCHED);
         loop {
             tokio::select! {
                 answers = answers(self.stream.as_mut()) => self.deliver(answers),
-                count = self.requests.recv_many(&mut taken, MOST_BATCHED) => {
+                count = self.requests.recv_many(&mut taken, MAX_BATCHED) => {
                     if count == 0 {
                         return;
                     }
@@ -157,10 +159,11 @@ impl PendingRequest {
 
 impl LeaderStream {
     fn open(plane: &ControlPlane, address: &str) -> Result<Self, ApiError> {
-        let channel = plane.channel(address);
-        let channel = channel.map_err(|error| ApiError::not_applied(error.to_string()))?;
-        let mut client = ForwardClient::new(channel).max_decoding_message_size(LONGEST_ANSWER);
-        let (batches, outgoing) = mpsc::channel(MOST_BATCHES);
+        let channel = plane
+            .channel(address)
+            .map_err(|error| ApiError::not_applied(error.to_string()))?;
+        let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
+        let (batches, outgoing) = mpsc::channel(MAX_BATCHES);
         let opening = async move {
             let opened = client.calls(ReceiverStream::new(outgoing)).await;
             opened.map(tonic::Response::into_inner)
@@ -175,7 +178,7 @@ impl LeaderStream {
     }
 
     fn send(&mut self, requests: &mut Vec<PendingRequest>) {
-        if self.waiting.len() >= MOST_WAITING {
+        if self.waiting.len() >= MAX_WAITING {
             self.waiting.retain(|_, waiting| !waiting.is_closed());
         }
         let mut calls = Vec::with_capacity(requests.len());
@@ -187,7 +190,7 @@ impl LeaderStream {
                 request.refuse(ApiError::not_applied("another node has become the leader"));
                 continue;
             }
-            if self.waiting.len() >= MOST_WAITING {
+            if self.waiting.len() >= MAX_WAITING {
                 request.refuse(ApiError::not_applied(
                     "too many requests are waiting for the leader",
                 ));

@@ -16,7 +16,7 @@ use crate::context::{COMMENT, Context};
 use crate::{ApiError, Code};
 
 /// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
-pub(super) const LONGEST_ANSWER: usize = 64 << 20;
+pub(super) const MAX_ANSWER_LEN: usize = 64 << 20;
 
 const CLUSTER: &str = "tandem-cluster";
 const EVENT_ID: &str = "tandem-event-id";
@@ -28,10 +28,11 @@ const EXPECTED: &str = "tandem-expected-revision";
 /// # Errors
 /// An unknown content type.
 pub(super) fn request(
-    (service, method): MethodName<'_>,
+    name: MethodName<'_>,
     call: &Call,
     cluster: Option<&str>,
 ) -> Result<(Encoding, wire::CallRequest), ApiError> {
+    let (service, method) = name;
     let encoding = call.encoding.clone()?;
     let request = wire::CallRequest {
         service: service.to_owned(),

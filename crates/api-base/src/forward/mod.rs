@@ -32,7 +32,7 @@ use crate::call::{Call, MethodName, Reply};
 use crate::error::{Applied, UPGRADE_NEEDED};
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
-use message::{LONGEST_ANSWER, read_answer, request, unreachable};
+use message::{MAX_ANSWER_LEN, read_answer, request, unreachable};
 
 /// The default time limit for finding a node that decides a request.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
@@ -42,7 +42,7 @@ const BULK_METHODS: [&str; 2] = ["Apply", "Rollback"];
 const SLOW_FORWARD_FACTOR: u32 = 3;
 
 /// The longest body that is sent in a batch, in bytes; a longer one would delay the others.
-const LONGEST_BATCHED: usize = 16 << 10;
+const MAX_BATCHED_LEN: usize = 16 << 10;
 
 /// Sends requests to other nodes. Clones share the stream to the leader.
 #[derive(Clone)]
@@ -82,7 +82,8 @@ impl Forwarder {
             Ok(decided) => return decided.answer,
             Err(undecided) => undecided,
         };
-        let (call, here) = (&call, &here);
+        let call = &call;
+        let here = &here;
         let again = || async move { decided(here(call.clone()).await) };
         let forward = |_, address: String| async move {
             decided(self.to_any_release(&address, method, call, here).await)
@@ -125,7 +126,7 @@ impl Forwarder {
         call: &Call,
     ) -> Result<Reply, ApiError> {
         let (encoding, request) = request(method, call, self.cluster_name())?;
-        let response = if request.body.len() <= LONGEST_BATCHED {
+        let response = if request.body.len() <= MAX_BATCHED_LEN {
             self.leader_client.send(address, request).await?
         } else {
             self.call_unary(address, request).await?
@@ -150,11 +151,15 @@ impl Forwarder {
         address: &str,
         request: wire::CallRequest,
     ) -> Result<wire::CallResponse, ApiError> {
-        let channel = self.plane.channel(address);
-        let channel = channel.map_err(|error| ApiError::not_applied(error.to_string()))?;
-        let mut client = ForwardClient::new(channel).max_decoding_message_size(LONGEST_ANSWER);
-        let response = client.call(request).await;
-        let response = response.map_err(|status| unreachable(&status))?;
+        let channel = self
+            .plane
+            .channel(address)
+            .map_err(|error| ApiError::not_applied(error.to_string()))?;
+        let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
+        let response = client
+            .call(request)
+            .await
+            .map_err(|status| unreachable(&status))?;
         Ok(response.into_inner())
     }
 

@@ -1,3 +1,5 @@
+//! The gRPC service `Forward`, which only other nodes can reach.
+
 use std::sync::Weak;
 
 use futures::StreamExt as _;

@@ -11,9 +11,9 @@ use tonic::{Status, Streaming};
 use super::answer::{LocalMethods, serve as answer};
 
 /// The most requests of one stream that are served at once; further ones wait on the connection.
-const MOST_SERVED: usize = 1_024;
+const MAX_SERVED: usize = 1_024;
 /// The most answers in one message.
-const MOST_BATCHED: usize = 256;
+const MAX_BATCHED: usize = 256;
 
 /// One stream of forwarded requests.
 struct ForwardStream {
@@ -42,7 +42,7 @@ pub(crate) fn serve(
 impl ForwardStream {
     async fn next(&mut self) -> Option<Vec<wire::NumberedAnswer>> {
         loop {
-            let has_room = self.served.len() < MOST_SERVED;
+            let has_room = self.served.len() < MAX_SERVED;
             tokio::select! {
                 Some(first) = self.served.next() => return Some(self.collect_ready(first).await),
                 batch = batch(self.calls.as_mut()), if has_room && self.calls.is_some() => {
@@ -72,7 +72,7 @@ impl ForwardStream {
         // Gives the other requests of the batch time to finish.
         tokio::task::yield_now().await;
         let mut answers = vec![first];
-        while answers.len() < MOST_BATCHED
+        while answers.len() < MAX_BATCHED
             && let Some(Some(next)) = self.served.next().now_or_never()
         {
             answers.push(next);

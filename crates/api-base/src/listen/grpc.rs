@@ -13,7 +13,7 @@ use super::tls::accept_all;
 use crate::shutdown::until;
 
 /// The most accepted connections that wait for the gRPC server.
-const MOST_ACCEPTED: usize = 32;
+const MAX_ACCEPTED: usize = 32;
 
 /// Serves until `stopped` is set, then waits for requests in progress.
 pub fn serve_grpc(
@@ -23,7 +23,7 @@ pub fn serve_grpc(
     stopped: watch::Receiver<bool>,
 ) -> BoxFuture<'static, ()> {
     Box::pin(async move {
-        let (accepted, incoming) = mpsc::channel(MOST_ACCEPTED);
+        let (accepted, incoming) = mpsc::channel(MAX_ACCEPTED);
         let accepting = accept_all(listener, tls, accepted, stopped.clone());
         let incoming = ReceiverStream::new(incoming);
         let served = server.serve_with_incoming_shutdown(incoming, until(stopped));

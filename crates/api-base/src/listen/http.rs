@@ -18,11 +18,11 @@ use tower_http::add_extension::AddExtension;
 use super::tls::Stream;
 
 /// The longest header of a request, in octets. The default would let each stranger hold 400 KiB.
-const LONGEST_HEADER: usize = 128 << 10;
+const MAX_HEADER_LEN: usize = 128 << 10;
 /// The time limit for a request's header and for idle connections. The SDKs close idle connections earlier.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The most requests at once on one HTTP/2 connection.
-const MOST_STREAMS: u32 = 128;
+const MAX_STREAMS: u32 = 128;
 
 /// Serves until `stopped` is set, then waits for requests in progress.
 pub fn serve_http(
@@ -52,7 +52,9 @@ async fn serve(
         };
         let app = AddExtension::new(app.clone(), stream.connection().clone());
         let service = TowerToHyperService::new(app);
-        let (server, watcher, tls) = (server.clone(), graceful.watcher(), tls.clone());
+        let server = server.clone();
+        let watcher = graceful.watcher();
+        let tls = tls.clone();
         connections.spawn(async move {
             let stream = match Stream::accept(stream, tls.as_ref()).await {
                 Ok(stream) => TokioIo::new(stream),
@@ -73,13 +75,13 @@ fn server() -> auto::Builder<TokioExecutor> {
     let mut server = auto::Builder::new(TokioExecutor::new());
     server
         .http1()
-        .max_buf_size(LONGEST_HEADER)
+        .max_buf_size(MAX_HEADER_LEN)
         .timer(TokioTimer::new())
         .header_read_timeout(HEADER_TIMEOUT);
     server
         .http2()
         .timer(TokioTimer::new())
         .keep_alive_interval(HEADER_TIMEOUT)
-        .max_concurrent_streams(MOST_STREAMS);
+        .max_concurrent_streams(MAX_STREAMS);
     server
 }

@@ -59,7 +59,8 @@ pub(crate) async fn accept_all(
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => return,
         };
-        let (tls, accepted) = (tls.clone(), accepted.clone());
+        let tls = tls.clone();
+        let accepted = accepted.clone();
         handshakes.spawn(async move {
             match Stream::accept(next, tls.as_ref()).await {
                 // Sending fails only when the server has stopped.

@@ -1,3 +1,5 @@
+//! Durations in messages.
+
 use std::time::Duration;
 
 use tandem_wire::well_known::Duration as WireDuration;

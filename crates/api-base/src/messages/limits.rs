@@ -8,11 +8,11 @@ use tandem_rooms::ParticipantKind;
 use crate::ApiError;
 
 /// The longest name of a participant or track, in octets.
-pub const LONGEST_NAME: usize = 256;
+pub const MAX_NAME_LEN: usize = 256;
 /// The longest metadata, in octets.
-const LONGEST_METADATA: usize = 512 << 10;
+const MAX_METADATA_LEN: usize = 512 << 10;
 /// The most octets of all attributes of a participant.
-const MOST_ATTRIBUTES: usize = 64 << 10;
+const MAX_ATTRIBUTES_LEN: usize = 64 << 10;
 /// Applications believe these attributes, because only the gateway sets them.
 const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
 
@@ -56,8 +56,9 @@ fn changed<'a>(
     differing.map(|(name, _)| name.as_str())
 }
 
+/// Refuses metadata that is too long.
 pub fn check_metadata(metadata: &str) -> Result<(), ApiError> {
-    check("metadata", metadata.len(), LONGEST_METADATA)
+    check("metadata", metadata.len(), MAX_METADATA_LEN)
 }
 
 /// Checks a change of a participant that has the attributes `current`.
@@ -67,14 +68,14 @@ pub fn check_participant(
     changes: &BTreeMap<String, String>,
     current: &Attributes,
 ) -> Result<(), ApiError> {
-    check("name", name.len(), LONGEST_NAME)?;
+    check("name", name.len(), MAX_NAME_LEN)?;
     check_metadata(metadata)?;
     let kept = current
         .iter()
         .filter(|(name, _)| !changes.contains_key(&***name));
     let kept = kept.map(|(name, value)| name.len() + value.len());
     let new = changes.iter().map(|(name, value)| name.len() + value.len());
-    check("attributes", kept.chain(new).sum(), MOST_ATTRIBUTES)
+    check("attributes", kept.chain(new).sum(), MAX_ATTRIBUTES_LEN)
 }
 
 fn check(argument: &'static str, octets: usize, most: usize) -> Result<(), ApiError> {

@@ -166,8 +166,9 @@ pub fn replacing<U: Default + PartialEq>(
     named: U,
     update: impl FnOnce(U) -> Command,
 ) -> Command {
-    match named == U::default() {
-        true => replace,
-        false => Command::All(vec![replace, update(named)]),
+    if named == U::default() {
+        replace
+    } else {
+        Command::All(vec![replace, update(named)])
     }
 }

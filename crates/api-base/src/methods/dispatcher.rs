@@ -93,6 +93,7 @@ impl Dispatcher {
         if is_write && !matches!(method, "Apply" | "Rollback") {
             self.commands.check_key_may_change(&call.context.caller)?;
         }
+        // The method consumes the context. Its clone shares `is_decided`, which `decide_here` reads afterwards.
         let write_context = is_write.then(|| call.context.clone());
         let invocation = Invocation {
             call,

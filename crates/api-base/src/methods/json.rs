@@ -45,7 +45,8 @@ fn without_last_commas(body: &[u8]) -> Cow<'_, [u8]> {
     let mut kept = Vec::with_capacity(body.len());
     // The position of the last comma, while only white space has followed it.
     let mut comma = None;
-    let (mut in_string, mut is_escaped) = (false, false);
+    let mut in_string = false;
+    let mut is_escaped = false;
     for &byte in body {
         if in_string {
             in_string = is_escaped || byte != b'"';

@@ -167,9 +167,10 @@ fn of_values(values: &wire::SipUri, trunk: SipTransport) -> Result<String, Strin
     {
         return Err(format!("different transports specified: {one} vs {other}"));
     }
-    let mut text = match is_ipv6 {
-        true => format!("sip:{}@[{host}]", values.user),
-        false => format!("sip:{}@{host}", values.user),
+    let mut text = if is_ipv6 {
+        format!("sip:{}@[{host}]", values.user)
+    } else {
+        format!("sip:{}@{host}", values.user)
     };
     match u16::try_from(values.port) {
         Ok(0) => {}

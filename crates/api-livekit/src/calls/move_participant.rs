@@ -28,12 +28,14 @@ const ARRIVAL_INTERVAL: Duration = Duration::from_millis(50);
 type Response = wire::MoveParticipantResponse;
 
 impl CallService {
+    /// `MoveParticipant`: a caller is moved by its gateway, and a WebRTC client joins again.
     pub async fn move_participant(
         &self,
         context: &Context,
         request: wire::MoveParticipantRequest,
     ) -> Outcome<Response> {
-        let (from, to) = (&request.room, &request.destination_room);
+        let from = &request.room;
+        let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
         let (room, destination) = two_rooms(from, to)?;
         let participant = participant_of(&self.rooms, &room, &request.identity).await?;

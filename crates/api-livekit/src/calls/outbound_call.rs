@@ -28,11 +28,9 @@ use super::sip_failure::{not_placed, place_failed};
 /// The most DTMF keys in one request, pauses included.
 const MAX_DTMF: usize = 128;
 /// The longest ringing while the client waits, if the request sets no ringing timeout.
-const LONGEST_RINGING: Duration = Duration::from_secs(180);
+const MAX_RINGING: Duration = Duration::from_secs(180);
 /// The user in From of a call to an account, if the request has no `sip_number`.
 const DEFAULT_CALLER: &str = "tandem";
-
-type Fault = ApiError;
 
 impl CallService {
     pub(crate) async fn create_sip_participant(
@@ -58,7 +56,7 @@ impl CallService {
         check(&request)?;
         let revision = self.plane.catalog().revision();
         let (trunk_id, trunk) = self.trunk_of(&request)?;
-        let placed = outbound_request(self, context, request, (trunk_id, trunk), revision)?;
+        let placed = self.outbound_request(context, request, trunk_id, trunk, revision)?;
         let placed = OutboundRequest { rule, ..placed };
         self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
@@ -77,7 +75,7 @@ impl CallService {
     }
 
     /// Own rooms refuse a call that would replace somebody when it enters. An external server would replace that participant.
-    async fn check_identity_at_backend(&self, placed: &OutboundRequest) -> Result<(), Fault> {
+    async fn check_identity_at_backend(&self, placed: &OutboundRequest) -> Result<(), ApiError> {
         let wanted = &placed.participant;
         let Some(backend) = self.rooms.backend().filter(|_| !wanted.may_replace) else {
             return Ok(());
@@ -100,8 +98,9 @@ impl CallService {
     fn called_account(
         &self,
         request: &wire::CreateSipParticipantRequest,
-    ) -> Result<Option<Arc<Account>>, Fault> {
-        let (catalog, called) = (self.plane.catalog(), &request.sip_call_to);
+    ) -> Result<Option<Arc<Account>>, ApiError> {
+        let catalog = self.plane.catalog();
+        let called = &request.sip_call_to;
         let unknown = || {
             let text =
                 format!("sip_call_to is {called:?}: write the user or the number of a SIP account");
@@ -131,11 +130,9 @@ impl CallService {
             ..OutboundTrunkSpec::default()
         };
         merge(&mut trunk, &request)?;
-        let (revision, has_identity) = (
-            self.plane.catalog().revision(),
-            !request.participant_identity.is_empty(),
-        );
-        let placed = outbound_request(self, context, request, (None, trunk), revision)?;
+        let revision = self.plane.catalog().revision();
+        let has_identity = !request.participant_identity.is_empty();
+        let placed = self.outbound_request(context, request, None, trunk, revision)?;
         let placed = placed.to_account(account, has_identity);
         self.check_identity_at_backend(&placed).await?;
         let participant = placed.participant.clone();
@@ -153,11 +150,77 @@ impl CallService {
         Ok(Answer::at(revision, message))
     }
 
+    fn outbound_request(
+        &self,
+        context: &Context,
+        request: wire::CreateSipParticipantRequest,
+        trunk_id: Option<TrunkId>,
+        trunk: OutboundTrunkSpec,
+        revision: Revision,
+    ) -> Result<OutboundRequest, ApiError> {
+        let room = room_name("room_name", &request.room_name)?;
+        let prefix = international_prefix(trunk.options.as_deref());
+        let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
+        let identity = match (
+            request.participant_identity.as_str(),
+            request.hide_phone_number,
+        ) {
+            ("", true) => {
+                let key = self.plane.vault().pseudonym_key();
+                format!("sip_{}", key.pseudonym(called.as_str()))
+            }
+            ("", false) => format!("sip_{}", called.as_str()),
+            (identity, _) => identity.to_owned(),
+        };
+        let own = own_addresses(&request, trunk.transport)?;
+        let wanted = WantedDialtone {
+            dialtone: request.dialtone,
+            play_dialtone: request.play_dialtone || request.play_ringtone,
+        };
+        let dialtone = wanted.choose(&called, trunk.home_country());
+        Ok(OutboundRequest {
+            call: call_id(context),
+            rule: None,
+            owner: self.call_owner(&context.caller, request.headers.keys())?,
+            region: preferred_region(&request),
+            limits: limits(context, &request)?,
+            dial: Dial {
+                trunk_id,
+                number: called,
+                own,
+                from_number: from_number(&request.sip_number, &trunk)?,
+                display_name: request.display_name.map(Into::into),
+                dtmf: request.dtmf.into(),
+                phones: None,
+                trunk,
+            },
+            participant: OutboundParticipant {
+                room,
+                identity: identity.into(),
+                name: request.participant_name.into(),
+                metadata: request.participant_metadata.into(),
+                attributes: map(request.participant_attributes),
+                hide_phone_number: request.hide_phone_number,
+                dialtone,
+                krisp_enabled: request.krisp_enabled,
+                may_replace: context
+                    .caller
+                    .check(Grant::RoomAdmin(&request.room_name))
+                    .is_ok(),
+            },
+            wait_until_answered: request.wait_until_answered,
+            ends_with_asker: !context.has_idempotency_key,
+            may_be_repeat: context.has_idempotency_key,
+            role: None,
+            revision,
+        })
+    }
+
     /// The trunk, with the settings of this request applied.
     fn trunk_of(
         &self,
         request: &wire::CreateSipParticipantRequest,
-    ) -> Result<(Option<TrunkId>, OutboundTrunkSpec), Fault> {
+    ) -> Result<(Option<TrunkId>, OutboundTrunkSpec), ApiError> {
         let inline = request.trunk.as_ref();
         let (id, mut spec) = match (request.sip_trunk_id.as_str(), inline) {
             ("", Some(inline)) => (
@@ -205,7 +268,7 @@ fn inline_trunk(inline: &wire::SipOutboundConfig) -> wire::SipOutboundTrunkInfo 
 fn merge(
     spec: &mut OutboundTrunkSpec,
     request: &wire::CreateSipParticipantRequest,
-) -> Result<(), Fault> {
+) -> Result<(), ApiError> {
     if spec.address.is_empty() || request.sip_trunk_id.is_empty() {
         check_inline_trunk(spec)?;
     }
@@ -225,7 +288,7 @@ fn merge(
 }
 
 /// Checks the fields in the same order as LiveKit.
-fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), Fault> {
+fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     let no_trunk = request.sip_trunk_id.is_empty() && request.trunk.is_none();
     if no_trunk {
         return Err(ApiError::invalid("missing sip trunk id and sip number"));
@@ -257,7 +320,7 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), Fault> {
     check_dtmf(&request.dtmf)
 }
 
-fn check_destination(request: &wire::CreateSipParticipantRequest) -> Result<(), Fault> {
+fn check_destination(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     let Some(destination) = &request.destination else {
         return Ok(());
     };
@@ -288,7 +351,7 @@ fn preferred_region(request: &wire::CreateSipParticipantRequest) -> Option<Regio
 }
 
 /// Reads a phone number or SIP user; `name` is LiveKit's name for the field.
-fn number(field: &'static str, name: &str, text: &str) -> Result<PhoneNumber, Fault> {
+fn number(field: &'static str, name: &str, text: &str) -> Result<PhoneNumber, ApiError> {
     let refused = |text: String| ApiError::invalid(text).with("field", field);
     if text.contains('@') {
         return Err(refused(format!(
@@ -296,12 +359,13 @@ fn number(field: &'static str, name: &str, text: &str) -> Result<PhoneNumber, Fa
         )));
     }
     let number = PhoneNumber::new(text);
-    let checked = number.check();
-    checked.map_err(|fault| refused(format!("{field}: {fault}")))?;
+    number
+        .check()
+        .map_err(|fault| refused(format!("{field}: {fault}")))?;
     Ok(number)
 }
 
-fn check_dtmf(keys: &str) -> Result<(), Fault> {
+fn check_dtmf(keys: &str) -> Result<(), ApiError> {
     let refused = |text: String| Err(ApiError::invalid(text).with("field", "dtmf"));
     if keys.len() > MAX_DTMF {
         return refused(format!(
@@ -320,71 +384,6 @@ fn check_dtmf(keys: &str) -> Result<(), Fault> {
     }
 }
 
-fn outbound_request(
-    service: &CallService,
-    context: &Context,
-    request: wire::CreateSipParticipantRequest,
-    (trunk_id, trunk): (Option<TrunkId>, OutboundTrunkSpec),
-    revision: Revision,
-) -> Result<OutboundRequest, Fault> {
-    let room = room_name("room_name", &request.room_name)?;
-    let prefix = international_prefix(trunk.options.as_deref());
-    let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
-    let identity = match (
-        request.participant_identity.as_str(),
-        request.hide_phone_number,
-    ) {
-        ("", true) => {
-            let key = service.plane.vault().pseudonym_key();
-            format!("sip_{}", key.pseudonym(called.as_str()))
-        }
-        ("", false) => format!("sip_{}", called.as_str()),
-        (identity, _) => identity.to_owned(),
-    };
-    let own = own_addresses(&request, trunk.transport)?;
-    let wanted = WantedDialtone {
-        dialtone: request.dialtone,
-        play_dialtone: request.play_dialtone || request.play_ringtone,
-    };
-    let dialtone = wanted.choose(&called, trunk.home_country());
-    Ok(OutboundRequest {
-        call: call_id(context),
-        rule: None,
-        owner: service.call_owner(&context.caller, request.headers.keys())?,
-        region: preferred_region(&request),
-        limits: limits(context, &request)?,
-        dial: Dial {
-            trunk_id,
-            number: called,
-            own,
-            from_number: from_number(&request.sip_number, &trunk)?,
-            display_name: request.display_name.map(Into::into),
-            dtmf: request.dtmf.into(),
-            phones: None,
-            trunk,
-        },
-        participant: OutboundParticipant {
-            room,
-            identity: identity.into(),
-            name: request.participant_name.into(),
-            metadata: request.participant_metadata.into(),
-            attributes: map(request.participant_attributes),
-            hide_phone_number: request.hide_phone_number,
-            dialtone,
-            krisp_enabled: request.krisp_enabled,
-            may_replace: context
-                .caller
-                .check(Grant::RoomAdmin(&request.room_name))
-                .is_ok(),
-        },
-        wait_until_answered: request.wait_until_answered,
-        ends_with_asker: !context.has_idempotency_key,
-        may_be_repeat: context.has_idempotency_key,
-        role: None,
-        revision,
-    })
-}
-
 /// A repeat with the same idempotency key gets the same call ID.
 fn call_id(context: &Context) -> CallId {
     let name = context.event_id.as_ref();
@@ -393,29 +392,32 @@ fn call_id(context: &Context) -> CallId {
     id.unwrap_or_else(|| CallId::from_random(rand::random()))
 }
 
-fn from_number(wanted: &str, trunk: &OutboundTrunkSpec) -> Result<PhoneNumber, Fault> {
+fn from_number(wanted: &str, trunk: &OutboundTrunkSpec) -> Result<PhoneNumber, ApiError> {
     if !wanted.is_empty() {
         let prefix = international_prefix(trunk.options.as_deref());
         return Ok(PhoneNumber::new(wanted).without_prefix(prefix));
     }
-    let drawn = trunk.numbers.choose(&mut rand::rng()).cloned();
-    drawn.ok_or_else(|| {
-        let text = "twirp error unknown: no numbers on outbound trunk";
-        ApiError::new(Code::FailedPrecondition, text).with("field", "sip_number")
-    })
+    trunk
+        .numbers
+        .choose(&mut rand::rng())
+        .cloned()
+        .ok_or_else(|| {
+            let text = "twirp error unknown: no numbers on outbound trunk";
+            ApiError::new(Code::FailedPrecondition, text).with("field", "sip_number")
+        })
 }
 
 /// If the client waits, ringing ends before its timeout: the phone must not ring on after the client has given up.
 fn limits(
     context: &Context,
     request: &wire::CreateSipParticipantRequest,
-) -> Result<OutboundLimits, Fault> {
+) -> Result<OutboundLimits, ApiError> {
     let ringing = duration("ringing_timeout", request.ringing_timeout)?;
     let ringing = ringing.filter(|time| !time.is_zero());
     let max_call_duration = duration("max_call_duration", request.max_call_duration)?;
     let left = context.time_left().filter(|_| request.wait_until_answered);
     let ringing_timeout = match left {
-        Some(left) => Some(left.min(ringing.unwrap_or(LONGEST_RINGING))),
+        Some(left) => Some(left.min(ringing.unwrap_or(MAX_RINGING))),
         None => ringing,
     };
     Ok(OutboundLimits {

@@ -70,9 +70,10 @@ fn refused(status: u16, failed: &CallFailed) -> ApiError {
         400 | 404 | 480 | 486 | 488 => "INVITE failed",
         _ => "unexpected status from INVITE response",
     };
-    let code = match failed.reason == ReasonCode::TrunkAuthFailed {
-        true => Code::FailedPrecondition,
-        false => code_of_status(status),
+    let code = if failed.reason == ReasonCode::TrunkAuthFailed {
+        Code::FailedPrecondition
+    } else {
+        code_of_status(status)
     };
     with_status(
         ApiError::new(
@@ -113,9 +114,10 @@ fn code_of(reason: ReasonCode) -> Code {
             | ReasonCode::RoomDeleted
             | ReasonCode::DuplicateIdentity
     );
-    match is_canceled {
-        true => Code::Canceled,
-        false => Code::FailedPrecondition,
+    if is_canceled {
+        Code::Canceled
+    } else {
+        Code::FailedPrecondition
     }
 }
 

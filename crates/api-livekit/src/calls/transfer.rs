@@ -33,6 +33,7 @@ const METHOD: &str = "TransferSIPParticipant";
 type Response = wire::TransferSipParticipantResponse;
 
 impl CallService {
+    /// `TransferSIPParticipant`: waits until the transfer has succeeded or failed.
     pub async fn transfer_sip_participant(
         &self,
         context: &Context,
@@ -147,9 +148,10 @@ fn with_plain_number(uri: &str) -> Result<Cow<'_, str>, ApiError> {
         return Ok(uri.into());
     };
     let is_tel = scheme.eq_ignore_ascii_case("tel");
-    let end = match is_tel {
-        true => rest.find(';').or(Some(rest.len())),
-        false => rest.find('@'),
+    let end = if is_tel {
+        rest.find(';').or(Some(rest.len()))
+    } else {
+        rest.find('@')
     };
     let Some((user, tail)) = end.map(|end| rest.split_at(end)) else {
         return Ok(uri.into());
@@ -161,9 +163,10 @@ fn with_plain_number(uri: &str) -> Result<Cow<'_, str>, ApiError> {
         })?;
     }
     let is_plain = |octet: u8| octet.is_ascii_digit() || octet == b'+';
-    match number.as_str().bytes().all(is_plain) {
-        true => Ok(format!("{scheme}:{}{tail}", number.as_str()).into()),
-        false => Ok(uri.into()),
+    if number.as_str().bytes().all(is_plain) {
+        Ok(format!("{scheme}:{}{tail}", number.as_str()).into())
+    } else {
+        Ok(uri.into())
     }
 }
 

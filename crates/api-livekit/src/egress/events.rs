@@ -1,7 +1,8 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use serde_json::json;
+use serde::Serialize;
+use serde_json::Value;
 use tandem_api_base::events::event::Event;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_model::RoomName;
@@ -16,6 +17,13 @@ use super::to_wire::egress_info;
 pub(super) struct EgressWebhooks {
     pub(super) queue: EventQueue,
     pub(super) links: Arc<Links>,
+}
+
+/// The fields of the events of recordings.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct EgressFields {
+    egress_info: Value,
 }
 
 impl RecordingEvents for EgressWebhooks {
@@ -34,7 +42,7 @@ impl RecordingEvents for EgressWebhooks {
         self.queue.send(Event::livekit(
             name,
             room.as_ref(),
-            json!({"egressInfo": info}),
+            EgressFields { egress_info: info },
         ));
         self.queue.flush()
     }

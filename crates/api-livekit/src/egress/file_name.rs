@@ -1,14 +1,14 @@
 //! LiveKit's templates for file names.
 
 /// The longest value of a placeholder, in octets. File systems allow 255 for a whole name.
-const LONGEST_VALUE: usize = 80;
+const MAX_VALUE_LEN: usize = 80;
 
 /// Replaces placeholders such as `{room_name}`, and returns a path that stays below its directory. Callers choose parts
 /// of the values, so these cannot add folders.
 pub(super) fn expand(template: &str, values: &[(&str, &str)]) -> String {
     let mut path = template.replace(char::is_control, "_");
     for (name, value) in values {
-        let value = &value[..value.floor_char_boundary(LONGEST_VALUE)];
+        let value = &value[..value.floor_char_boundary(MAX_VALUE_LEN)];
         let is_unusual =
             |character: char| !character.is_alphanumeric() && !"+-.@".contains(character);
         path = path.replace(&format!("{{{name}}}"), &value.replace(is_unusual, "_"));

@@ -107,6 +107,7 @@ impl EgressService {
             .await
     }
 
+    /// `StartRoomCompositeEgress`: records the audio of a whole room.
     pub async fn start_room_composite_egress(
         &self,
         context: &Context,
@@ -166,6 +167,7 @@ impl EgressService {
         .await
     }
 
+    /// `StopEgress`: ends a recording of any node.
     pub async fn stop_egress(
         &self,
         context: &Context,
@@ -200,6 +202,7 @@ impl EgressService {
         .await
     }
 
+    /// `DeleteEgress`: deletes a recording that has ended.
     pub async fn delete_egress(
         &self,
         context: &Context,
@@ -218,6 +221,7 @@ impl EgressService {
         .await
     }
 
+    /// `ReadEgress`: one part of a recording's file, and the position of the next.
     pub async fn read_egress(
         &self,
         context: &Context,
@@ -233,6 +237,7 @@ impl EgressService {
             .await
     }
 
+    /// `ListEgress`: the recordings of all nodes that answer, the latest first.
     pub async fn list_egress(
         &self,
         context: &Context,
@@ -271,13 +276,12 @@ impl EgressService {
             egress_id: permitted_id(context, id)?.to_string(),
             ..Default::default()
         };
-        let found = self
-            .list_egress(context, request)
+        self.list_egress(context, request)
             .await?
             .message
             .items
-            .pop();
-        found.ok_or_else(|| recording_failed(RecordingError::Unknown))
+            .pop()
+            .ok_or_else(|| recording_failed(RecordingError::Unknown))
     }
 
     /// Starts a recording on the node of its room. The answer waits until the file exists.

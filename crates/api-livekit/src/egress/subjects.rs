@@ -14,11 +14,10 @@ pub(super) fn find_participant<'a>(
     room: &'a RoomSnapshot,
     identity: &str,
 ) -> Result<&'a ParticipantInfo, ApiError> {
-    let found = room
-        .participants
+    room.participants
         .iter()
-        .find(|one| *one.identity == *identity);
-    found.ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))
+        .find(|one| *one.identity == *identity)
+        .ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))
 }
 
 pub(super) fn find_audio_track<'a>(

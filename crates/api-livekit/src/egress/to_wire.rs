@@ -8,7 +8,8 @@ use wire::egress_info::Request;
 use super::links::Links;
 
 pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressInfo {
-    let (id, labels) = (recording.id.to_string(), &recording.labels);
+    let id = recording.id.to_string();
+    let labels = &recording.labels;
     let started_at = recording.started_at.cast_signed();
     let ended_at = recording.ended_at.unwrap_or_default().cast_signed();
     let file = wire::FileInfo {
@@ -47,7 +48,8 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
 }
 
 fn request(recording: &Recording) -> Request {
-    let (room_name, labels) = (recording.room.clone(), &recording.labels);
+    let room_name = recording.room.clone();
+    let labels = &recording.labels;
     if !labels.track.is_empty() {
         Request::Track(wire::TrackEgressRequest {
             room_name,

@@ -93,12 +93,11 @@ impl RoomService {
     ) -> Outcome<wire::DeleteRoomResponse> {
         context.caller.check(Grant::RoomCreate)?;
         let name = room_name(ROOM, &request.room)?;
-        let deleted = self
-            .rooms
+        self.rooms
             .delete_room(&name)
             .await
-            .map_err(room_unreachable)?;
-        deleted.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+            .map_err(room_unreachable)?
+            .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
         Ok(wire::DeleteRoomResponse {}.into())
     }
 
@@ -109,8 +108,11 @@ impl RoomService {
     ) -> Outcome<wire::ListParticipantsResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
-        let participants = self.rooms.list_participants(&name).await;
-        let participants = participants.map_err(room_unreachable)?;
+        let participants = self
+            .rooms
+            .list_participants(&name)
+            .await
+            .map_err(room_unreachable)?;
         let participants = participants.iter().map(participant).collect();
         Ok(wire::ListParticipantsResponse { participants }.into())
     }
@@ -122,8 +124,11 @@ impl RoomService {
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let name = room_name(ROOM, &request.room)?;
-        let found = self.rooms.participant(&name, &request.identity).await;
-        let found = found.map_err(room_unreachable)?;
+        let found = self
+            .rooms
+            .participant(&name, &request.identity)
+            .await
+            .map_err(room_unreachable)?;
         Ok(
             participant(&found.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?)
                 .into(),
@@ -145,9 +150,11 @@ impl RoomService {
             );
             return Err(ApiError::invalid(text).with("field", "revoke_token_ts"));
         }
-        let removed = self.rooms.remove_participant(&name, &request.identity);
-        let removed = removed.await.map_err(room_unreachable)?;
-        removed.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+        self.rooms
+            .remove_participant(&name, &request.identity)
+            .await
+            .map_err(room_unreachable)?
+            .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
         Ok(wire::RemoveParticipantResponse {}.into())
     }
 }

@@ -114,13 +114,12 @@ impl RoomService {
             .iter()
             .flat_map(|one| &one.track_sids);
         for track_sid in request.track_sids.iter().chain(others) {
-            let track = TrackId::try_new(track_sid);
-            let track = track.map_err(|error| ApiError::invalid(format!("track_sids: {error}")))?;
-            let changed = self
-                .rooms
+            let track = TrackId::try_new(track_sid)
+                .map_err(|error| ApiError::invalid(format!("track_sids: {error}")))?;
+            self.rooms
                 .here()
-                .set_subscribed(&handle, &track, request.subscribe);
-            changed.map_err(|error| subscription_failed(track_sid, &error))?;
+                .set_subscribed(&handle, &track, request.subscribe)
+                .map_err(|error| subscription_failed(track_sid, &error))?;
         }
         Ok(wire::UpdateSubscriptionsResponse {}.into())
     }
@@ -193,8 +192,8 @@ impl RoomService {
         let changed = self
             .rooms
             .here()
-            .set_room_metadata(&name, &request.metadata);
-        let changed = changed.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+            .set_room_metadata(&name, &request.metadata)
+            .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
         Ok(room(&changed).into())
     }
 
@@ -218,7 +217,8 @@ impl RoomService {
             0 => RPC_TIMEOUT,
             ms => Duration::from_millis(ms.into()),
         };
-        let (method, payload) = (request.method, request.payload);
+        let method = request.method;
+        let payload = request.payload;
         let identity = &request.destination_identity;
         let called = self
             .rooms
@@ -233,7 +233,8 @@ impl RoomService {
         context: &Context,
         request: wire::ForwardParticipantRequest,
     ) -> Outcome<wire::ForwardParticipantResponse> {
-        let (from, to) = (&request.room, &request.destination_room);
+        let from = &request.room;
+        let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
         two_rooms(from, to)?;
         // As LiveKit's open server.

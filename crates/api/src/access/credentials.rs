@@ -1,3 +1,5 @@
+//! Tells valid tokens from missing and forged ones, for the limits of clients.
+
 use axum::extract::Request;
 use ring::digest::{Digest, SHA256, digest};
 use tandem_api_base::auth::Keys;
@@ -50,17 +52,20 @@ impl Verifier {
             .metrics_authorization
             .filter(|_| self.needs_metrics_token(request))
         {
-            return match wanted.as_ref() == digest(&SHA256, authorization.as_bytes()).as_ref() {
-                true => Credentials::Valid(String::new()),
-                false => Credentials::Forged,
+            return if wanted.as_ref() == digest(&SHA256, authorization.as_bytes()).as_ref() {
+                Credentials::Valid(String::new())
+            } else {
+                Credentials::Forged
             };
         }
         let caller = if is_for_videosdk(request) {
-            let caller = self.videosdk_keys.caller(authorization);
-            caller.map_err(|_| self.videosdk_keys.has_signed(authorization))
+            self.videosdk_keys
+                .caller(authorization)
+                .map_err(|_| self.videosdk_keys.has_signed(authorization))
         } else {
-            let caller = self.keys.caller(authorization, &in_query);
-            caller.map_err(|_| self.keys.has_signed(authorization, &in_query))
+            self.keys
+                .caller(authorization, &in_query)
+                .map_err(|_| self.keys.has_signed(authorization, &in_query))
         };
         match caller {
             Ok(caller) if caller.is_known() => Credentials::Valid(caller.key().to_owned()),

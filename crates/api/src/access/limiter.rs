@@ -1,3 +1,5 @@
+//! The rates and connections of sources and API keys.
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -14,11 +16,11 @@ use crate::config::ApiConfig;
 use crate::config::access::ClientLimits;
 
 /// The most sources whose rates are remembered.
-const MOST_SOURCES: usize = 50_000;
+const MAX_SOURCES: usize = 50_000;
 /// A client may save up the requests of this many seconds.
 const BURST_SECONDS: u32 = 2;
 /// The longest delay of a forged token. Each waiting request holds a connection.
-const LONGEST_DELAY: Duration = Duration::from_millis(200);
+const MAX_DELAY: Duration = Duration::from_millis(200);
 /// The most reports of lock-outs, so that many sources cannot flood the receivers of webhooks.
 const REPORTS: Rate = Rate::per_second(1, 20);
 
@@ -65,8 +67,8 @@ impl Limiter {
             verifier: Verifier::new(config),
             limits: config.access.clients,
             keys: keys.collect(),
-            authenticated: RecentMap::new(MOST_SOURCES).into(),
-            anonymous: RecentMap::new(MOST_SOURCES).into(),
+            authenticated: RecentMap::new(MAX_SOURCES).into(),
+            anonymous: RecentMap::new(MAX_SOURCES).into(),
             lockout: Lockout::new(config.access.clients.lockout).into(),
             reports: Mutex::default(),
             events,
@@ -126,14 +128,15 @@ impl Limiter {
     /// Failures count for their source and never for the key that they name, or any stranger could lock out a key.
     fn count_failure(&self, source: Source) -> Result<Duration, Limited> {
         instruments::auth_failed("api");
-        let (mut lockout, now) = (lock(&self.lockout), Instant::now());
+        let mut lockout = lock(&self.lockout);
+        let now = Instant::now();
         let penalty = lockout.penalty(source, b"", now);
         if lockout.record_failure(source, b"", now).is_some() {
             self.report_lockout(source, now);
         }
         match penalty {
             Penalty::None => Ok(Duration::ZERO),
-            Penalty::Delay(delay) => Ok(delay.min(LONGEST_DELAY)),
+            Penalty::Delay(delay) => Ok(delay.min(MAX_DELAY)),
             Penalty::Locked(retry_after) => Err(Limited {
                 limit: "lockout",
                 text: "too many invalid tokens from this address: check the API key and secret"

@@ -1,3 +1,5 @@
+//! Applies the limits to the requests of all protocols.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -69,11 +71,12 @@ pub(crate) async fn limit(
 async fn serve_anonymous(request: Request, next: Next, connection: &Connection) -> Response {
     let is_download =
         request.method() == Method::GET && request.uri().path().starts_with("/v1/recordings/");
-    let response = match is_download {
-        true => next.run(request).await,
-        false => timeout(ANONYMOUS_TIMEOUT, next.run(request))
+    let response = if is_download {
+        next.run(request).await
+    } else {
+        timeout(ANONYMOUS_TIMEOUT, next.run(request))
             .await
-            .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response()),
+            .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response())
     };
     // Signed links and WebSockets have checked credentials of their own.
     if response.status() == StatusCode::SWITCHING_PROTOCOLS

@@ -1,3 +1,5 @@
+//! Settings of the limits of clients.
+
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 

@@ -1,3 +1,5 @@
+//! Settings of the webhooks in LiveKit's form.
+
 use tandem_model::WebhookUrl;
 
 /// The receivers of webhooks in LiveKit's form. By default there are none.

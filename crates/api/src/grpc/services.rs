@@ -13,8 +13,8 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::call::{Call, Encoding, Reply, WARNING};
 use tandem_api_base::context::{Context, NO_TEXT};
 use tandem_api_base::methods::dispatcher::Dispatcher;
-use tandem_api_base::request::{LONGEST_ANONYMOUS_BODY, client_address};
-use tandem_api_base::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
+use tandem_api_base::request::{MAX_ANONYMOUS_BODY_LEN, client_address};
+use tandem_api_base::timeouts::{MAX_TIMEOUT, default_timeout, too_slow};
 use tandem_api_base::traced::traced;
 use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans;
@@ -50,7 +50,7 @@ pub(crate) async fn serve(
     let route = uri.path().trim_start_matches('/');
     let longest = match request.extensions().get::<Authenticated>() {
         Some(_) => grpc.max_message,
-        None => grpc.max_message.min(LONGEST_ANONYMOUS_BODY),
+        None => grpc.max_message.min(MAX_ANONYMOUS_BODY_LEN),
     };
     let mut server = tonic::server::Grpc::new(RawCodec).max_decoding_message_size(longest);
     if route == WATCH {
@@ -97,7 +97,7 @@ impl Grpc {
             .and_then(|value| value.to_str().ok());
         text.and_then(client_timeout)
             .unwrap_or_else(|| default_timeout(method, self.timeout))
-            .min(LONGEST_TIMEOUT)
+            .min(MAX_TIMEOUT)
     }
 
     async fn unary(&self, route: &str, request: Request<Bytes>) -> Result<Response<Bytes>, Status> {
@@ -117,8 +117,8 @@ impl Grpc {
 
     fn watch(&self, request: Request<Bytes>) -> Result<Response<Changes>, Status> {
         let context = self.context(&request, WATCH)?;
-        let request = admin_wire::WatchRequest::decode(request.into_inner());
-        let request = request.map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
+        let request = admin_wire::WatchRequest::decode(request.into_inner())
+            .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let watch = self.watchers.watch(&context, request.from)?;
         Ok(Response::new(watch.into_stream(response)))
     }

@@ -79,8 +79,6 @@ fn event(step: Step) -> Result<Event, Infallible> {
             serde_json::to_string(&change).expect("a message has a JSON form with text as keys"),
         ),
         Step::Heartbeat => Event::default().comment("heartbeat"),
-        Step::End(error) => Event::default()
-            .event("resume")
-            .data(error.body().to_string()),
+        Step::End(error) => Event::default().event("resume").data(error.body()),
     })
 }

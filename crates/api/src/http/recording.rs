@@ -77,14 +77,13 @@ fn caller(http: &Http, id: &str, uri: &Uri, headers: &HeaderMap) -> Result<Calle
             .keys
             .caller(header(headers, "authorization"), &access_token(uri));
     };
-    match http
+    if http
         .egress
         .link_allows(id, &signature, get_current_timestamp())
     {
-        true => Ok(Caller::of_recording_link()),
-        false => Err(
-            "the link is invalid or has expired: list the recording again for a new one".to_owned(),
-        ),
+        Ok(Caller::of_recording_link())
+    } else {
+        Err("the link is invalid or has expired: list the recording again for a new one".to_owned())
     }
 }
 

@@ -8,9 +8,9 @@ use http::{HeaderMap, Method, StatusCode};
 use tandem_api_base::call::{Call, Encoding};
 use tandem_api_base::context::Context;
 use tandem_api_base::request::{
-    LONGEST_ANONYMOUS_BODY, access_token, client_address, collected, discard, header, too_large,
+    MAX_ANONYMOUS_BODY_LEN, access_token, client_address, collected, discard, header, too_large,
 };
-use tandem_api_base::timeouts::{LONGEST_TIMEOUT, default_timeout, too_slow};
+use tandem_api_base::timeouts::{MAX_TIMEOUT, default_timeout, too_slow};
 use tandem_api_base::traced::traced;
 use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans::{self, TRACEPARENT};
@@ -63,7 +63,7 @@ async fn respond(
     let most = if caller.is_known() {
         http.limits.max_body
     } else {
-        http.limits.max_body.min(LONGEST_ANONYMOUS_BODY)
+        http.limits.max_body.min(MAX_ANONYMOUS_BODY_LEN)
     };
     let timeout = requested_timeout(&parts.headers, default_timeout(method, http.limits.timeout));
     let client = client_address(&parts.extensions);
@@ -98,6 +98,6 @@ async fn respond(
 fn requested_timeout(headers: &HeaderMap, default: Duration) -> Duration {
     let asked = header(headers, "x-twirp-timeout-ms").parse().ok();
     asked.map_or(default, |asked| {
-        Duration::from_millis(asked).min(LONGEST_TIMEOUT)
+        Duration::from_millis(asked).min(MAX_TIMEOUT)
     })
 }

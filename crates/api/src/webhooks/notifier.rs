@@ -1,13 +1,14 @@
+//! The task that converts events, and hands them to the journal of webhooks.
+
 use std::sync::Arc;
 use std::time::Duration;
 
-use serde_json::json;
 use tandem_api_base::events::event::{Event, Format, Report};
 use tandem_api_base::events::intake::Intake;
 use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_coordination::Coordination;
-use tandem_coordination::usage::QuotaOwner;
+
 use tandem_model::{ACCOUNTS_TRUNK, ReasonCode, Timestamp};
 use tandem_rooms::Rooms;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
@@ -105,7 +106,7 @@ impl Notifier {
             self.coordination.plane().recovered(RECOVERY_TIMEOUT).await;
             self.send_final_events();
         }
-        let mut intake = Intake::new();
+        let mut intake = Intake::default();
         let mut unflushed = 0;
         loop {
             // Also checked here, because the queue may never be empty.
@@ -255,12 +256,10 @@ fn report_new_destinations(config: &ApiConfig, coordination: &Coordination, even
     }
     instruments::new_destination(ACCOUNTS_TRUNK, 0);
     coordination.usage().observe(move |new| {
-        let (field, quota_owner) = match new.owner {
-            QuotaOwner::Key(key) => ("apiKey", &**key),
-            QuotaOwner::Account(id) => ("accountId", id.as_str()),
-            QuotaOwner::Trunk(id) => ("trunkId", id.as_str()),
-        };
-        let fields = json!({"destination": {field: quota_owner, "name": new.destination, "callId": new.call.as_str()}});
-        events.send(Event::livekit("new_destination", None, fields).of_call(new.call));
+        events.send(to_wire::new_destination(
+            new.owner,
+            new.destination,
+            new.call,
+        ))
     });
 }

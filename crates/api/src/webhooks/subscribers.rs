@@ -1,10 +1,12 @@
+//! The receivers of events, and the signatures of their requests.
+
 use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue};
 use ring::digest::{SHA256, digest};
-use serde_json::json;
+use serde::Serialize;
 use tandem_api_base::auth::Keys;
 use tandem_api_base::events::event::{Event, Format};
 use tandem_api_base::messages::to_wire::seconds;
@@ -28,6 +30,16 @@ pub(super) struct Subscribers {
     api_key: String,
     keys: Keys,
     catalog: CatalogReceivers,
+}
+
+/// The token of a request in LiveKit's form. The hash binds it to the body.
+#[derive(Serialize)]
+struct RequestClaims<'a> {
+    iss: &'a str,
+    iat: i64,
+    nbf: i64,
+    exp: i64,
+    sha256: String,
 }
 
 impl Subscribers {
@@ -66,14 +78,14 @@ impl Subscribers {
 
     fn token(&self, body: &[u8]) -> Option<HeaderValue> {
         let now = seconds(tandem_telemetry::now());
-        let claims = json!({
-            "iss": self.api_key,
-            "iat": now,
-            "nbf": now,
-            "exp": now + TOKEN_LIFETIME_S,
-            "sha256": STANDARD.encode(digest(&SHA256, body)),
-        });
-        self.keys.sign(claims.as_object()?)?.try_into().ok()
+        let claims = RequestClaims {
+            iss: &self.api_key,
+            iat: now,
+            nbf: now,
+            exp: now + TOKEN_LIFETIME_S,
+            sha256: STANDARD.encode(digest(&SHA256, body)),
+        };
+        self.keys.sign(&claims)?.try_into().ok()
     }
 }
 

@@ -1,86 +1,207 @@
 //! Converts events of rooms and calls to LiveKit's form.
 
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 use tandem_api_admin::call_to_wire;
 use tandem_api_base::events::event::{Event, Report};
 use tandem_api_base::messages::to_wire::{departed, participant, room, track};
 use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
+use tandem_coordination::usage::QuotaOwner;
+use tandem_model::CallId;
 use tandem_rooms::{Departure, EndReason, Lifecycle, LifecycleEvent, ParticipantInfo, TrackInfo};
 use tandem_wire::{canonical_json, livekit as wire};
+
+/// The fields of an event in a room. The values are messages in their canonical JSON form.
+#[derive(Serialize)]
+struct RoomFields<'a> {
+    room: &'a Value,
+    #[serde(flatten)]
+    detail: Option<Detail<'a>>,
+}
+
+/// The part of an event in a room that depends on its subject.
+#[derive(Clone, Serialize)]
+#[serde(untagged, rename_all_fields = "camelCase")]
+enum Detail<'a> {
+    Finished {
+        room_end_reason: &'static str,
+    },
+    Participant {
+        participant: Value,
+    },
+    Track {
+        participant: Publisher<'a>,
+        track: Value,
+    },
+}
+
+#[derive(Clone, Serialize)]
+struct Publisher<'a> {
+    sid: &'a str,
+    identity: &'a str,
+}
+
+/// The fields of a call's event. The receivers of the SDKs discard `call` and `dtmf`, but keep `participant` and `room`.
+#[derive(Serialize)]
+struct CallFields<'a> {
+    call: Value,
+    participant: Caller<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room: Option<NamedRoom<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dtmf: Option<Dtmf>,
+}
+
+#[derive(Serialize)]
+struct Caller<'a> {
+    kind: &'static str,
+    attributes: CallerAttributes<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    identity: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct CallerAttributes<'a> {
+    #[serde(rename = "sip.callID")]
+    call_id: &'a str,
+}
+
+#[derive(Serialize)]
+struct NamedRoom<'a> {
+    name: &'a str,
+}
+
+#[derive(Serialize)]
+struct Dtmf {
+    digit: char,
+}
+
+/// The fields of `new_destination`.
+#[derive(Serialize)]
+struct DestinationFields<'a> {
+    destination: Destination<'a>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Destination<'a> {
+    #[serde(flatten)]
+    owner: Owner<'a>,
+    name: &'a str,
+    call_id: &'a str,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+enum Owner<'a> {
+    ApiKey(&'a str),
+    AccountId(&'a str),
+    TrunkId(&'a str),
+}
 
 /// The event for a change in a room. A beginning comes with the end that a stop of the node would cause.
 pub(super) fn room_report(LifecycleEvent { room: info, change }: &LifecycleEvent) -> Report {
     let room = canonical_json("livekit.Room", &room(info));
-    let in_room = |(name, mut fields): (&str, Value)| {
-        fields["room"] = room.clone();
-        Event::livekit(name, Some(&info.name), fields)
+    let event = |name, detail| {
+        Event::livekit(
+            name,
+            Some(&info.name),
+            RoomFields {
+                room: &room,
+                detail,
+            },
+        )
     };
-    let (subject, event, final_event) = match change {
-        Lifecycle::Started => (
+    let finished =
+        |room_end_reason| event("room_finished", Some(Detail::Finished { room_end_reason }));
+    let departure = |name, gone, reason| event(name, Some(of_participant(&departed(gone, reason))));
+    match change {
+        Lifecycle::Started => beginning(
             info.sid.as_str(),
-            ("room_started", json!({})),
-            Some(finished("ROOM_END_SERVER_SHUTDOWN")),
+            event("room_started", None),
+            finished("ROOM_END_SERVER_SHUTDOWN"),
         ),
         Lifecycle::Finished(EndReason::Deleted) => {
-            (info.sid.as_str(), finished("ROOM_END_API_DELETE"), None)
+            end(info.sid.as_str(), finished("ROOM_END_API_DELETE"))
         }
         Lifecycle::Finished(EndReason::Idle) => {
-            (info.sid.as_str(), finished("ROOM_END_IDLE_TIMEOUT"), None)
+            end(info.sid.as_str(), finished("ROOM_END_IDLE_TIMEOUT"))
         }
-        Lifecycle::Joined(joined) => {
-            let event = (
+        Lifecycle::Joined(joined) => beginning(
+            joined.sid.as_str(),
+            event(
                 "participant_joined",
-                participant_fields(&participant(joined)),
-            );
-            let last = departure_fields(joined, Departure::Shutdown);
-            (joined.sid.as_str(), event, Some(("participant_left", last)))
-        }
-        Lifecycle::Left(gone, reason) => {
-            let fields = departure_fields(gone, *reason);
-            (gone.sid.as_str(), ("participant_left", fields), None)
-        }
-        Lifecycle::Aborted(gone, reason) => {
-            let fields = departure_fields(gone, *reason);
-            (
-                gone.sid.as_str(),
-                ("participant_connection_aborted", fields),
-                None,
+                Some(of_participant(&participant(joined))),
+            ),
+            departure("participant_left", joined, Departure::Shutdown),
+        ),
+        Lifecycle::Left(gone, reason) => end(
+            gone.sid.as_str(),
+            departure("participant_left", gone, *reason),
+        ),
+        Lifecycle::Aborted(gone, reason) => end(
+            gone.sid.as_str(),
+            departure("participant_connection_aborted", gone, *reason),
+        ),
+        Lifecycle::Published(publisher, track) => {
+            let detail = Some(of_track(publisher, track));
+            beginning(
+                track.id.as_str(),
+                event("track_published", detail.clone()),
+                event("track_unpublished", detail),
             )
         }
-        Lifecycle::Published(publisher, track) => {
-            let fields = track_fields(publisher, track);
-            let last = ("track_unpublished", fields.clone());
-            (track.id.as_str(), ("track_published", fields), Some(last))
-        }
-        Lifecycle::Unpublished(publisher, track) => {
-            let fields = track_fields(publisher, track);
-            (track.id.as_str(), ("track_unpublished", fields), None)
-        }
-    };
-    Report {
-        event: Some(in_room(event)),
-        subject: subject.to_owned(),
-        final_event: final_event.map(in_room),
+        Lifecycle::Unpublished(publisher, track) => end(
+            track.id.as_str(),
+            event("track_unpublished", Some(of_track(publisher, track))),
+        ),
     }
 }
 
-fn finished(reason: &str) -> (&'static str, Value) {
-    ("room_finished", json!({"roomEndReason": reason}))
+fn beginning(subject: &str, event: Event, final_event: Event) -> Report {
+    Report {
+        final_event: Some(final_event),
+        ..end(subject, event)
+    }
 }
 
-fn participant_fields(participant: &wire::ParticipantInfo) -> Value {
-    json!({"participant": canonical_json("livekit.ParticipantInfo", participant)})
+fn end(subject: &str, event: Event) -> Report {
+    Report {
+        event: Some(event),
+        subject: subject.to_owned(),
+        final_event: None,
+    }
 }
 
-fn departure_fields(info: &ParticipantInfo, reason: Departure) -> Value {
-    participant_fields(&departed(info, reason))
+fn of_participant(participant: &wire::ParticipantInfo) -> Detail<'static> {
+    Detail::Participant {
+        participant: canonical_json("livekit.ParticipantInfo", participant),
+    }
 }
 
-fn track_fields(publisher: &ParticipantInfo, info: &TrackInfo) -> Value {
-    json!({
-        "participant": {"sid": publisher.sid.as_str(), "identity": publisher.identity},
-        "track": canonical_json("livekit.TrackInfo", &track(info)),
-    })
+fn of_track<'a>(publisher: &'a ParticipantInfo, info: &TrackInfo) -> Detail<'a> {
+    Detail::Track {
+        participant: Publisher {
+            sid: publisher.sid.as_str(),
+            identity: &publisher.identity,
+        },
+        track: canonical_json("livekit.TrackInfo", &track(info)),
+    }
+}
+
+/// The event for the first call of a key, an account or a trunk to a destination.
+pub(super) fn new_destination(owner: &QuotaOwner, name: &str, call: &CallId) -> Event {
+    let owner = match owner {
+        QuotaOwner::Key(key) => Owner::ApiKey(key),
+        QuotaOwner::Account(id) => Owner::AccountId(id.as_str()),
+        QuotaOwner::Trunk(id) => Owner::TrunkId(id.as_str()),
+    };
+    let destination = Destination {
+        owner,
+        name,
+        call_id: call.as_str(),
+    };
+    Event::livekit("new_destination", None, DestinationFields { destination }).of_call(call)
 }
 
 /// `None` for steps that only VideoSDK's API reports.
@@ -103,17 +224,63 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
             return None;
         }
     };
-    // The receivers of the SDKs discard `call` and `dtmf`, but keep `participant` and `room`.
-    let mut fields = json!({
-        "call": canonical_json("tandem.admin.v1.Call", &call_to_wire(call)),
-        "participant": {"kind": "SIP", "attributes": {"sip.callID": call.id.as_str()}},
-    });
-    if let Some((room, identity)) = call.room.as_ref().zip(call.identity.as_deref()) {
-        fields["room"] = json!({"name": room.as_str()});
-        fields["participant"]["identity"] = identity.into();
-    }
-    if let CallEvent::Dtmf(digit) = event {
-        fields["dtmf"] = json!({"digit": digit});
-    }
+    let in_room = call.room.as_ref().zip(call.identity.as_deref());
+    let fields = CallFields {
+        call: canonical_json("tandem.admin.v1.Call", &call_to_wire(call)),
+        participant: Caller {
+            kind: "SIP",
+            attributes: CallerAttributes {
+                call_id: call.id.as_str(),
+            },
+            identity: in_room.map(|(_, identity)| identity),
+        },
+        room: in_room.map(|(room, _)| NamedRoom {
+            name: room.as_str(),
+        }),
+        dtmf: if let CallEvent::Dtmf(digit) = event {
+            Some(Dtmf { digit })
+        } else {
+            None
+        },
+    };
     Some(Event::livekit(name, call.room.as_ref(), fields).of_call(&call.id))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn details_stand_beside_the_room() {
+        let room = json!({"sid": "RM_1"});
+        let fields = |detail| {
+            json!(RoomFields {
+                room: &room,
+                detail
+            })
+        };
+        assert_eq!(fields(None), json!({"room": room}));
+        let finished = Detail::Finished {
+            room_end_reason: "ROOM_END_API_DELETE",
+        };
+        assert_eq!(
+            fields(Some(finished)),
+            json!({"room": room, "roomEndReason": "ROOM_END_API_DELETE"})
+        );
+    }
+
+    #[test]
+    fn destination_names_the_kind_of_its_owner() {
+        let destination = Destination {
+            owner: Owner::ApiKey("key"),
+            name: "DE",
+            call_id: "SCL_1",
+        };
+        assert_eq!(
+            json!(destination),
+            json!({"apiKey": "key", "name": "DE", "callId": "SCL_1"})
+        );
+    }
 }

@@ -230,10 +230,8 @@ async fn writes_through_any_node() {
     // A refusal comes from the leader as well, with the same text and metadata.
     let leaders = &nodes.at(nodes.leader().expect("a leader")).servers;
     let taken = trunk(1).to_string();
-    let (far, near) = (
-        servers.post(CREATE, taken.clone()).await,
-        leaders.post(CREATE, taken).await,
-    );
+    let far = servers.post(CREATE, taken.clone()).await;
+    let near = leaders.post(CREATE, taken).await;
     assert_eq!(far.error(), near.error());
     assert_eq!(far.json(), near.json());
     assert_eq!(far.json()["meta"]["reason"], "conflict");

@@ -214,7 +214,8 @@ async fn reconnecting_readers_miss_nothing() {
     };
     // Each reader takes a few changes, and then reconnects with the last event ID.
     let read = async |at_once: usize| {
-        let (mut seen, mut last) = (Vec::new(), None);
+        let mut seen = Vec::new();
+        let mut last = None;
         while seen.len() < WRITERS * EACH {
             let mut events = Events::open(&servers, "", last).await;
             let wanted = at_once.min(WRITERS * EACH - seen.len());
@@ -255,7 +256,8 @@ async fn slow_reader_is_disconnected() {
             json!({"trunk": {"numbers": [format!("+1555{number:04}")], "metadata": metadata}});
         servers.sip("CreateSIPInboundTrunk", &trunk).await;
     }
-    let (mut seen, mut cuts) = (Vec::new(), 0);
+    let mut seen = Vec::new();
+    let mut cuts = 0;
     while seen.len() < 200 {
         let event = events.next().await.expect("an event before the end");
         seen.extend(event.id);

@@ -34,7 +34,7 @@ const TICK: Duration = Duration::from_millis(250);
 /// The most workers of a cluster.
 const MAX_WORKERS: usize = 4_096;
 /// The characters of a worker's error that are kept.
-const LONGEST_ERROR: usize = 1_024;
+const MAX_ERROR_LEN: usize = 1_024;
 
 /// The workers of all nodes, and the jobs of this node's rooms. A clone is another handle to them.
 #[derive(Clone)]
@@ -95,9 +95,8 @@ impl Agents {
 
     fn update_room(&self, name: &RoomName) {
         self.change(|state, now| {
-            let (room, new_id) = (self.rooms.snapshot(name), || {
-                JobId::from_random(rand::random())
-            });
+            let room = self.rooms.snapshot(name);
+            let new_id = || JobId::from_random(rand::random());
             state
                 .dispatcher
                 .update_room(name, room.as_ref(), new_id, now);
@@ -164,21 +163,32 @@ impl Agents {
             match output {
                 Output::Offer(worker, job) => {
                     if let Some(job) = state.dispatcher.job(job.as_str()) {
+                        tracing::debug!(job = %job.id, %worker, room = %job.room.sid, "a job is offered");
                         state.send(&worker, to_wire::offer(job));
                     }
                 }
-                Output::Terminate(worker, job) => state.send(
-                    &worker,
-                    Message::Termination(wire::JobTermination {
-                        job_id: job.to_string(),
-                    }),
-                ),
+                Output::Terminate(worker, job) => {
+                    tracing::debug!(%job, %worker, "a worker is told to end a job");
+                    state.send(
+                        &worker,
+                        Message::Termination(wire::JobTermination {
+                            job_id: job.to_string(),
+                        }),
+                    );
+                }
                 // The agent may have left by itself.
                 Output::Remove(room, identity) => {
                     drop(self.rooms.remove_participant(&room, &identity))
                 }
                 Output::NewPhase(job) => {
-                    tracing::debug!(job = %job.id, phase = ?job.phase(), "a job has a new phase");
+                    tracing::debug!(
+                        job = %job.id,
+                        worker = job.worker.as_ref().map(WorkerId::as_str),
+                        room = %job.room.sid,
+                        phase = ?job.phase(),
+                        state = ?job.state,
+                        "a job has a new phase"
+                    );
                     if let Some(events) = &self.events {
                         events.send(webhooks::report(&job));
                     }
@@ -226,7 +236,8 @@ impl State {
 impl RegisteredWorker {
     /// Takes a message of the worker. Messages about jobs of other nodes are ignored.
     pub(crate) fn handle(&self, message: WorkerMessage) {
-        let (id, agents) = (&self.registration.id, &self.agents);
+        let id = &self.registration.id;
+        let agents = &self.agents;
         match message {
             WorkerMessage::Availability(response) => self.answer(response),
             WorkerMessage::UpdateWorker(update) => {
@@ -246,7 +257,7 @@ impl RegisteredWorker {
                 let error = match update.status() {
                     JobStatus::JsPending | JobStatus::JsRunning => return,
                     JobStatus::JsSuccess => None,
-                    JobStatus::JsFailed => Some(update.error.chars().take(LONGEST_ERROR).collect()),
+                    JobStatus::JsFailed => Some(update.error.chars().take(MAX_ERROR_LEN).collect()),
                 };
                 agents
                     .change(|state, now| state.dispatcher.end_job(id, &update.job_id, error, now));
@@ -276,6 +287,7 @@ impl RegisteredWorker {
                 self.agents
                     .keys
                     .sign(&to_wire::claims(job, &self.registration, response))?;
+            tracing::debug!(job = %job.id, worker = %id, room = %job.room.sid, "a job is assigned");
             Some(wire::JobAssignment {
                 job: Some(to_wire::job(job)),
                 token,

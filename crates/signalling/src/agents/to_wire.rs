@@ -1,11 +1,12 @@
 //! Converts jobs and dispatches to messages.
 
+use std::collections::BTreeMap;
 use std::time::Instant;
 
 use bytes::Bytes;
 use jsonwebtoken::get_current_timestamp;
 use prost::Message as _;
-use serde_json::{Map, Value, json};
+use serde::Serialize;
 use tandem_agents::{Job, JobKind, JobState};
 use tandem_api_base::messages::from_wire::permissions;
 use tandem_api_base::messages::to_wire::{map, participant, room};
@@ -16,7 +17,7 @@ use tandem_wire::livekit_rtc::server_message::Message;
 use tandem_wire::livekit_rtc::{AvailabilityRequest, AvailabilityResponse, ServerMessage};
 
 use super::Registration;
-use crate::claims::grants;
+use crate::claims::{JobClaim, RoomGrants};
 
 /// How long the token of an agent is valid, in seconds. Its session renews it.
 const TOKEN_VALIDITY_S: u64 = 60 * 60;
@@ -37,41 +38,59 @@ pub(super) fn offer(offered: &Job) -> Message {
 }
 
 /// The claims of the token with which a worker's agent joins its room.
-pub(super) fn claims(
-    job: &Job,
-    worker: &Registration,
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct AgentClaims<'a> {
+    iss: &'a str,
+    exp: u64,
+    sub: String,
+    name: String,
+    metadata: String,
+    attributes: BTreeMap<String, String>,
+    kind: &'static str,
+    /// The claim [`crate::claims::ROOM_SIDS`].
+    tandem_room_sids: BTreeMap<&'a str, &'a str>,
+    /// The claim [`crate::claims::JOB`].
+    tandem_job: JobClaim<'a>,
+    video: AgentGrants<'a>,
+}
+
+#[derive(Serialize)]
+struct AgentGrants<'a> {
+    agent: bool,
+    #[serde(flatten)]
+    in_room: RoomGrants<'a>,
+}
+
+pub(super) fn claims<'a>(
+    job: &'a Job,
+    worker: &'a Registration,
     response: AvailabilityResponse,
-) -> Map<String, Value> {
+) -> AgentClaims<'a> {
     let allowed = worker.request.allowed_permissions.as_ref().map(permissions);
-    let mut video = grants(&job.room.name, &allowed.unwrap_or_default());
-    video.insert("agent".to_owned(), json!(true));
     let mut attributes = response.participant_attributes;
     attributes.insert(
         "lk.agent_name".to_owned(),
         worker.request.agent_name.clone(),
     );
-    let claims = [
-        ("iss", json!(worker.key)),
-        ("exp", json!(get_current_timestamp() + TOKEN_VALIDITY_S)),
-        ("sub", json!(response.participant_identity)),
-        ("name", json!(response.participant_name)),
-        ("metadata", json!(response.participant_metadata)),
-        ("attributes", json!(attributes)),
-        ("kind", json!("agent")),
-        (
-            crate::claims::ROOM_SIDS,
-            json!({ job.room.name.as_str(): job.room.sid.as_str() }),
-        ),
-        (
-            crate::claims::JOB,
-            json!({"id": job.id.as_str(), "assignment": job.assignments}),
-        ),
-        ("video", json!(video)),
-    ];
-    claims
-        .into_iter()
-        .map(|(name, value)| (name.to_owned(), value))
-        .collect()
+    AgentClaims {
+        iss: &worker.key,
+        exp: get_current_timestamp() + TOKEN_VALIDITY_S,
+        sub: response.participant_identity,
+        name: response.participant_name,
+        metadata: response.participant_metadata,
+        attributes,
+        kind: "agent",
+        tandem_room_sids: BTreeMap::from([(job.room.name.as_str(), job.room.sid.as_str())]),
+        tandem_job: JobClaim {
+            id: job.id.as_str(),
+            assignment: job.assignments.into(),
+        },
+        video: AgentGrants {
+            agent: true,
+            in_room: RoomGrants::new(&job.room.name, &allowed.unwrap_or_default()),
+        },
+    }
 }
 
 pub(crate) fn kind(kind: JobKind) -> wire::JobType {

@@ -1,6 +1,7 @@
 //! Reports the life of jobs to the webhooks in LiveKit's form.
 
-use serde_json::json;
+use serde::Serialize;
+use serde_json::Value;
 use tandem_agents::{Job, JobPhase};
 use tandem_api_base::events::event::{Event, Report};
 use tandem_wire::{canonical_json, livekit as wire};
@@ -9,11 +10,23 @@ use super::to_wire;
 
 const ENDED: &str = "agent_job_ended";
 
+/// The fields of the events of jobs.
+#[derive(Serialize)]
+struct JobFields {
+    room: Option<Value>,
+    job: Value,
+}
+
 /// The event for a job that has entered a new phase, with the end that a stop of the node would cause.
 pub(super) fn report(job: &Job) -> Report {
     let event = |name, shown: &wire::Job| {
-        let shown = canonical_json("livekit.Job", shown);
-        let fields = json!({"room": shown["room"], "job": shown});
+        let fields = JobFields {
+            room: shown
+                .room
+                .as_ref()
+                .map(|room| canonical_json("livekit.Room", room)),
+            job: canonical_json("livekit.Job", shown),
+        };
         Event::livekit(name, Some(&job.room.name), fields)
     };
     let name = match job.phase() {

@@ -227,7 +227,8 @@ impl Connection {
         while let Some(octets) = node.receive().await {
             self.backlog_octets += cost(&octets);
             if self.backlog_octets > MAX_BACKLOG {
-                (self.backlog, self.backlog_octets) = (VecDeque::new(), 0);
+                self.backlog = VecDeque::new();
+                self.backlog_octets = 0;
                 break;
             }
             // A copy, because a slice would keep the whole buffer of the stream.

@@ -83,11 +83,13 @@ impl ParticipantSink for EventSink {
         let (RoomUpdate::Data(data), Some((rtc, peer))) = (update, self.receiving.get()) else {
             return self.post(Event::Room(update.clone()));
         };
-        let channel = match data.is_reliable {
-            true => Channel::Reliable,
-            false => Channel::Lossy,
+        let channel = if data.is_reliable {
+            Channel::Reliable
+        } else {
+            Channel::Lossy
         };
-        let (octets, from) = (data::packet(data), data.from.peer);
+        let octets = data::packet(data);
+        let from = data.from.peer;
         rtc.command(
             *peer,
             PeerCommand::Send {

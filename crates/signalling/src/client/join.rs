@@ -20,9 +20,9 @@ use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
 
 /// The longest decoded request, in octets.
-const LONGEST_REQUEST: u64 = 1 << 20;
+const MAX_REQUEST_LEN: u64 = 1 << 20;
 /// The longest identity, in octets.
-const LONGEST_IDENTITY: usize = 256;
+const MAX_IDENTITY_LEN: usize = 256;
 
 /// Accepts padded and unpadded text: clients send both.
 pub(super) const BASE64: GeneralPurpose = GeneralPurpose::new(
@@ -121,7 +121,7 @@ impl JoinClaims {
         if identity.is_empty() {
             return refuse(StatusCode::BAD_REQUEST, "identity cannot be empty");
         }
-        if identity.len() > LONGEST_IDENTITY {
+        if identity.len() > MAX_IDENTITY_LEN {
             return refuse(
                 StatusCode::BAD_REQUEST,
                 "identity cannot be longer than 256 bytes",
@@ -155,7 +155,8 @@ impl Joiner {
     /// # Errors
     /// [`Refusal`].
     pub(crate) fn check(&self, request: &wire::JoinRequest) -> Result<(), Refusal> {
-        let (metadata, attributes) = (&request.metadata, &request.participant_attributes);
+        let metadata = &request.metadata;
+        let attributes = &request.participant_attributes;
         let has_own = !metadata.is_empty() || !attributes.is_empty();
         if has_own && !self.permissions.can_update_metadata {
             let text =
@@ -204,18 +205,18 @@ pub(crate) fn join_request(parameter: &str) -> Result<wire::JoinRequest, Refusal
     let wrapped = BASE64
         .decode(parameter)
         .map_err(|_| wrong("is not base64"))?;
-    let wrapped = wire::WrappedJoinRequest::decode(&*wrapped);
-    let wrapped = wrapped.map_err(|_| wrong("is not a WrappedJoinRequest"))?;
+    let wrapped = wire::WrappedJoinRequest::decode(&*wrapped)
+        .map_err(|_| wrong("is not a WrappedJoinRequest"))?;
     let mut request = wrapped.join_request;
     if wrapped.compression == i32::from(wire::wrapped_join_request::Compression::Gzip) {
         let mut inflated = Vec::new();
-        let mut decoder = GzDecoder::new(&*request).take(LONGEST_REQUEST + 1);
+        let mut decoder = GzDecoder::new(&*request).take(MAX_REQUEST_LEN + 1);
         decoder
             .read_to_end(&mut inflated)
             .map_err(|_| wrong("is not gzip"))?;
         request = inflated;
     }
-    if request.len() as u64 > LONGEST_REQUEST {
+    if request.len() as u64 > MAX_REQUEST_LEN {
         return Err(wrong("is longer than 1 MiB"));
     }
     wire::JoinRequest::decode_bounded(&request).map_err(|error| wrong(&error.to_string()))

@@ -30,6 +30,7 @@ use std::time::Instant;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use prost::Message as _;
+use serde::Deserialize as _;
 use serde_json::{Map, Value};
 use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
@@ -47,7 +48,7 @@ use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
 use crate::agents::Agents;
-use crate::claims::{JOB, ROOM_SIDS};
+use crate::claims::{JOB, JobClaim, ROOM_SIDS};
 use budgets::{Allowance, Budgets, Resource};
 use connection::Transport;
 use events::{EVENT_BOUND, Event, EventSink};
@@ -66,7 +67,7 @@ const SERVER_VERSION: &str = "1.13.11";
 /// The protocol of that server, without the data channels that later clients expect to be agreed beforehand.
 const PROTOCOL: i32 = 17;
 /// The longest message of a client, in octets.
-const LONGEST_MESSAGE: usize = 2 << 20;
+const MAX_MESSAGE_LEN: usize = 2 << 20;
 
 /// Sessions that may wait to be started.
 const START_BOUND: usize = 1_024;
@@ -243,9 +244,8 @@ impl Signal {
 
     /// Keeps an agent that comes too late from displacing its successor, which has the same identity.
     fn check_assignment(&self, joiner: &Joiner) -> Result<(), Refusal> {
-        let job = joiner.claims.get(JOB).unwrap_or(&Value::Null);
-        if let (Some(id), Some(assignment)) = (job["id"].as_str(), job["assignment"].as_u64())
-            && self.agents.is_superseded(id, assignment)
+        if let Some(Ok(job)) = joiner.claims.get(JOB).map(JobClaim::deserialize)
+            && self.agents.is_superseded(job.id, job.assignment)
         {
             return Err((
                 StatusCode::UNAUTHORIZED,
@@ -279,8 +279,8 @@ impl Signal {
             Some(node) => self.open_remote(&rtc, node, client, offerer, sink.clone()),
             None => Ok(rtc.open(client, offerer, sink.clone())),
         };
-        let peers = Peers::open(&rtc, request.has_two_connections, open);
-        let peers = peers.map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
+        let peers = Peers::open(&rtc, request.has_two_connections, open)
+            .map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
         let request = request.message;
         sink.receiving
             .get_or_init(|| (rtc.clone(), peers.receiving()));
@@ -296,19 +296,20 @@ impl Signal {
                 let own = rooms
                     .participant_of(&joined.handle)
                     .ok_or("the participant was removed at once")?;
-                Ok((joined.handle, own))
+                Ok((joined, own))
             });
-        let (handle, own) = joined.map_err(|text| {
+        let (joined, own) = joined.map_err(|text| {
             peers.close(&rtc);
             (StatusCode::SERVICE_UNAVAILABLE, text)
         })?;
-        self.remember(&own, &handle.room, events);
+        self.remember(&own, &joined.handle.room, events);
         Ok(Session {
             rooms: rooms.clone(),
             turn: self.turn(media_node, || rtc.ip_for(client)),
             rtc,
             peers,
-            handle,
+            handle: joined.handle,
+            room_sid: joined.room_sid,
             own: Arc::new(own),
             tokens,
             sink,
@@ -364,24 +365,24 @@ impl Signal {
     }
 
     /// Runs another connection beside the sessions, until it ends or the node stops.
-    pub(crate) async fn spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+    pub(crate) async fn spawn(&self, served: impl Future<Output = ()> + Send + 'static) {
         // Fails only at shutdown.
         let _ = self.started.send(self.until_stopped(served)).await;
     }
 
     /// Like [`Self::spawn`], but drops the task if too many wait to be started.
-    fn try_spawn(&self, served: impl Future<Output = Option<()>> + Send + 'static) {
+    fn try_spawn(&self, served: impl Future<Output = ()> + Send + 'static) {
         let _ = self.started.try_send(self.until_stopped(served));
     }
 
     fn until_stopped(
         &self,
-        served: impl Future<Output = Option<()>> + Send + 'static,
+        served: impl Future<Output = ()> + Send + 'static,
     ) -> BoxFuture<'static, ()> {
         let stopped = until(self.stopped.clone());
         Box::pin(async {
             tokio::select! {
-                _ = served => {}
+                () = served => {}
                 () = stopped => {}
             }
         })

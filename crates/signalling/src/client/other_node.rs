@@ -112,13 +112,15 @@ impl Signal {
             has_two_connections: join.has_two_connections,
         };
         let origin = Origin::Node(join.media_node.and_then(|offer| self.accept_media(offer)));
-        let accepted = self.accept(claims, || Ok(request), client, origin).await;
-        let accepted = accepted.map_err(|(status, text)| match status {
-            StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
-            StatusCode::BAD_REQUEST => Status::invalid_argument(text),
-            StatusCode::TOO_MANY_REQUESTS => Status::resource_exhausted(text),
-            _ => Status::unavailable(text),
-        })?;
+        let accepted = self
+            .accept(claims, || Ok(request), client, origin)
+            .await
+            .map_err(|(status, text)| match status {
+                StatusCode::UNAUTHORIZED => Status::unauthenticated(text),
+                StatusCode::BAD_REQUEST => Status::invalid_argument(text),
+                StatusCode::TOO_MANY_REQUESTS => Status::resource_exhausted(text),
+                _ => Status::unavailable(text),
+            })?;
         self.serve(accepted, node).await;
         Ok(())
     }
@@ -129,9 +131,10 @@ impl Signal {
 
     /// Refuses the request of a node whose cluster has another name.
     pub(super) fn check_cluster(&self, name: &str) -> Result<(), Status> {
-        match name == self.cluster_name() {
-            true => Ok(()),
-            false => Err(Status::unavailable("the other node is in another cluster")),
+        if name == self.cluster_name() {
+            Ok(())
+        } else {
+            Err(Status::unavailable("the other node is in another cluster"))
         }
     }
 }

@@ -84,11 +84,12 @@ fn attributes(text: &str) -> Result<BTreeMap<String, String>, Refusal> {
         return Ok(BTreeMap::new());
     }
     let object = BASE64.decode(text).ok();
-    let attributes = object.and_then(|object| serde_json::from_slice(&object).ok());
-    attributes.ok_or_else(|| {
-        let text = "attributes: is not base64 of a JSON object with texts";
-        (StatusCode::BAD_REQUEST, text.to_owned())
-    })
+    object
+        .and_then(|object| serde_json::from_slice(&object).ok())
+        .ok_or_else(|| {
+            let text = "attributes: is not base64 of a JSON object with texts";
+            (StatusCode::BAD_REQUEST, text.to_owned())
+        })
 }
 
 #[cfg(test)]

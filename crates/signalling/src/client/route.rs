@@ -1,3 +1,5 @@
+//! The HTTP routes of clients.
+
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::{MatchedPath, Query, State};
@@ -14,7 +16,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use super::connection::Transport;
 use super::join::Refusal;
 use super::request::{ClientRequest, Parameters};
-use super::{LONGEST_MESSAGE, Origin, Signal};
+use super::{MAX_MESSAGE_LEN, Origin, Signal};
 
 /// The path of clients with one connection.
 const PATH: &str = "/rtc/v1";
@@ -90,15 +92,16 @@ async fn connect(
 /// Limits the messages and buffers of a WebSocket.
 pub(crate) fn limited(upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
     upgrade
-        .max_message_size(LONGEST_MESSAGE)
-        .max_frame_size(LONGEST_MESSAGE)
+        .max_message_size(MAX_MESSAGE_LEN)
+        .max_frame_size(MAX_MESSAGE_LEN)
         .read_buffer_size(READ_BUFFER)
 }
 
 fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest, Refusal> {
-    match path.as_str().contains(PATH) {
-        true => parameters.request(),
-        false => parameters.older_request(),
+    if path.as_str().contains(PATH) {
+        parameters.request()
+    } else {
+        parameters.older_request()
     }
 }
 
@@ -112,8 +115,10 @@ impl Signal {
         let authorization = headers.get(AUTHORIZATION);
         let authorization = authorization.and_then(|value| value.to_str().ok());
         let authorization = authorization.unwrap_or_default();
-        let claims = self.keys.claims(authorization, &parameters.access_token);
-        let claims = claims.map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
+        let claims = self
+            .keys
+            .claims(authorization, &parameters.access_token)
+            .map_err(|text| (StatusCode::UNAUTHORIZED, text))?;
         if claims.is_some()
             && let Err(error) = check_own_rooms(&self.rooms)
         {

@@ -1,10 +1,12 @@
 use jsonwebtoken::get_current_timestamp;
-use serde_json::{Map, Value, json};
+use serde::Serialize;
+use serde_json::{Map, Value};
 use tandem_api_base::auth::Keys;
+use tandem_model::Attributes;
 use tandem_model::RoomName;
 use tandem_rooms::ParticipantInfo;
 
-use crate::claims::{JOB, ROOM_SIDS, grants};
+use crate::claims::{JOB, ROOM_SIDS, RoomGrants, overwrite};
 
 /// How long a renewed token is valid at least, in seconds.
 const VALIDITY_S: u64 = 10 * 60;
@@ -36,6 +38,21 @@ pub(super) struct TokenRenewal {
     claims: Map<String, Value>,
 }
 
+/// The claims that every renewal sets.
+#[derive(Serialize)]
+struct Renewed<'a> {
+    exp: u64,
+    nbf: u64,
+    name: &'a str,
+}
+
+/// The claims that a renewal sets if they are short enough.
+#[derive(Serialize)]
+struct Description<'a> {
+    metadata: &'a str,
+    attributes: &'a Attributes,
+}
+
 impl TokenRenewal {
     /// A renewal lasts as long as the client stays. So it must not prolong grants for calls, trunks or other rooms.
     pub(super) fn new(keys: Keys, first: &Map<String, Value>) -> Self {
@@ -56,24 +73,29 @@ impl TokenRenewal {
             .get("exp")
             .and_then(Value::as_f64)
             .unwrap_or_default();
-        let expiry = (now + VALIDITY_S).max(first as u64);
-        claims.insert("exp".to_owned(), json!(expiry));
-        claims.insert("nbf".to_owned(), json!(now));
-        claims.insert("name".to_owned(), json!(info.name));
+        let renewed = Renewed {
+            exp: (now + VALIDITY_S).max(first as u64),
+            nbf: now,
+            name: &info.name,
+        };
+        overwrite(&mut claims, &renewed);
         let attributes = info
             .attributes
             .iter()
             .map(|(name, value)| name.len() + value.len());
         if info.metadata.len() + attributes.sum::<usize>() <= MAX_DESCRIPTION {
-            claims.insert("metadata".to_owned(), json!(info.metadata));
-            claims.insert("attributes".to_owned(), json!(info.attributes));
+            let description = Description {
+                metadata: &info.metadata,
+                attributes: &info.attributes,
+            };
+            overwrite(&mut claims, &description);
         }
         if let Some(Value::Object(video)) = claims.get_mut("video") {
-            if video.get("room") != Some(&json!(room.as_str())) {
+            if video.get("room").and_then(Value::as_str) != Some(room.as_str()) {
                 // The participant was moved, and does not administer its new room.
                 video.remove("roomAdmin");
             }
-            video.extend(grants(room, &info.permissions));
+            overwrite(video, &RoomGrants::new(room, &info.permissions));
         }
         self.keys.sign(&claims)
     }
@@ -81,6 +103,8 @@ impl TokenRenewal {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]

@@ -45,6 +45,7 @@ impl Reader<'_> {
         Ok(spec)
     }
 
+    /// Reads a change of some fields of `stored`.
     pub fn account_update(
         &self,
         update: wire::SipAccountUpdate,
@@ -117,6 +118,7 @@ impl Reader<'_> {
     }
 }
 
+/// An error about one field of a request.
 pub fn wrong(field: &'static str, text: impl Display) -> ApiError {
     ApiError::invalid(format!("{field}: {text}")).with("field", field)
 }

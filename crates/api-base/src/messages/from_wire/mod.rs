@@ -28,6 +28,7 @@ pub struct Reader<'a>(pub &'a Vault);
 type Map = BTreeMap<String, String>;
 
 impl Reader<'_> {
+    /// Reads all settings of an inbound trunk.
     pub fn inbound_trunk(
         &self,
         info: wire::SipInboundTrunkInfo,
@@ -62,6 +63,7 @@ impl Reader<'_> {
         })
     }
 
+    /// Reads a change of some settings of an inbound trunk.
     pub fn inbound_update(
         &self,
         update: wire::SipInboundTrunkUpdate,
@@ -96,6 +98,7 @@ impl Reader<'_> {
         })
     }
 
+    /// Reads all settings of an outbound trunk.
     pub fn outbound_trunk(
         &self,
         info: wire::SipOutboundTrunkInfo,
@@ -126,6 +129,7 @@ impl Reader<'_> {
         })
     }
 
+    /// Reads a change of some settings of an outbound trunk.
     pub fn outbound_update(
         &self,
         update: wire::SipOutboundTrunkUpdate,
@@ -153,6 +157,7 @@ impl Reader<'_> {
         })
     }
 
+    /// Reads all settings of a rule.
     pub fn dispatch_rule(
         &self,
         info: wire::SipDispatchRuleInfo,
@@ -190,6 +195,7 @@ impl Reader<'_> {
         })
     }
 
+    /// Reads a change of some settings of a rule.
     pub fn rule_update(
         &self,
         update: wire::SipDispatchRuleUpdate,
@@ -254,6 +260,7 @@ impl Reader<'_> {
         }
     }
 
+    /// Seals a password; `None` if it is empty.
     pub fn secret(&self, password: &str) -> Option<Sealed> {
         (!password.is_empty()).then(|| self.0.seal(password))
     }
@@ -269,6 +276,7 @@ pub(crate) fn trunk_id(text: &str) -> Result<TrunkId, ApiError> {
     })
 }
 
+/// Reads the request for an agent.
 pub fn agent(agent: wire::RoomAgentDispatch) -> AgentDispatch {
     AgentDispatch {
         agent_name: agent.agent_name.into(),
@@ -320,6 +328,7 @@ fn country(text: &str) -> Result<Option<CountryCode>, ApiError> {
     })
 }
 
+/// Reads attributes or headers.
 pub fn map(map: Map) -> BTreeMap<Box<str>, Box<str>> {
     map.into_iter()
         .map(|(key, value)| (key.into(), value.into()))
@@ -350,6 +359,7 @@ pub fn room_name(field: &'static str, text: &str) -> Result<RoomName, ApiError> 
         .map_err(|error| ApiError::invalid(format!("{field}: {error}")).with("field", field))
 }
 
+/// Reads the settings of codecs and encryption.
 pub fn media(media: wire::SipMediaConfig) -> Result<MediaConfig, ApiError> {
     let codec = |codec: wire::SipCodec| CodecChoice {
         name: codec.name.into(),
@@ -374,6 +384,7 @@ pub fn media(media: wire::SipMediaConfig) -> Result<MediaConfig, ApiError> {
     })
 }
 
+/// Reads the number of a `SIPMediaEncryption`.
 pub fn encryption(number: i32) -> MediaEncryption {
     match wire::SipMediaEncryption::try_from(number) {
         Ok(wire::SipMediaEncryption::SipMediaEncryptAllow) => MediaEncryption::Allow,
@@ -382,6 +393,7 @@ pub fn encryption(number: i32) -> MediaEncryption {
     }
 }
 
+/// Reads the number of a `SIPTransport`.
 pub fn transport(number: i32) -> SipTransport {
     match wire::SipTransport::try_from(number) {
         Ok(wire::SipTransport::Udp) => SipTransport::Udp,
@@ -391,6 +403,7 @@ pub fn transport(number: i32) -> SipTransport {
     }
 }
 
+/// Reads the number of a `SIPHeaderOptions`.
 pub fn include(number: i32) -> IncludeHeaders {
     match wire::SipHeaderOptions::try_from(number) {
         Ok(wire::SipHeaderOptions::SipXHeaders) => IncludeHeaders::X,
@@ -399,6 +412,7 @@ pub fn include(number: i32) -> IncludeHeaders {
     }
 }
 
+/// Reads the source of a track.
 pub fn track_source(source: wire::TrackSource) -> TrackSource {
     match source {
         wire::TrackSource::Unknown => TrackSource::Unknown,
@@ -409,6 +423,7 @@ pub fn track_source(source: wire::TrackSource) -> TrackSource {
     }
 }
 
+/// Reads the permissions of a participant.
 pub fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
     let sources = permission.can_publish_sources().map(track_source);
     Permissions {
@@ -422,7 +437,8 @@ pub fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
 
 /// The names of a participant's room and of another one.
 pub fn two_rooms(from: &str, to: &str) -> Result<(RoomName, RoomName), ApiError> {
-    let (room, destination) = (room_name("room", from)?, room_name("destination_room", to)?);
+    let room = room_name("room", from)?;
+    let destination = room_name("destination_room", to)?;
     if room == destination {
         let text = "destination_room is the participant's current room: name another room";
         return Err(ApiError::invalid(text).with("field", "destination_room"));

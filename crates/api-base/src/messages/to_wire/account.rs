@@ -6,8 +6,10 @@ use tandem_wire::admin as wire;
 use super::{ShownSecrets, Writer, map, media, timestamp};
 
 impl Writer<'_> {
+    /// An account, with its password if that may be shown.
     pub fn account(&self, account: &Account) -> wire::SipAccountInfo {
-        let (spec, options) = (&account.spec, account.spec.options());
+        let spec = &account.spec;
+        let options = account.spec.options();
         let shown = spec
             .password
             .as_ref()

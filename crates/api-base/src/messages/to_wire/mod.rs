@@ -43,6 +43,7 @@ pub enum ShownSecrets {
 }
 
 impl Writer<'_> {
+    /// An inbound trunk, with its password if that may be shown.
     pub fn inbound_trunk(&self, trunk: &InboundTrunk) -> wire::SipInboundTrunkInfo {
         let spec = &trunk.spec;
         let options = spec.options.as_deref();
@@ -83,6 +84,7 @@ impl Writer<'_> {
         }
     }
 
+    /// An outbound trunk, with its password if that may be shown.
     pub fn outbound_trunk(&self, trunk: &OutboundTrunk) -> wire::SipOutboundTrunkInfo {
         let spec = &trunk.spec;
         let options = spec.options.as_deref();
@@ -121,6 +123,7 @@ impl Writer<'_> {
         }
     }
 
+    /// A rule, with its PIN if that may be shown.
     pub fn dispatch_rule(&self, rule: &DispatchRule) -> wire::SipDispatchRuleInfo {
         let spec = &rule.spec;
         wire::SipDispatchRuleInfo {
@@ -272,6 +275,7 @@ pub fn legacy_outbound(trunk: wire::SipOutboundTrunkInfo) -> wire::SipTrunkInfo 
     }
 }
 
+/// A room, as the API and clients see it.
 pub fn room(room: &RoomInfo) -> wire::Room {
     wire::Room {
         sid: room.sid.to_string(),
@@ -289,6 +293,7 @@ pub fn room(room: &RoomInfo) -> wire::Room {
     }
 }
 
+/// A participant with its tracks.
 pub fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
     use wire::participant_info::{Kind, State};
     let kind = match info.kind {
@@ -333,6 +338,7 @@ fn permission(permissions: &Permissions) -> wire::ParticipantPermission {
     }
 }
 
+/// A published track.
 pub fn track(info: &TrackInfo) -> wire::TrackInfo {
     let (kind, mime_type) = match info.kind {
         TrackKind::Audio => (wire::TrackType::Audio, "audio/opus"),
@@ -380,12 +386,14 @@ fn numbers(numbers: &[PhoneNumber]) -> Vec<String> {
         .collect()
 }
 
+/// Attributes or headers.
 pub fn map(map: &BTreeMap<Box<str>, Box<str>>) -> BTreeMap<String, String> {
     map.iter()
         .map(|(key, value)| (key.to_string(), value.to_string()))
         .collect()
 }
 
+/// Whole seconds since 1970.
 pub fn seconds(at: Timestamp) -> i64 {
     i64::try_from(at.unix_nanos / 1_000_000_000).unwrap_or(i64::MAX)
 }
@@ -394,6 +402,7 @@ fn milliseconds(at: Timestamp) -> i64 {
     i64::try_from(at.unix_nanos / 1_000_000).unwrap_or(i64::MAX)
 }
 
+/// A time as `google.protobuf.Timestamp`.
 pub fn timestamp(at: Timestamp) -> WireTimestamp {
     WireTimestamp {
         seconds: seconds(at),
@@ -433,6 +442,7 @@ fn transport(transport: SipTransport) -> i32 {
     }
 }
 
+/// The number of a `SIPHeaderOptions`.
 pub fn include(include: IncludeHeaders) -> i32 {
     match include {
         IncludeHeaders::None => wire::SipHeaderOptions::SipNoHeaders.into(),
@@ -460,6 +470,7 @@ pub fn departed(info: &ParticipantInfo, reason: Departure) -> wire::ParticipantI
     }
 }
 
+/// The reason that a removed participant is told.
 pub fn disconnect_reason(reason: RemovalReason) -> DisconnectReason {
     match reason {
         RemovalReason::DuplicateIdentity => DisconnectReason::DuplicateIdentity,

@@ -110,9 +110,12 @@ pub(super) fn event(event: wire::PeerEvent) -> Option<RelayedEvent> {
         Event::Speakers(all) => {
             PeerEvent::Speakers(all.speakers.iter().filter_map(speaker).collect())
         }
-        Event::Quality(all) => {
-            PeerEvent::Quality(all.by_participant.into_iter().filter_map(quality).collect())
-        }
+        Event::Quality(all) => PeerEvent::Quality(
+            all.by_participant
+                .into_iter()
+                .filter_map(|(participant, number)| quality(&participant, number))
+                .collect(),
+        ),
         Event::PictureLost(id) => return report(ReceiverReport::PictureLost(track(&id)?)),
         Event::VideoBitrate(limit) => return report(ReceiverReport::VideoBitrate(limit.bitrate)),
         Event::Congested(sender) => return report(ReceiverReport::Congested(PeerId(sender))),
@@ -167,11 +170,11 @@ fn speaker(speaker: &peer_event::Speaker) -> Option<Speaker> {
     })
 }
 
-fn quality((participant, quality): (String, i32)) -> Option<(ParticipantSid, Quality)> {
+fn quality(participant: &str, quality: i32) -> Option<(ParticipantSid, Quality)> {
     let quality = match quality.try_into().ok()? {
         peer_event::Quality::Poor => Quality::Poor,
         peer_event::Quality::Good => Quality::Good,
         peer_event::Quality::Excellent => Quality::Excellent,
     };
-    Some((ParticipantSid::try_new(&participant).ok()?, quality))
+    Some((ParticipantSid::try_new(participant).ok()?, quality))
 }

@@ -36,9 +36,10 @@ pub struct RelayedParticipants {
 
 impl RelayedParticipants {
     fn includes(self, kind: ParticipantKind) -> bool {
-        match kind == ParticipantKind::Agent {
-            true => self.agents,
-            false => self.clients,
+        if kind == ParticipantKind::Agent {
+            self.agents
+        } else {
+            self.clients
         }
     }
 }
@@ -127,7 +128,8 @@ impl Signal {
         )?;
         let open = to_wire::open(self.cluster_name(), client, offerer, &session, node);
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
-        let (rtc, channel) = (rtc.clone(), node.channel.clone());
+        let rtc = rtc.clone();
+        let channel = node.channel.clone();
         // If the task cannot start, the link gets no keep-alives and times out.
         self.try_spawn(async move {
             if let Err(status) = pass_events(&rtc, peer, channel, commands, &*events).await {
@@ -137,7 +139,6 @@ impl Signal {
                 );
             }
             events.peer_event(PeerEvent::Failed);
-            None
         });
         Ok(peer)
     }
@@ -150,8 +151,10 @@ impl Signal {
         &self,
         mut commands: Streaming<wire::PeerCommand>,
     ) -> Result<EventStream, Status> {
-        let open = commands.message().await?.and_then(from_wire::open);
-        let open = open
+        let open = commands
+            .message()
+            .await?
+            .and_then(from_wire::open)
             .ok_or_else(|| Status::invalid_argument("the first command must be a valid `open`"))?;
         self.check_cluster(&open.cluster)?;
         let ports = self.rtc.clone().zip(self.rooms.relay());
@@ -176,8 +179,8 @@ impl Signal {
             // The connection outlasts interruptions of the signalling, and so must its allocations.
             let _lease = lease;
             let OpenPeer(rtc, id) = &peer;
-            loop {
-                if let Some(command) = from_wire::command(commands.message().await.ok()??) {
+            while let Ok(Some(message)) = commands.message().await {
+                if let Some(command) = from_wire::command(message) {
                     rtc.command(*id, command);
                 }
             }

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use bytes::Bytes;
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::TrackId;
 use tandem_rooms::{
     Channel, Description, MediaKind, OfferedTrack, Offerer, PeerCommand, PeerEvent, PeerId,
     Quality, ReceiverReport, RelaySession, RelayedEvent, Speaker, TrackHeader,
@@ -120,7 +120,10 @@ fn signalled(event: PeerEvent) -> Event {
             speakers: speakers.iter().map(speaker).collect(),
         }),
         PeerEvent::Quality(qualities) => Event::Quality(peer_event::Qualities {
-            by_participant: qualities.into_iter().map(quality).collect(),
+            by_participant: qualities
+                .into_iter()
+                .map(|(participant, one)| (participant.to_string(), quality(one).into()))
+                .collect(),
         }),
     }
 }
@@ -176,11 +179,10 @@ fn speaker(speaker: &Speaker) -> peer_event::Speaker {
     }
 }
 
-fn quality((participant, quality): (ParticipantSid, Quality)) -> (String, i32) {
-    let quality = match quality {
+fn quality(quality: Quality) -> peer_event::Quality {
+    match quality {
         Quality::Poor => peer_event::Quality::Poor,
         Quality::Good => peer_event::Quality::Good,
         Quality::Excellent => peer_event::Quality::Excellent,
-    };
-    (participant.to_string(), quality.into())
+    }
 }

@@ -1,3 +1,5 @@
+//! One participant's task, from its join to its departure.
+
 mod requests;
 
 use std::collections::{HashSet, VecDeque};
@@ -8,7 +10,7 @@ use std::time::Duration;
 use prost::Message as _;
 use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
 use tandem_api_base::shutdown::until;
-use tandem_model::TrackId;
+use tandem_model::{RoomSid, TrackId};
 use tandem_rooms::{
     Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
     PeerEvent, PeerId, Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
@@ -55,6 +57,8 @@ pub(crate) struct Session {
     pub(super) turn: Option<TurnAccess>,
     pub(super) peers: Peers,
     pub(super) handle: ParticipantHandle,
+    /// For the log, which must not have the name of a room.
+    pub(super) room_sid: RoomSid,
     /// The participant as of the last update.
     pub(super) own: Arc<ParticipantInfo>,
     pub(super) tokens: TokenRenewal,
@@ -166,6 +170,7 @@ impl Session {
     /// Serves the client until it leaves, is removed or is lost.
     pub(crate) async fn run(mut self, transport: Transport, stopped: watch::Receiver<bool>) {
         instruments::webrtc_began();
+        tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has joined");
         let mut connection = Connection::new(transport, self.allowance.clone());
         let sink = Arc::clone(&self.sink);
         let removed_long_ago = async {
@@ -180,6 +185,12 @@ impl Session {
             () = removed_long_ago => End::Gone,
         };
         instruments::webrtc_ended(end.label());
+        tracing::debug!(
+            room = %self.room_sid,
+            participant = %self.own.sid,
+            cause = end.label(),
+            "a client has left"
+        );
         let departure = match end {
             End::Left(reason) => reason,
             End::Leave(DisconnectReason::Migration, _) => Departure::Left,
@@ -231,6 +242,7 @@ impl Session {
                 connection.flush().await;
             }
             if was_open && !connection.is_open() {
+                tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has lost its WebSocket");
                 resumes_by = Instant::now() + RESUME_TIMEOUT;
             }
         }
@@ -341,6 +353,7 @@ impl Session {
             }
             Event::RoomMoved => Err(End::Leave(DisconnectReason::Migration, Action::Reconnect)),
             Event::Resumed(transport) => {
+                tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has resumed");
                 connection.resume(*transport);
                 self.watchdog.heard();
                 self.resume(connection).await;
@@ -390,19 +403,18 @@ impl Session {
 
     fn forward_data(&mut self, channel: Channel, octets: &[u8]) {
         let own = &self.own;
-        let (sid, identity) = match own.permissions.is_hidden {
-            true => ("", ""),
-            false => (own.sid.as_str(), &*own.identity),
+        let (sid, identity) = if own.permissions.is_hidden {
+            ("", "")
+        } else {
+            (own.sid.as_str(), &*own.identity)
         };
         let sender = Sender {
             sid: sid.into(),
             identity: identity.into(),
             peer: Some(self.peers.publishing),
         };
-        let (is_reliable, is_agent) = (
-            channel == Channel::Reliable,
-            own.kind == ParticipantKind::Agent,
-        );
+        let is_reliable = channel == Channel::Reliable;
+        let is_agent = own.kind == ParticipantKind::Agent;
         if own.permissions.can_publish_data
             && let Some(data) = data::from_client(
                 octets,
@@ -431,9 +443,10 @@ impl Session {
     /// The end after a description that cannot be used. A first one would fail again.
     pub(super) fn rejected(&self, reason: &str) -> End {
         tracing::info!(reason, "a client's description was rejected");
-        match self.has_connected {
-            true => End::Leave(DisconnectReason::JoinFailure, Action::Reconnect),
-            false => End::Leave(DisconnectReason::JoinFailure, Action::Disconnect),
+        if self.has_connected {
+            End::Leave(DisconnectReason::JoinFailure, Action::Reconnect)
+        } else {
+            End::Leave(DisconnectReason::JoinFailure, Action::Disconnect)
         }
     }
 

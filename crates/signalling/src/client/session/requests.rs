@@ -1,7 +1,7 @@
 //! Requests of a client in its room.
 
 use tandem_api_base::messages::from_wire::track_source;
-use tandem_api_base::messages::limits::{LONGEST_NAME, check_own_attributes, check_participant};
+use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_own_attributes, check_participant};
 use tandem_model::TrackId;
 use tandem_rooms::{
     Audience, Departure, Description, MediaKind, PeerCommand, TrackFeatures, TrackHeader,
@@ -132,7 +132,7 @@ impl Session {
             _ if !request.sid.is_empty() => Err(Reason::NotFound),
             _ if !self.own.permissions.allow_source(source) => Err(Reason::NotAllowed),
             _ if self.tracks.is_full()
-                || request.name.len().max(request.cid.len()) > LONGEST_NAME =>
+                || request.name.len().max(request.cid.len()) > MAX_NAME_LEN =>
             {
                 Err(Reason::LimitExceeded)
             }
