@@ -17,8 +17,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tracing::Span;
 
-use crate::decider::Raft;
 use crate::lead::{Lead, not_leader};
+use crate::state_machine::Raft;
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
 use crate::types::{Group, LogId, Record, TypeConfig};
 

@@ -9,7 +9,7 @@ use tandem_model::Revision;
 use tandem_provisioning::Envelope;
 use tokio::sync::watch;
 
-use crate::consensus::{JournalError, decode};
+use crate::journal_error::{JournalError, decode};
 use crate::state_machine::Published;
 use crate::store::blocking;
 use crate::store::{Cursor, Gaps, Journal};
@@ -109,7 +109,9 @@ impl ChangeReader {
             return Ok(there.await.is_ok());
         }
         self.cursor = Some(cursor);
-        let envelopes = envelopes.into_iter().map(decode);
+        let envelopes = envelopes
+            .into_iter()
+            .map(|(revision, bytes)| decode(revision, bytes));
         let envelopes = envelopes.map(|read| read.map(|(_, envelope)| Arc::new(envelope)));
         self.ahead = envelopes.collect::<Result<_, _>>()?;
         Ok(true)

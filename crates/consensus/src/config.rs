@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use tandem_model::Revision;
 
+use crate::pace::Distance;
 use crate::types::NodeId;
 
 /// Configuration of a node's log.
@@ -64,18 +65,6 @@ pub struct Timing {
     pub election_max: Duration,
     /// When the slower timeouts apply.
     pub distance: Distance,
-}
-
-/// How far the voters are apart. Followers adopt the choice of their leader.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub enum Distance {
-    /// Far if the voters have different regions, unless they all answer within 25 ms.
-    #[default]
-    Auto,
-    /// In one data centre, up to 60 ms.
-    Local,
-    /// In several regions, up to 300 ms.
-    Regions,
 }
 
 impl Default for Timing {
@@ -187,4 +176,9 @@ fn restorable(saved: &Option<SavedJournal>) -> String {
         }
         None => "a backup".to_owned(),
     }
+}
+
+/// Adds the part of the directory to an I/O error.
+pub(crate) fn disk(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {
+    move |source| OpenError::Disk { part, source }
 }

@@ -6,19 +6,17 @@ use std::time::Duration;
 use openraft::async_runtime::watch::WatchReceiver;
 
 use crate::config::{Profile, Timing};
-use crate::decider::Raft;
-use crate::describe::OwnState;
 use crate::findings::Findings;
 use crate::freshness::Freshness;
 use crate::hashes::JournalHashes;
-use crate::lead::Lead;
+use crate::lead::{self, Lead};
 use crate::network::Network;
+use crate::own_state::OwnState;
 use crate::pace::Pace;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
 use crate::snapshot::SnapshotDir;
-use crate::state_machine::Published;
-use crate::status;
+use crate::state_machine::{Published, Raft};
 use crate::store::{DiskSpace, Journal};
 use crate::submit::NotApplied;
 use crate::types::{RaftId, StoredMembership};
@@ -57,7 +55,7 @@ impl NodeContext {
     }
 
     pub(crate) fn leader(&self) -> Option<RaftId> {
-        status::leader(&self.raft.metrics().borrow_watched())
+        lead::leader(&self.raft.metrics().borrow_watched())
     }
 
     pub(crate) fn confirm_timeout(&self) -> Duration {

@@ -19,10 +19,10 @@ use crate::batch::{Batch, Outcome, PendingBatch, Verdict};
 use crate::codec;
 use crate::context::NodeContext;
 use crate::lead::{Lead, not_leader};
-use crate::state_machine::{Published, StateMachine};
+use crate::state_machine::Published;
 use crate::store::{Journal, blocking};
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
-use crate::types::{Record, TypeConfig};
+use crate::types::Record;
 
 /// Submissions that may wait for a decision; further callers wait until there is space.
 pub(crate) const SUBMISSION_QUEUE: usize = 1_024;
@@ -49,8 +49,6 @@ const MAX_PENDING_BATCHES: usize = 64;
 
 /// The maximum size of an envelope, in bytes.
 pub(crate) const MAX_ENVELOPE_BYTES: usize = 16 << 20;
-
-pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 type Submissions = mpsc::Receiver<Box<dyn Proposal>>;
 
@@ -221,7 +219,8 @@ impl Decider {
 
     /// Fails unless every member can receive and read the envelope.
     fn check_envelope(&self, envelope: &[u8]) -> Result<(), NotApplied> {
-        let (bytes, max) = (envelope.len(), MAX_ENVELOPE_BYTES);
+        let bytes = envelope.len();
+        let max = MAX_ENVELOPE_BYTES;
         if bytes > max {
             return Err(NotApplied::TooLarge { bytes, max });
         }

@@ -1,8 +1,6 @@
 //! A node's description of itself, and the leader's judgement of it.
 
-use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use openraft::async_runtime::watch::WatchReceiver;
 
@@ -37,40 +35,6 @@ pub enum NotAdmitted {
     Refuses(String),
 }
 
-/// The facts about this node that only its description shows.
-pub(crate) struct OwnState {
-    dir: PathBuf,
-    is_drained: AtomicBool,
-    /// Whether the leader's log lacks an entry that this node has applied.
-    has_conflict: AtomicBool,
-    /// Whether a repair waits for the next start. Changes that were recorded meanwhile could be lost by it.
-    has_repair: AtomicBool,
-}
-
-impl OwnState {
-    pub(crate) fn new(dir: PathBuf) -> Self {
-        Self {
-            dir,
-            is_drained: AtomicBool::new(false),
-            has_conflict: AtomicBool::new(false),
-            has_repair: AtomicBool::new(false),
-        }
-    }
-
-    pub(crate) fn set_drained(&self, is_drained: bool) {
-        self.is_drained.store(is_drained, Ordering::Relaxed);
-    }
-
-    /// Returns whether the value has changed.
-    pub(crate) fn set_conflict(&self, has_conflict: bool) -> bool {
-        self.has_conflict.swap(has_conflict, Ordering::Relaxed) != has_conflict
-    }
-
-    pub(crate) fn has_repair(&self) -> bool {
-        self.has_repair.load(Ordering::Relaxed)
-    }
-}
-
 /// Answers a request for this node's description, and keeps the leader's report.
 pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> Description {
     let own = &context.own;
@@ -79,7 +43,7 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
     if let Some(report) = request.report {
         accept_report(context, report);
     }
-    let is_fit = !own.is_drained.load(Ordering::Relaxed) && !context.space.is_full();
+    let is_fit = !own.is_drained() && !context.space.is_full();
     let has_snapshot = !request.snapshot.is_empty();
     let received =
         has_snapshot.then(|| transfer::received_bytes(&context.snapshots, &request.snapshot));
@@ -89,7 +53,7 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
         journal: Some(context.hashes.newest()),
         journal_differs: agrees == Some(false)
             || context.hashes.is_unreadable()
-            || own.has_conflict.load(Ordering::Relaxed)
+            || own.has_conflict()
             || own.has_repair(),
         membership: Some(membership_to_wire(context.membership().membership())),
         wants_lead: context.profile.prefers_lead && is_fit,
@@ -182,7 +146,7 @@ pub(crate) async fn schedule_repair(
         return Err(PeerError::Failed("its journal is incomplete".to_owned()));
     }
     let has_repair = repair.is_some();
-    let dir = context.own.dir.clone();
+    let dir = context.own.dir().to_owned();
     let stored = blocking(move || match repair {
         Some(repair) => repair.schedule(&dir),
         None => Repair::cancel(&dir),
@@ -190,7 +154,7 @@ pub(crate) async fn schedule_repair(
     stored
         .await
         .map_err(|error| PeerError::Failed(error.to_string()))?;
-    context.own.has_repair.store(has_repair, Ordering::Relaxed);
+    context.own.set_repair(has_repair);
     if has_repair {
         tracing::warn!("a repair was ordered: restart this node");
     }

@@ -10,9 +10,8 @@ use openraft::error::{RPCError, Unreachable};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::network::AppendAnswer;
 use crate::peers::PeerError;
-use crate::types::LogId;
+use crate::types::{AppendAnswer, LogId};
 
 const INTERVAL: Duration = Duration::from_secs(1);
 

@@ -6,9 +6,9 @@ use openraft::ReadPolicy;
 use openraft::error::{ForwardReason, ForwardToLeader, LinearizableReadError, RaftError};
 use tokio::time::timeout;
 
-use crate::decider::Raft;
+use crate::state_machine::Raft;
 use crate::submit::NotApplied;
-use crate::types::{TypeConfig, log_id, term_of};
+use crate::types::{RaftId, TypeConfig, log_id, term_of};
 
 /// One term in which this node leads, and has applied the entries of all earlier terms.
 #[derive(Clone)]
@@ -77,4 +77,10 @@ pub(crate) fn not_leader(forward: &ForwardToLeader<TypeConfig>) -> NotApplied {
     }
     let leader = forward.leader_id.map(|leader| leader.node);
     NotApplied::NotLeader { leader }
+}
+
+/// The leader. A newly elected node counts as leader only after its election is stored on disk.
+pub(crate) fn leader(metrics: &openraft::RaftMetrics<TypeConfig>) -> Option<RaftId> {
+    let leader = metrics.current_leader;
+    leader.filter(|leader| *leader != metrics.id || metrics.vote.committed)
 }

@@ -15,22 +15,23 @@ mod context;
 mod decider;
 mod describe;
 mod findings;
-mod forward;
 mod freshness;
 mod generated;
 mod hashes;
 mod heartbeat;
 pub mod history;
+mod journal_error;
 mod lead;
 mod member;
-mod membership;
 mod network;
+mod object_kind;
 mod open;
+mod own_state;
 mod pace;
 pub mod peers;
+mod raft_codec;
 mod recent;
 mod repair;
-mod repair_plan;
 pub mod rpc;
 mod runtime;
 mod schema;
@@ -41,25 +42,24 @@ mod status;
 mod storage;
 mod store;
 mod submit;
-mod supervisor;
 mod tie_break;
 mod transfer;
 mod types;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
 pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk};
-pub use config::{
-    ConsensusConfig, Distance, OpenError, Profile, Retention, SavedJournal, Start, Timing,
+pub use config::{ConsensusConfig, OpenError, Profile, Retention, SavedJournal, Start, Timing};
+pub use consensus::{
+    Consensus, ConsensusOwner, Decided, ForwardError, Forwarding, Leader, MembershipError,
+    RepairOrdered, Undecided,
 };
-pub use consensus::{Consensus, ConsensusOwner, JournalError};
 pub use describe::NotAdmitted;
-pub use forward::{Decided, ForwardError, Forwarding, Leader, Undecided};
 pub use freshness::CONTACT_TIMEOUT;
+pub use journal_error::JournalError;
 pub use lead::Lead;
 pub use member::{Member, Roles};
-pub use membership::MembershipError;
+pub use pace::Distance;
 pub use peers::NoPeers;
-pub use repair_plan::RepairOrdered;
 pub use schema::SchemaLevel;
 pub use service::Service;
 pub use state_machine::Observer;

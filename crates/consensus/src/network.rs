@@ -14,21 +14,21 @@ use openraft::metrics::RaftServerMetrics;
 use openraft::network::{Backoff, RPCOption};
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError,
-    StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use prost::Message as _;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
-use crate::codec::raft;
 use crate::heartbeat::LearnerHeartbeats;
 use crate::member::Member;
 use crate::pace::Pace;
 use crate::peers::{Hello, Peer, PeerError, Peers, Purpose, SCHEMA, wire};
+use crate::raft_codec;
 use crate::snapshot::SnapshotFile;
 use crate::tie_break::TieBreak;
 use crate::transfer::Outgoing;
-use crate::types::{NodeId, RaftId, TypeConfig, Vote};
+use crate::types::{AppendAnswer, NodeId, RaftId, TypeConfig, Vote};
 
 /// Timeout until a peer accepts a stream of entries, or answers a small request: TCP, TLS and the request itself take a
 /// round trip each.
@@ -136,8 +136,6 @@ pub(crate) struct Connection {
     learner_heartbeats: LearnerHeartbeats,
 }
 
-pub(crate) type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
-
 type AppendAnswers<'s> = BoxStream<'s, AppendAnswer>;
 
 impl RaftNetworkV2<TypeConfig> for Connection {
@@ -190,7 +188,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        self.ask_vote(raft::vote_request_to_wire(&rpc, false), &option)
+        self.ask_vote(raft_codec::vote_request_to_wire(&rpc, false), &option)
             .await
     }
 
@@ -199,7 +197,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let request = raft::vote_request_to_wire(&rpc, true);
+        let request = raft_codec::vote_request_to_wire(&rpc, true);
         self.network.tie_break.support(&request);
         self.ask_vote(request, &option).await
     }
@@ -217,7 +215,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
             reply = sent => reply.map_err(|error| rpc_error(&error))?,
             closed = cancel => return Err(StreamingError::Closed(closed)),
         };
-        let vote = raft::some_vote(reply.vote).map_err(|error| NetworkError::new(&error))?;
+        let vote = raft_codec::some_vote(reply.vote).map_err(|error| NetworkError::new(&error))?;
         Ok(SnapshotResponse::new(vote))
     }
 
@@ -226,7 +224,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         req: TransferLeaderRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RPCError<TypeConfig>> {
-        let request = raft::transfer_to_wire(&req);
+        let request = raft_codec::transfer_to_wire(&req);
         let reply = within(
             self.network.pace.stretch(option.hard_ttl()),
             self.heartbeat_peer().transfer_leader(request),
@@ -332,7 +330,7 @@ impl Connection {
         )
         .await;
         let reply = reply.map_err(|error| rpc_error(&error))?;
-        let reply = raft::vote_reply_from_wire(reply);
+        let reply = raft_codec::vote_reply_from_wire(reply);
         reply.map_err(|error| RPCError::Network(NetworkError::new(&error)))
     }
 }
@@ -364,7 +362,7 @@ async fn append(
         std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
     });
     let requests = requests.map(move |request| {
-        let request = raft::append_to_wire(&request, &pace);
+        let request = raft_codec::append_to_wire(&request, &pace);
         sent.add(request.encoded_len() as u64);
         request
     });
@@ -437,7 +435,7 @@ fn answers(
             }
         };
         pending.remove_oldest();
-        match reply.map(raft::append_reply_from_wire) {
+        match reply.map(raft_codec::append_reply_from_wire) {
             Ok(Ok(Ok(last))) => Some((Ok(Ok(last)), Some((replies, pending)))),
             Ok(Ok(Err(refused))) => Some((Ok(Err::<_, StreamAppendError<_>>(refused)), None)),
             Ok(Err(error)) => Some((Err(RPCError::Network(NetworkError::new(&error))), None)),

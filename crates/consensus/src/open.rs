@@ -1,10 +1,10 @@
 //! The steps that open a node's log and start Raft on it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
-use std::{fmt, io};
 
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Config, ReadPolicy, SnapshotPolicy};
@@ -13,18 +13,18 @@ use tokio::time::sleep;
 
 use crate::config::{ConsensusConfig, OpenError, Retention, Start, Timing};
 use crate::context::NodeContext;
-use crate::decider::Raft;
-use crate::describe::{OwnState, is_earlier_release};
+use crate::describe::is_earlier_release;
 use crate::findings::Findings;
 use crate::freshness::Freshness;
 use crate::hashes::JournalHashes;
 use crate::member::Member;
 use crate::network::Network;
+use crate::own_state::OwnState;
 use crate::pace::{Pace, SLOW_FACTOR};
 use crate::peers::Peers;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
-use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
+use crate::state_machine::{Observer, Published, Raft, Snapshots, StateMachine};
 use crate::storage::Storage;
 use crate::store::{MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, Watermark, WriterHandle};
 use crate::types::RaftId;
@@ -215,10 +215,6 @@ pub(crate) async fn bridge_speed_up(context: Arc<NodeContext>) {
             sleep(context.timing.heartbeat).await;
         }
     }
-}
-
-pub(crate) fn disk(part: &'static str) -> impl FnOnce(io::Error) -> OpenError {
-    move |source| OpenError::Disk { part, source }
 }
 
 fn raft_error(error: impl fmt::Display) -> OpenError {

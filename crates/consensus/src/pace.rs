@@ -9,7 +9,17 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::config::Distance;
+/// How far the voters are apart. Followers adopt the choice of their leader.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum Distance {
+    /// Far if the voters have different regions, unless they all answer within 25 ms.
+    #[default]
+    Auto,
+    /// In one data centre, up to 60 ms.
+    Local,
+    /// In several regions, up to 300 ms.
+    Regions,
+}
 
 /// How much longer all timeouts are between regions. openraft gives a heartbeat one interval to be answered, and five
 /// intervals leave room for a round trip of 300 ms.

@@ -10,10 +10,10 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::raft::AppendEntriesRequest;
 use tandem_model::Revision;
 
-use crate::codec::raft;
 use crate::context::NodeContext;
 use crate::describe::{describe_self, schedule_repair};
 use crate::peers::{Hello, Peer, PeerError, Replies, Reply, SCHEMA, wire};
+use crate::raft_codec;
 use crate::repair::Repair;
 use crate::store::entry::vote_to_wire;
 use crate::store::{Cursor, Journal, blocking};
@@ -129,9 +129,9 @@ impl Peer for Admitted {
             if request.pre_vote {
                 return pre_vote(&context, request).await;
             }
-            let request = raft::vote_request_from_wire(request).map_err(failed)?;
+            let request = raft_codec::vote_request_from_wire(request).map_err(failed)?;
             let reply = context.raft.vote(request).await.map_err(failed)?;
-            Ok(raft::vote_reply_to_wire(&reply))
+            Ok(raft_codec::vote_reply_to_wire(&reply))
         })
     }
 
@@ -140,7 +140,7 @@ impl Peer for Admitted {
         request: wire::TransferLeaderRequest,
     ) -> Reply<wire::TransferLeaderReply> {
         self.serve(move |context| async move {
-            let request = raft::transfer_from_wire(request).map_err(failed)?;
+            let request = raft_codec::transfer_from_wire(request).map_err(failed)?;
             let taken = context.raft.handle_transfer_leader(request).await;
             let refused = taken.map_err(failed)?.err();
             Ok(wire::TransferLeaderReply {
@@ -176,7 +176,7 @@ async fn pre_vote(
     context: &NodeContext,
     request: wire::VoteRequest,
 ) -> Result<wire::VoteReply, PeerError> {
-    let parsed = raft::vote_request_from_wire(request).map_err(failed)?;
+    let parsed = raft_codec::vote_request_from_wire(request).map_err(failed)?;
     let mut reply = context.raft.pre_vote(parsed).await.map_err(failed)?;
     let tie_break = context.network.tie_break();
     let round_trip = context.pace.stretch(context.timing.heartbeat);
@@ -184,7 +184,7 @@ async fn pre_vote(
     if reply.vote_granted {
         tie_break.support(&request);
     }
-    Ok(raft::vote_reply_to_wire(&reply))
+    Ok(raft_codec::vote_reply_to_wire(&reply))
 }
 
 fn append(
@@ -213,7 +213,7 @@ fn append(
             // The leader has every entry that this node has applied.
             context.own.set_conflict(false);
         }
-        Ok(raft::append_reply_to_wire(&answer))
+        Ok(raft_codec::append_reply_to_wire(&answer))
     });
     let end = stream::once(async move {
         let refusal = refusal
@@ -231,7 +231,7 @@ fn accept(
     request: wire::AppendRequest,
 ) -> Result<AppendEntriesRequest<TypeConfig>, PeerError> {
     let is_slow = request.slow;
-    let request = raft::append_from_wire(request).map_err(|error| {
+    let request = raft_codec::append_from_wire(request).map_err(|error| {
         tracing::error!(%error, "the leader sent a malformed message");
         failed(error)
     })?;
@@ -282,7 +282,8 @@ fn check_leader(
 
 /// Within one log, an entry of a later term has a higher index.
 fn are_of_two_logs(one: LogId, other: LogId) -> bool {
-    let (earlier, later) = (one.min(other), one.max(other));
+    let earlier = one.min(other);
+    let later = one.max(other);
     term_of(earlier) < term_of(later) && earlier.index >= later.index
 }
 

@@ -22,6 +22,9 @@ use crate::types::{
     TypeConfig,
 };
 
+/// openraft with the types and the state machine of this crate.
+pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
+
 /// Receives every change of the catalog, in order, before the submitter gets its answer.
 ///
 /// Runs on the log's own task: do long work elsewhere.
@@ -135,7 +138,8 @@ impl Snapshots {
         if let Some(simulated_disk) = &self.simulated_disk {
             simulated_disk.begin().await?;
         }
-        let (dir, space) = (self.dir.clone(), Arc::clone(&self.space));
+        let dir = self.dir.clone();
+        let space = Arc::clone(&self.space);
         let attempt = move || work(&dir).inspect_err(|_| dir.remove_incomplete());
         let written = blocking(move || space.retry(attempt)).await?;
         if let Some(simulated_disk) = &self.simulated_disk {
@@ -381,7 +385,8 @@ impl RaftSnapshotBuilder<TypeConfig> for Builder {
     async fn build_snapshot(
         &mut self,
     ) -> io::Result<openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>> {
-        let (meta, catalog) = (self.meta.clone(), self.catalog.clone());
+        let meta = self.meta.clone();
+        let catalog = self.catalog.clone();
         let event_ids = std::mem::take(&mut self.event_ids);
         let journal = Arc::clone(&self.journal);
         let written = move |dir: &SnapshotDir| {

@@ -9,6 +9,7 @@ use tandem_model::Revision;
 
 use crate::context::NodeContext;
 use crate::freshness::{CONTACT_TIMEOUT, unaware_for};
+use crate::lead::leader;
 use crate::member::Member;
 use crate::submit::NotApplied;
 use crate::types::{DiskId, NodeId, RaftId, TypeConfig};
@@ -193,12 +194,6 @@ fn members(
 fn matched(metrics: &RaftMetrics<TypeConfig>, id: RaftId) -> Option<u64> {
     let matched = metrics.replication.as_ref()?.get(&id).copied()?;
     matched.map(|matched| matched.index)
-}
-
-/// The leader. A newly elected node counts as leader only after its election is stored on disk.
-pub(crate) fn leader(metrics: &RaftMetrics<TypeConfig>) -> Option<RaftId> {
-    let leader = metrics.current_leader;
-    leader.filter(|leader| *leader != metrics.id || metrics.vote.committed)
 }
 
 fn role(metrics: &RaftMetrics<TypeConfig>) -> Role {

@@ -6,8 +6,7 @@ use std::sync::Arc;
 
 use tandem_model::Revision;
 
-use crate::config::{ConsensusConfig, OpenError, Start};
-use crate::open::disk;
+use crate::config::{ConsensusConfig, OpenError, Start, disk};
 use crate::repair::{self, Repair};
 use crate::snapshot::SnapshotDir;
 use crate::store::{

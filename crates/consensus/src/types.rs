@@ -1,4 +1,4 @@
-//! Tandem's types for openraft: ids, payload and answers. They are never encoded directly; see `codec` and
+//! Tandem's types for openraft: ids, payload and answers. They are never encoded directly; see `raft_codec` and
 //! `store::entry` for the formats on disk and between nodes.
 
 use std::fmt;
@@ -7,7 +7,9 @@ use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
+use openraft::error::RPCError;
 use openraft::impls::leader_id_std::LeaderId;
+use openraft::raft::StreamAppendResult;
 use tandem_model::Revision;
 use tandem_provisioning::{Catalog, Envelope};
 
@@ -93,6 +95,7 @@ pub(crate) type Entry = openraft::alias::EntryOf<TypeConfig>;
 pub(crate) type Membership = openraft::Membership<RaftId, Member>;
 pub(crate) type StoredMembership = openraft::alias::StoredMembershipOf<TypeConfig>;
 pub(crate) type SnapshotMeta = openraft::alias::SnapshotMetaOf<TypeConfig>;
+pub(crate) type AppendAnswer = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Creates the id of a log entry.
 pub(crate) fn log_id(term: u64, index: u64) -> LogId {

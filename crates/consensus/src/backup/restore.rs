@@ -200,9 +200,11 @@ pub(crate) async fn populate_dir(
 fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Failure> {
     let (open, _) = mpsc::channel(1);
     let journal = Journal::open(&dir.join("journal"), open)?;
-    let (mut catalog, mut event_ids) = (Catalog::default(), EventIds::default());
+    let mut catalog = Catalog::default();
+    let mut event_ids = EventIds::default();
     let mut reader = Reader::open(file)?;
-    let (mut part, mut bytes) = (Vec::new(), 0);
+    let mut part = Vec::new();
+    let mut bytes = 0;
     while let Some((revision, envelope)) = reader.next()? {
         let decoded = codec::decode(envelope.clone());
         let decoded = decoded.map_err(|source| BackupError::Decode { revision, source })?;
@@ -212,7 +214,8 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
         part.push(envelope);
         if bytes >= PART_BYTES || part.len() == PART_ENVELOPES {
             journal.append(journal.last().next(), &part)?;
-            (part, bytes) = (Vec::new(), 0);
+            part = Vec::new();
+            bytes = 0;
         }
     }
     journal.append(journal.last().next(), &part)?;

@@ -4,17 +4,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_model::{
-    AgentDispatch, AllowedAddress, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode,
-    CountryRoute, CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
-    EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
-    MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
-    Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions,
-    RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook,
-    WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
+    AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode, CountryRoute,
+    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
+    HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
+    MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Quota, Region,
+    Registration, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection,
+    RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
+    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 use tandem_provisioning::{Actor, Envelope, Event, Origin};
 
-use super::{DecodeError, account};
+use super::DecodeError;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 type Parsed<T> = Result<T, DecodeError>;
@@ -63,9 +64,9 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::WebhookCreated(one) => Event::WebhookCreated(webhook(one)?),
         Kind::WebhookUpdated(one) => Event::WebhookUpdated(webhook(one)?),
         Kind::WebhookDeleted(id) => Event::WebhookDeleted(webhook_id(id)?),
-        Kind::AccountCreated(one) => Event::AccountCreated(account::decode(one)?),
-        Kind::AccountUpdated(one) => Event::AccountUpdated(account::decode(one)?),
-        Kind::AccountDeleted(id) => Event::AccountDeleted(account::id(&id)?),
+        Kind::AccountCreated(one) => Event::AccountCreated(account(one)?),
+        Kind::AccountUpdated(one) => Event::AccountUpdated(account(one)?),
+        Kind::AccountDeleted(id) => Event::AccountDeleted(account_id(&id)?),
         Kind::WebhookKeySet(key) => Event::WebhookKeySet(webhook_key(key)),
         Kind::PolicyTestsSet(tests) => {
             Event::PolicyTestsSet(super::policy_tests::from_wire(tests)?)
@@ -100,7 +101,8 @@ fn inbound_trunk(trunk: wire::InboundTrunk) -> Parsed<Arc<InboundTrunk>> {
 }
 
 fn outbound_trunk(mut trunk: wire::OutboundTrunk) -> Parsed<Arc<OutboundTrunk>> {
-    let (id, at) = (std::mem::take(&mut trunk.id), trunk.stamps.take());
+    let id = std::mem::take(&mut trunk.id);
+    let at = trunk.stamps.take();
     Ok(Arc::new(OutboundTrunk {
         id: trunk_id(id)?,
         stamps: stamps(required(at, "stamps")?),
@@ -310,7 +312,49 @@ fn agent(agent: wire::AgentDispatch) -> Parsed<AgentDispatch> {
     })
 }
 
-pub(super) fn stamps(stamps: wire::Stamps) -> Stamps {
+fn account(account: wire::Account) -> Parsed<Arc<Account>> {
+    let region = non_empty(&account.region).map(Region::try_new);
+    let trunk = non_empty(&account.outbound_trunk_id).map(TrunkId::try_new);
+    let options = AccountOptions {
+        is_disabled: account.is_disabled,
+        identity: account.identity.into(),
+        metadata: account.metadata.into(),
+        attributes: map(account.attributes)?,
+        allowed_addresses: all(account.allowed_addresses, |text| address(&text))?,
+        allowed_destinations: AllowedDestinations::try_new(&account.allowed_destinations)
+            .map_err(|_| invalid("allowed_destinations"))?,
+        quota: Quota {
+            calls_per_day: account.calls_per_day,
+            minutes_per_day: account.minutes_per_day,
+            calls_at_once: account.calls_at_once,
+            calls_per_second: account.calls_per_second,
+        },
+        region: region.transpose().map_err(|_| invalid("region"))?,
+        outbound_trunk: trunk.transpose().map_err(|_| invalid("trunk_id"))?,
+        media: account.media.map(media).transpose()?.map(Box::new),
+    };
+    Ok(Arc::new(Account {
+        id: account_id(&account.id)?,
+        stamps: stamps(required(account.stamps, "stamps")?),
+        spec: AccountSpec {
+            user: account.user.into(),
+            password: account.sealed_password.map(Sealed::new),
+            name: account.name.into(),
+            number: non_empty(&account.number).map(PhoneNumber::new),
+            options: options.boxed(),
+        },
+    }))
+}
+
+fn account_id(text: &str) -> Parsed<AccountId> {
+    AccountId::try_new(text).map_err(|_| invalid("account.id"))
+}
+
+fn non_empty(text: &str) -> Option<&str> {
+    (!text.is_empty()).then_some(text)
+}
+
+fn stamps(stamps: wire::Stamps) -> Stamps {
     Stamps {
         created_at: timestamp(stamps.created_at_unix_nanos),
         updated_at: timestamp(stamps.updated_at_unix_nanos),
@@ -344,7 +388,7 @@ fn header_rules(rules: wire::HeaderRules) -> Parsed<HeaderRules> {
     })
 }
 
-pub(super) fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
+fn media(media: wire::MediaConfig) -> Parsed<MediaConfig> {
     let codecs = media.codecs.into_iter().map(|codec| CodecChoice {
         name: codec.name.into(),
         rate: codec.rate,
@@ -386,7 +430,7 @@ fn country(text: &str) -> Parsed<Option<CountryCode>> {
     Ok(Some(country))
 }
 
-pub(super) fn address(text: &str) -> Parsed<AllowedAddress> {
+fn address(text: &str) -> Parsed<AllowedAddress> {
     AllowedAddress::try_new(text).map_err(|_| invalid("allowed_addresses"))
 }
 
@@ -407,7 +451,7 @@ fn numbers(texts: &[String]) -> Vec<PhoneNumber> {
 }
 
 /// Rejects unsorted pairs: encoding the map again would give other bytes.
-pub(super) fn map(pairs: Vec<wire::Pair>) -> Parsed<Headers> {
+fn map(pairs: Vec<wire::Pair>) -> Parsed<Headers> {
     if !pairs.is_sorted_by(|one, next| one.key < next.key) {
         return Err(invalid("order of pairs"));
     }
@@ -424,7 +468,7 @@ fn span(span: wire::Span) -> Parsed<Duration> {
     Ok(Duration::new(span.seconds, span.nanos))
 }
 
-pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
+fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
     // `collect` would reuse the allocation of the messages, which are up to 30 times larger, for as long as the result lives.
     let mut parsed = Vec::with_capacity(items.len());
     for item in items.into_iter().map(parse) {
@@ -433,10 +477,10 @@ pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Par
     Ok(parsed)
 }
 
-pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
+fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
     field.ok_or(invalid(name))
 }
 
-pub(super) fn invalid(field: &'static str) -> DecodeError {
+fn invalid(field: &'static str) -> DecodeError {
     DecodeError::Invalid { field }
 }

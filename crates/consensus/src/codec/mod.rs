@@ -1,10 +1,8 @@
-//! Encodes envelopes as `tandem.events.v1`, which every later release must read, and the messages between nodes.
+//! Encodes envelopes as `tandem.events.v1`, which every later release must read.
 
-mod account;
 mod from_wire;
 mod outline;
 mod policy_tests;
-pub(crate) mod raft;
 mod to_wire;
 mod usage_limits;
 

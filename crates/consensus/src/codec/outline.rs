@@ -9,7 +9,7 @@ use tandem_provisioning::Envelope;
 
 use super::{DecodeError, from_wire};
 use crate::generated::events as wire;
-use crate::history::ObjectKind;
+use crate::object_kind::ObjectKind;
 
 const RECORDED_AT: usize = 4;
 const EVENTS: usize = 7;

@@ -3,15 +3,14 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute, DispatchRule,
-    HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
-    OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Registration, RoomConfig, RoutePolicy,
-    RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkOptions, Webhook,
-    WebhookKey,
+    Account, AgentDispatch, AllowedAddress, Auth, CallerPattern, CodecChoice, CountryRoute,
+    DispatchRule, HeaderRules, Headers, InboundTrunk, IncludeHeaders, MediaConfig, MediaEncryption,
+    OutboundTrunk, OutboundTrunkSpec, PhoneNumber, Region, Registration, RoomConfig, RoutePolicy,
+    RuleDirection, RuleKind, RuleOptions, SealedPin, SipTransport, Stamps, TrunkId, TrunkOptions,
+    Webhook, WebhookKey,
 };
 use tandem_provisioning::{Actor, Envelope, Event};
 
-use super::account;
 use crate::generated::events::{self as wire, dispatch_rule, event};
 
 pub(super) fn envelope(envelope: &Envelope) -> wire::Envelope {
@@ -54,8 +53,8 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookUpdated(one) => Kind::WebhookUpdated(webhook(one)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),
-        Event::AccountCreated(one) => Kind::AccountCreated(account::encode(one)),
-        Event::AccountUpdated(one) => Kind::AccountUpdated(account::encode(one)),
+        Event::AccountCreated(one) => Kind::AccountCreated(account(one)),
+        Event::AccountUpdated(one) => Kind::AccountUpdated(account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(super::policy_tests::to_wire(tests)),
     };
@@ -290,7 +289,40 @@ fn agent(agent: &AgentDispatch) -> wire::AgentDispatch {
     }
 }
 
-pub(super) fn stamps(stamps: Stamps) -> wire::Stamps {
+fn account(account: &Account) -> wire::Account {
+    let spec = &account.spec;
+    let options = spec.options();
+    wire::Account {
+        id: account.id.to_string(),
+        stamps: Some(stamps(account.stamps)),
+        user: spec.user.to_string(),
+        sealed_password: spec
+            .password
+            .as_ref()
+            .map(|sealed| sealed.0.to_vec().into()),
+        name: spec.name.to_string(),
+        number: spec.number.as_ref().map_or("", PhoneNumber::as_str).into(),
+        is_disabled: options.is_disabled,
+        identity: options.identity.to_string(),
+        metadata: options.metadata.to_string(),
+        attributes: pairs(&options.attributes),
+        allowed_addresses: addresses(&options.allowed_addresses),
+        allowed_destinations: options.allowed_destinations.to_texts(),
+        region: options.region.as_ref().map_or("", Region::as_str).into(),
+        outbound_trunk_id: options
+            .outbound_trunk
+            .as_ref()
+            .map_or("", TrunkId::as_str)
+            .into(),
+        calls_per_day: options.quota.calls_per_day,
+        minutes_per_day: options.quota.minutes_per_day,
+        calls_at_once: options.quota.calls_at_once,
+        calls_per_second: options.quota.calls_per_second,
+        media: options.media.as_deref().map(media),
+    }
+}
+
+fn stamps(stamps: Stamps) -> wire::Stamps {
     wire::Stamps {
         created_at_unix_nanos: stamps.created_at.unix_nanos,
         updated_at_unix_nanos: stamps.updated_at.unix_nanos,
@@ -322,7 +354,7 @@ fn header_rules(rules: &HeaderRules) -> wire::HeaderRules {
     }
 }
 
-pub(super) fn media(media: &MediaConfig) -> wire::MediaConfig {
+fn media(media: &MediaConfig) -> wire::MediaConfig {
     wire::MediaConfig {
         only_listed_codecs: media.only_listed_codecs,
         codecs: media.codecs.iter().map(codec).collect(),
@@ -362,7 +394,7 @@ fn numbers(numbers: &[PhoneNumber]) -> Vec<String> {
     texts.collect()
 }
 
-pub(super) fn addresses(addresses: &[AllowedAddress]) -> Vec<String> {
+fn addresses(addresses: &[AllowedAddress]) -> Vec<String> {
     let addresses = addresses.iter();
     addresses
         .map(|address| address.as_str().to_owned())
@@ -380,7 +412,7 @@ fn texts(texts: &[Box<str>]) -> Vec<String> {
     texts.iter().map(ToString::to_string).collect()
 }
 
-pub(super) fn pairs(map: &Headers) -> Vec<wire::Pair> {
+fn pairs(map: &Headers) -> Vec<wire::Pair> {
     let pairs = map.iter().map(|(key, value)| wire::Pair {
         key: key.to_string(),
         value: value.to_string(),

@@ -1,38 +1,6 @@
 use std::ops::RangeInclusive;
 
-use super::ObjectKey;
-
-/// The kinds of objects. The index stores these numbers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ObjectKind {
-    /// A trunk for inbound calls.
-    InboundTrunk = 0,
-    /// A trunk for outbound calls.
-    OutboundTrunk = 1,
-    /// A dispatch rule.
-    DispatchRule = 2,
-    /// A country route; its id is the country's code, or `default`.
-    CountryRoute = 3,
-    /// A webhook.
-    Webhook = 4,
-    /// A SIP account.
-    Account = 5,
-}
-
-impl ObjectKind {
-    const ALL: [Self; 6] = [
-        Self::InboundTrunk,
-        Self::OutboundTrunk,
-        Self::DispatchRule,
-        Self::CountryRoute,
-        Self::Webhook,
-        Self::Account,
-    ];
-
-    pub(super) fn bit(self) -> u8 {
-        1 << self as u8
-    }
-}
+use super::{ObjectKey, ObjectKind};
 
 /// Selects objects. The default selects all.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]

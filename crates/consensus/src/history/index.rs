@@ -6,7 +6,7 @@ use tandem_provisioning::Catalog;
 use super::History;
 use super::segment::Segment;
 use crate::JournalError;
-use crate::consensus::missing;
+use crate::journal_error::missing;
 use crate::store::blocking;
 use crate::store::journal::{Journal, files_of};
 
@@ -28,7 +28,8 @@ impl Index {
     /// Indexes each file when the journal has finished or fetched it, so that no query has to. Runs until it is aborted.
     pub(crate) async fn maintain(self: Arc<Self>, journal: Arc<Journal>) {
         loop {
-            let (index, files) = (Arc::clone(&self), Arc::clone(&journal));
+            let index = Arc::clone(&self);
+            let files = Arc::clone(&journal);
             let step = move || match index.segments().add_finished(&files, FILES_A_STEP) {
                 Err(JournalError::Missing { .. }) => Ok(0),
                 added => added.map_err(io::Error::other),

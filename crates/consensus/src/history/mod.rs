@@ -21,7 +21,8 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-pub use filter::{Filter, ObjectKind};
+pub use crate::object_kind::ObjectKind;
+pub use filter::Filter;
 pub(crate) use index::Index;
 pub use key::ObjectKey;
 pub use reader::{Entry, History, Order};

@@ -86,7 +86,8 @@ impl History {
         order: Order,
         limit: usize,
     ) -> Result<Vec<Revision>> {
-        let (first, last) = (after.0.saturating_add(1), until.0);
+        let first = after.0.saturating_add(1);
+        let last = until.0;
         if filter.id.is_none() {
             let rows = self
                 .segments_of(first, last)
@@ -163,7 +164,8 @@ impl History {
         (from, to): (Revision, Revision),
         start: ObjectKey,
     ) -> Result<impl Iterator<Item = Result<(ObjectKey, Change)>>> {
-        let (earlier, later) = (from.min(to).0, from.max(to).0);
+        let earlier = from.min(to).0;
+        let later = from.max(to).0;
         let compare = move |version: io::Result<Version>| -> Result<_> {
             let version = version?;
             let old = self.object_at(version.key, earlier)?;

@@ -56,9 +56,10 @@ impl Segment {
             versions: Table::open(&path.with_extension(VERSIONS))?,
             path,
         };
-        match segment.last() == last {
-            true => Ok(segment),
-            false => Err(corrupt()),
+        if segment.last() == last {
+            Ok(segment)
+        } else {
+            Err(corrupt())
         }
     }
 
@@ -74,7 +75,8 @@ impl Segment {
 
     /// A copy in memory that also has the following revisions, up to `last`.
     pub(super) fn extended_to(&self, last: u64) -> Result<Self, JournalError> {
-        let (mut revisions, mut versions) = (self.revisions.to_vec()?, self.versions.to_vec()?);
+        let mut revisions = self.revisions.to_vec()?;
+        let mut versions = self.versions.to_vec()?;
         let end = revisions.last().map_or(0, |row| row.envelope.end());
         let mut records = Records::open_at(&self.path, end)?;
         for revision in self.last() + 1..=last {
@@ -128,9 +130,10 @@ impl Segment {
     pub(super) fn read(&self, extent: Extent) -> io::Result<Vec<u8>> {
         let mut bytes = vec![0; extent.length as usize];
         File::open(&self.path)?.read_exact_at(&mut bytes, extent.offset)?;
-        match Extent::new(extent.offset, &bytes) == extent {
-            true => Ok(bytes),
-            false => Err(broken()),
+        if Extent::new(extent.offset, &bytes) == extent {
+            Ok(bytes)
+        } else {
+            Err(broken())
         }
     }
 }

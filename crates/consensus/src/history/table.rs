@@ -5,7 +5,7 @@
 //! block = rows, their CRC-32; big-endian
 //! ```
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Read as _, Write as _};
 use std::ops::RangeInclusive;
 use std::os::unix::fs::FileExt as _;
@@ -75,10 +75,8 @@ impl<R: Row> Table<R> {
             write_block(&mut bytes, &self.page(page)?);
         }
         let next = path.with_file_name("table.new");
-        let mut file = File::create(&next)?;
-        file.write_all(&bytes)?;
-        file.sync_data()?;
-        fs::rename(next, path)
+        tandem_atomic_file::replace_via(path, &next, |file| file.write_all(&bytes))?;
+        Ok(())
     }
 
     pub(super) fn count(&self) -> usize {

@@ -51,7 +51,8 @@ fn open(dir: &Path) -> Journal {
 impl Model {
     fn new() -> Self {
         let mut random = StdRng::seed_from_u64(16);
-        let (mut envelopes, mut catalogs) = (Vec::new(), vec![Catalog::default()]);
+        let mut envelopes = Vec::new();
+        let mut catalogs = vec![Catalog::default()];
         for revision in 1..=LAST {
             // The clock is set back for revision 200.
             let unix_nanos = if revision == 200 { 5 } else { revision * 10 };
@@ -107,7 +108,8 @@ fn objects(history: &History, at: u64) -> Result<Vec<Object>, JournalError> {
 }
 
 fn model_and_history(dir: &Path) -> (Model, History) {
-    let (model, index) = (Model::new(), Index::default());
+    let model = Model::new();
+    let index = Index::default();
     let history = model.history(&index, &model.write(dir, &index), LAST);
     (model, history.unwrap())
 }

@@ -1,5 +1,5 @@
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -91,9 +91,6 @@ impl MemberLevels {
         let lines = levels
             .iter()
             .map(|(node, level)| format!("{node} {}\n", level.number()));
-        let next = self.path.with_extension("new");
-        fs::write(&next, lines.collect::<String>())?;
-        File::open(&next)?.sync_data()?;
-        fs::rename(next, &self.path)
+        tandem_atomic_file::replace(&self.path, lines.collect::<String>().as_bytes())
     }
 }

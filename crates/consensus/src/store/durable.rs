@@ -2,11 +2,12 @@
 
 use std::convert::Infallible;
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Write as _};
+use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use sled::{Batch, Db, IVec, Mode};
+use tandem_atomic_file::sync_dir;
 use tokio::sync::mpsc;
 
 /// How long to wait for a database that is still open elsewhere. sled's threads release the file some time after the
@@ -167,17 +168,8 @@ fn sync_new_files(dir: &Path) -> io::Result<()> {
 
 /// Gives a small file a new content. After a power cut, it has either the old or the new one.
 pub(crate) fn replace_file(path: &Path, content: &[u8]) -> io::Result<()> {
-    let next = path.with_extension("new");
-    let mut file = File::create(&next)?;
-    file.write_all(content)?;
-    file.sync_all()?;
-    fs::rename(&next, path)?;
+    tandem_atomic_file::replace(path, content)?;
     path.parent().map_or(Ok(()), sync_dir)
-}
-
-/// Makes file names in a directory durable.
-pub(crate) fn sync_dir(dir: &Path) -> io::Result<()> {
-    File::open(dir)?.sync_all()
 }
 
 /// Removes a file, or a directory with its content.

@@ -8,6 +8,8 @@
 //! Plain files, which are only appended to: a power cut can only damage the end of the last file, and the Raft log
 //! restores that part. A sled database may fail to open after a power cut between two syncs.
 
+mod cursor;
+
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::mem;
@@ -19,10 +21,11 @@ use bytes::Bytes;
 use tandem_model::Revision;
 use tokio::sync::{Notify, watch};
 
-use super::cursor::Cursor;
 use super::gaps::{Gap, Gaps};
 use super::space::lacks_room;
 use super::{OpenGuard, SimulatedDisk, sync_dir};
+
+pub(crate) use cursor::Cursor;
 
 /// Size at which a new file is started. Reading from a revision scans at most one file.
 const FILE_BYTES: u64 = 8 << 20;
@@ -258,10 +261,8 @@ impl Journal {
             write_record(&mut buffer, revision, envelope);
         }
         let next = self.dir.join("fetched.new");
-        let mut file = File::create(&next)?;
-        file.write_all(&buffer)?;
-        file.sync_all()?;
-        fs::rename(&next, path_of(&self.dir, first))?;
+        let path = path_of(&self.dir, first);
+        tandem_atomic_file::replace_via(&path, &next, |file| file.write_all(&buffer))?;
         sync_dir(&self.dir)?;
         // A snapshot may have added a gap meanwhile, under this lock.
         let _current = self.current();

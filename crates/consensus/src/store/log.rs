@@ -1,5 +1,7 @@
 //! The Raft log and the vote, as openraft's storage traits.
 
+mod writer;
+
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
@@ -14,19 +16,19 @@ use openraft::{EntryPayload, LogIdOptionExt as _, OptionalSend};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task;
 
+use self::writer::{Done, Op, Writer, catch_panic};
 use super::durable::{Durable, OpenGuard};
 use super::pieces::Kind;
 use super::simulated_disk::SimulatedDisk;
 use super::tail::{Tail, size};
 use super::watermark::Watermark;
-use super::writer::{Done, Op, Writer, catch_panic};
 use super::{DiskSpace, Journal};
 use super::{LOG_CACHE_BYTES, WRITER_QUEUE, entry};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
-pub(super) const ENTRIES: Kind = Kind(b'e');
-pub(super) const VOTE_KEY: &[u8] = b"vote";
-pub(super) const PURGED_KEY: &[u8] = b"purged";
+const ENTRIES: Kind = Kind(b'e');
+const VOTE_KEY: &[u8] = b"vote";
+const PURGED_KEY: &[u8] = b"purged";
 /// Only earlier releases write this key. The watermark has replaced it.
 const COMMITTED_KEY: &[u8] = b"committed";
 
@@ -38,32 +40,32 @@ const MESSAGE_BYTES: usize = 128 << 10;
 const ENTRIES_A_STEP: u64 = 32;
 
 /// State that the log's handles share with its writer.
-pub(super) struct Shared {
+struct Shared {
     /// `None` while the database is being opened again.
     durable: ArcSwapOption<Durable>,
     dir: PathBuf,
-    pub(super) space: Arc<DiskSpace>,
+    space: Arc<DiskSpace>,
     tail: Mutex<Tail>,
-    pub(super) watermark: Arc<Watermark>,
+    watermark: Arc<Watermark>,
     /// The journal, which the log's writer also writes.
-    pub(super) journal: OnceLock<Arc<Journal>>,
+    journal: OnceLock<Arc<Journal>>,
     open: OpenGuard,
 }
 
 impl Shared {
-    pub(super) fn durable(&self) -> io::Result<Arc<Durable>> {
+    fn durable(&self) -> io::Result<Arc<Durable>> {
         self.durable.load_full().ok_or_else(stopped)
     }
 
     /// Recovers the database as a restart does, because sled refuses all writes after a failed one.
-    pub(super) fn reopen(&self) -> io::Result<()> {
+    fn reopen(&self) -> io::Result<()> {
         self.durable.store(None);
         self.durable
             .store(Some(recover(&self.dir, self.open.clone())?));
         Ok(())
     }
 
-    pub(super) fn tail(&self) -> MutexGuard<'_, Tail> {
+    fn tail(&self) -> MutexGuard<'_, Tail> {
         // Poisoning can be ignored: each method of the tail is a single operation.
         self.tail.lock().unwrap_or_else(PoisonError::into_inner)
     }

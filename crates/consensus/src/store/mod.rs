@@ -11,7 +11,6 @@
 //! <dir>/set-aside-N/      the files above, as they were before a repair or with damage
 //! ```
 
-mod cursor;
 mod durable;
 pub(crate) mod entry;
 mod gaps;
@@ -27,17 +26,16 @@ mod space;
 mod suite_tests;
 mod tail;
 mod watermark;
-mod writer;
 
-pub(crate) use cursor::Cursor;
-pub(crate) use durable::{OpenGuard, await_close, remove_path, replace_file, sync_dir};
+pub(crate) use durable::{OpenGuard, await_close, remove_path, replace_file};
 pub(crate) use gaps::{Gap, Gaps};
 pub(crate) use identity::Identity;
-pub(crate) use journal::Journal;
+pub(crate) use journal::{Cursor, Journal};
 pub(crate) use log::{Log, WriterHandle};
 pub use simulated_disk::SimulatedDisk;
 pub(crate) use simulated_disk::{blocking, run_blocking_inline};
 pub(crate) use space::{DiskSpace, lacks_room};
+pub(crate) use tandem_atomic_file::sync_dir;
 pub(crate) use watermark::Watermark;
 
 /// The maximum number of entries in one sync, as it determines sled's memory usage.

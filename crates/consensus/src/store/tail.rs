@@ -73,9 +73,10 @@ impl Tail {
     pub(super) fn written(&mut self, index: u64) {
         self.unwritten_from = self.unwritten_from.max(index + 1);
         while let Some(&first) = self.entries.keys().next() {
-            let max_bytes = match self.committed.is_some_and(|id| first <= id.index) {
-                true => COMMITTED_BYTES_KEPT,
-                false => WRITTEN_BYTES_KEPT,
+            let max_bytes = if self.committed.is_some_and(|id| first <= id.index) {
+                COMMITTED_BYTES_KEPT
+            } else {
+                WRITTEN_BYTES_KEPT
             };
             let fits = self.entries.len() <= WRITTEN_ENTRIES_KEPT && self.bytes <= max_bytes;
             if fits || first >= self.unwritten_from {

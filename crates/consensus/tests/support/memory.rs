@@ -100,9 +100,10 @@ impl Linked {
         let cut = self.clone();
         let replies = replies.take_until(async move { cut.cut().await });
         let end = futures::stream::once(async move {
-            match self.memory.is_cut(&self.hello) {
-                true => Some(Err(away())),
-                false => None,
+            if self.memory.is_cut(&self.hello) {
+                Some(Err(away()))
+            } else {
+                None
             }
         });
         replies.chain(end.filter_map(std::future::ready)).boxed()

@@ -11,11 +11,11 @@ use openraft::storage::IOFlushed;
 use tokio::sync::mpsc::error::TryRecvError;
 use tokio::sync::{mpsc, oneshot};
 
-use super::durable::Changes;
-use super::log::{ENTRIES, PURGED_KEY, Shared, VOTE_KEY};
-use super::simulated_disk::SimulatedDisk;
-use super::watermark::Mark;
-use super::{MAX_ENTRIES_A_SYNC, PURGE_CHUNK_KEYS, entry};
+use super::{ENTRIES, PURGED_KEY, Shared, VOTE_KEY};
+use crate::store::durable::Changes;
+use crate::store::simulated_disk::SimulatedDisk;
+use crate::store::watermark::Mark;
+use crate::store::{MAX_ENTRIES_A_SYNC, PURGE_CHUNK_KEYS, entry};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
 /// An operation for the writer.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use futures::future::join_all;
 
+use super::MembershipError;
 use crate::context::NodeContext;
 use crate::describe::{is_earlier_release, schedule_repair};
-use crate::membership::MembershipError;
 use crate::network::{OPEN_TIMEOUT, within};
 use crate::peers::{PeerError, Purpose};
 use crate::repair::Repair;

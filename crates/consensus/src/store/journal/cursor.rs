@@ -6,7 +6,7 @@ use std::io;
 use bytes::Bytes;
 use tandem_model::Revision;
 
-use super::journal::{Journal, Records, files_of};
+use super::{Journal, Records, files_of};
 
 /// A position in the journal. Does not keep the journal open.
 pub(crate) struct Cursor {

@@ -8,7 +8,7 @@ use futures::future::join_all;
 use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Instant, sleep_until};
 
-use crate::consensus::Consensus;
+use super::Consensus;
 use crate::context::NodeContext;
 use crate::describe::{NotAdmitted, check_admissible, describe, is_earlier_release};
 use crate::generated::raft::{Description, Finding, LeaderReport};

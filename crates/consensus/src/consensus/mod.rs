@@ -4,14 +4,17 @@
 //! is purged after snapshots. The *journal* keeps every applied envelope, for history and backups. The *catalog* is the
 //! resulting state: trunks, rules, country routes and webhooks.
 
+mod forward;
+mod membership;
+mod repair_plan;
+mod supervisor;
+
 use std::convert::Infallible;
 use std::fmt;
-use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use bytes::Bytes;
 use openraft::async_runtime::watch::WatchReceiver;
 use tandem_model::{EventId, Revision};
 use tandem_provisioning::{Catalog, Envelope};
@@ -24,57 +27,28 @@ use crate::backup::Backup;
 use crate::changes::{ChangeReader, Changes};
 use crate::config::{ConsensusConfig, OpenError, Start};
 use crate::context::NodeContext;
-use crate::decider::{Decider, Raft, SUBMISSION_QUEUE, recorded};
-use crate::forward::{Forwarding, Leader};
+use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
 use crate::history::{History, Index};
-use crate::lead::Lead;
-use crate::membership::MembershipError;
+use crate::journal_error::{JournalError, decode, missing};
+use crate::lead::{self, Lead};
 use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
 use crate::peers::Peers;
-use crate::repair_plan::{self, RepairOrdered};
 use crate::schema::SchemaLevel;
 use crate::service::Service;
-use crate::state_machine::{Observer, Published};
-use crate::status::{self, Status};
-use crate::store::{DiskSpace, Gap, SimulatedDisk, WriterHandle, run_blocking_inline};
+use crate::state_machine::{Observer, Published, Raft};
+use crate::status::Status;
+use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, run_blocking_inline};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
-use crate::supervisor::Supervisor;
 use crate::types::NodeId;
 use crate::{backfill, codec};
 
+pub use forward::{Decided, ForwardError, Forwarding, Leader, Undecided};
+pub use membership::MembershipError;
+pub use repair_plan::RepairOrdered;
+use supervisor::Supervisor;
+
 /// How long a shutdown waits until the last handle is dropped.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Why the journal could not be read.
-#[derive(Debug, thiserror::Error)]
-pub enum JournalError {
-    /// The disk failed.
-    #[error("the journal cannot be read: {0}")]
-    Disk(#[from] io::Error),
-    /// The envelopes are still being fetched from another node; ask that node, or try again later.
-    #[error("this node has not fetched revisions {first} to {last} of the journal yet")]
-    Missing {
-        /// The first missing revision.
-        first: Revision,
-        /// The last missing revision.
-        last: Revision,
-    },
-    /// This release cannot decode an envelope.
-    #[error("revision {revision} of the journal: {source}")]
-    Decode {
-        /// The revision of the envelope.
-        revision: Revision,
-        /// The decoding error.
-        source: codec::DecodeError,
-    },
-}
-
-impl JournalError {
-    /// Adds the revision to an error of the codec.
-    pub(crate) fn at(revision: Revision) -> impl Fn(codec::DecodeError) -> Self + Copy {
-        move |source| Self::Decode { revision, source }
-    }
-}
 
 /// A handle to the replicated log. Clones share the same log.
 #[derive(Clone)]
@@ -311,7 +285,7 @@ impl Consensus {
     pub fn leader(&self) -> Leader {
         let metrics = self.context.raft.metrics();
         let metrics = metrics.borrow_watched();
-        let Some(leader) = status::leader(&metrics) else {
+        let Some(leader) = lead::leader(&metrics) else {
             return Leader::Nobody;
         };
         match metrics.membership_config.membership().get_node(&leader) {
@@ -402,11 +376,11 @@ impl Consensus {
         Service::new(&self.context)
     }
 
-    pub(crate) fn context(&self) -> &NodeContext {
+    fn context(&self) -> &NodeContext {
         &self.context
     }
 
-    pub(crate) fn raft(&self) -> &Raft {
+    fn raft(&self) -> &Raft {
         &self.context.raft
     }
 
@@ -431,7 +405,9 @@ impl Consensus {
             return Err(missing(gap));
         }
         let envelopes = journal.read(from, limit)?.into_iter();
-        envelopes.map(decode).collect()
+        envelopes
+            .map(|(revision, bytes)| decode(revision, bytes))
+            .collect()
     }
 
     /// The history up to the applied revision. Reads the disk.
@@ -516,23 +492,6 @@ impl ConsensusOwner {
             tracing::error!("the log writer did not stop cleanly");
         }
         wait_closed(&mut closed).await;
-    }
-}
-
-pub(crate) fn missing(gap: Gap) -> JournalError {
-    JournalError::Missing {
-        first: Revision(gap.first),
-        last: Revision(gap.last),
-    }
-}
-
-/// Decodes an envelope of the journal.
-pub(crate) fn decode(
-    (revision, bytes): (Revision, Bytes),
-) -> Result<(Revision, Envelope), JournalError> {
-    match codec::decode(bytes) {
-        Ok(envelope) => Ok((revision, envelope)),
-        Err(source) => Err(JournalError::Decode { revision, source }),
     }
 }
 

@@ -11,7 +11,7 @@ use openraft::raft::{ClientWriteResponse, Precondition};
 use openraft::{ChangeMembers, EntryPayload};
 use tokio::time::timeout;
 
-use crate::consensus::Consensus;
+use super::Consensus;
 use crate::describe::{NotAdmitted, check_admissible, describe};
 use crate::member::Member;
 use crate::peers::PeerError;

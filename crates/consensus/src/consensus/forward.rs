@@ -7,7 +7,7 @@ use std::time::Duration;
 use tandem_model::Revision;
 use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 
-use crate::consensus::Consensus;
+use super::Consensus;
 use crate::types::NodeId;
 
 /// The pause between two tries, and between two checks whether another node leads.
@@ -67,7 +67,7 @@ pub enum ForwardError {
 
 /// Forwards the writes of one node.
 #[derive(Clone, Copy)]
-pub struct Forwarding<'a>(pub(crate) &'a Consensus);
+pub struct Forwarding<'a>(pub(super) &'a Consensus);
 
 impl Forwarding<'_> {
     /// Tries a write until a leader decides it, and waits until this node has applied the result.
