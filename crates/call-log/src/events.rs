@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use super::{CallLog, CallRecord, CallState};
+use crate::{CallRecord, CallState};
 
 /// A call event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -82,40 +82,38 @@ pub trait CallObserver: Send + Sync {
     fn locked_out(&self, _event: &LockoutEvent) {}
 }
 
-impl CallLog {
-    /// Passes a lock-out to the observer.
-    pub fn report_lockout(&self, event: &LockoutEvent) {
-        if let Some(observer) = self.inner.events.observer.get() {
-            observer.locked_out(event);
-        }
-    }
-}
-
 /// Sends events to the observer while events are turned on.
 #[derive(Default)]
-pub(super) struct EventSender {
+pub(crate) struct EventSender {
     observer: OnceLock<Box<dyn CallObserver>>,
     is_enabled: AtomicBool,
     is_always_enabled: AtomicBool,
 }
 
 impl EventSender {
-    pub(super) fn observe(&self, observer: Box<dyn CallObserver>, is_always_enabled: bool) {
+    pub(crate) fn observe(&self, observer: Box<dyn CallObserver>, is_always_enabled: bool) {
         if self.observer.set(observer).is_ok() {
             self.is_always_enabled
                 .store(is_always_enabled, Ordering::Relaxed);
         }
     }
 
-    pub(super) fn set_enabled(&self, is_enabled: bool) {
+    pub(crate) fn set_enabled(&self, is_enabled: bool) {
         self.is_enabled.store(is_enabled, Ordering::Relaxed);
     }
 
-    pub(super) fn is_enabled(&self) -> bool {
+    pub(crate) fn is_enabled(&self) -> bool {
         self.is_enabled.load(Ordering::Relaxed) || self.is_always_enabled.load(Ordering::Relaxed)
     }
 
-    pub(super) fn send(&self, event: CallEvent, call: &CallRecord) {
+    /// Also while events are turned off.
+    pub(crate) fn send_lockout(&self, event: &LockoutEvent) {
+        if let Some(observer) = self.observer.get() {
+            observer.locked_out(event);
+        }
+    }
+
+    pub(crate) fn send(&self, event: CallEvent, call: &CallRecord) {
         if let Some(observer) = self.observer.get().filter(|_| self.is_enabled()) {
             observer.call_event(event, call);
         }
@@ -123,14 +121,14 @@ impl EventSender {
 }
 
 /// The fields of a record whose changes cause an event.
-pub(super) struct RecordSnapshot {
+pub(crate) struct RecordSnapshot {
     state: CallState,
     room: Option<tandem_model::RoomName>,
     identity: Option<Box<str>>,
 }
 
 impl RecordSnapshot {
-    pub(super) fn of(record: &CallRecord) -> Self {
+    pub(crate) fn of(record: &CallRecord) -> Self {
         Self {
             state: record.state,
             room: record.room.clone(),
@@ -139,7 +137,7 @@ impl RecordSnapshot {
     }
 
     /// The event for the change from these fields to the present record.
-    pub(super) fn event_since(&self, now: &CallRecord) -> Option<CallEvent> {
+    pub(crate) fn event_since(&self, now: &CallRecord) -> Option<CallEvent> {
         if self.state != now.state && now.state == CallState::Active {
             return Some(CallEvent::Answered);
         }

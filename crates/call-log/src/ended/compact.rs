@@ -2,21 +2,21 @@ use std::net::SocketAddr;
 
 use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
 
-use super::search::CallSummary;
 use super::texts::{TextRange, Texts};
-use super::{
+use crate::query::CallSummary;
+use crate::{
     CallKey, CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times,
     VerdictRecord,
 };
 
 /// A view of an ended call, which can rebuild the record.
-pub(super) struct Ended<'a> {
+pub(crate) struct Ended<'a> {
     compact: &'a CompactRecord,
     text: &'a str,
 }
 
 /// The compact form of an ended call's record. The texts are usually kept in [`Texts`].
-pub(super) struct CompactRecord {
+pub(crate) struct CompactRecord {
     text: Text,
     /// The end of each text in `text`.
     ends: [u32; TEXTS],
@@ -122,7 +122,7 @@ impl<'a> Ended<'a> {
     }
 
     /// The call's id.
-    pub(super) fn id(&self) -> &'a str {
+    pub(crate) fn id(&self) -> &'a str {
         self.text(0)
     }
 
@@ -130,7 +130,7 @@ impl<'a> Ended<'a> {
         self.text(1)
     }
 
-    pub(super) fn matches(&self, key: CallKey<'_>) -> bool {
+    pub(crate) fn matches(&self, key: CallKey<'_>) -> bool {
         let former = self.compact.former_sip_call_ids.iter().map(|id| &**id);
         key.matches(
             former.chain([self.sip_call_id()]),
@@ -160,7 +160,7 @@ impl<'a> Ended<'a> {
     }
 
     /// Rebuilds the record.
-    pub(super) fn to_record(&self) -> CallRecord {
+    pub(crate) fn to_record(&self) -> CallRecord {
         let [id, sip_call_id, from, to, room, identity, peer_reason] =
             std::array::from_fn(|at| self.text(at));
         let compact = self.compact;
@@ -196,8 +196,8 @@ impl<'a> Ended<'a> {
 mod tests {
     use tandem_model::{DispatchRuleId, Revision, TrunkId};
 
-    use super::super::tests::record;
     use super::*;
+    use crate::log::tests::record;
 
     #[test]
     fn ended_record_is_unchanged() {

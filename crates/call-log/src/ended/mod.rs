@@ -1,8 +1,13 @@
+//! Ended calls, in memory that is reserved once.
+
+mod compact;
+mod texts;
+
 use tandem_model::{ReasonCode, Timestamp};
 
-use super::CallRecord;
-use super::ended::{CompactRecord, Ended};
-use super::texts::Texts;
+use self::compact::{CompactRecord, Ended};
+use self::texts::Texts;
+use crate::{CallPosition, CallQuery, CallRecord};
 
 /// Octets reserved for the texts of a record, on average. Texts that do not fit are allocated on their own.
 const TEXT_OCTETS_PER_CALL: usize = 256;
@@ -11,30 +16,30 @@ const TEXT_OCTETS_PER_CALL: usize = 256;
 ///
 /// The memory is reserved at the start, so that no record keeps an otherwise empty page in use. The kernel provides its
 /// pages as they are written.
-pub(super) struct EndedCalls {
+pub(crate) struct EndedCalls {
     /// The ring. The latest call is before `next`.
     calls: Vec<Option<CompactRecord>>,
-    most: usize,
+    capacity: usize,
     next: usize,
     len: usize,
     texts: Texts,
 }
 
 impl EndedCalls {
-    /// Makes a ring for `most` calls.
-    pub(super) fn new(most: usize) -> Self {
+    /// Makes a ring for `capacity` calls.
+    pub(crate) fn new(capacity: usize) -> Self {
         Self {
-            calls: Vec::with_capacity(most),
-            most,
+            calls: Vec::with_capacity(capacity),
+            capacity,
             next: 0,
             len: 0,
-            texts: Texts::new(most * TEXT_OCTETS_PER_CALL),
+            texts: Texts::new(capacity * TEXT_OCTETS_PER_CALL),
         }
     }
 
     /// Adds a call, and returns the one that it displaces.
-    pub(super) fn push(&mut self, record: &CallRecord) -> Option<CompactRecord> {
-        if self.calls.len() < self.most {
+    pub(crate) fn push(&mut self, record: &CallRecord) -> Option<CompactRecord> {
+        if self.calls.len() < self.capacity {
             self.calls.push(None);
         }
         let slot = self.calls.get_mut(self.next)?;
@@ -43,13 +48,13 @@ impl EndedCalls {
             self.texts.take(range);
         }
         *slot = Some(CompactRecord::new(record, &mut self.texts));
-        self.next = (self.next + 1) % self.most;
+        self.next = (self.next + 1) % self.capacity;
         self.len += usize::from(forgotten.is_none());
         forgotten
     }
 
     /// Removes the oldest call, if it ended before `limit`.
-    pub(super) fn pop_ended_before(&mut self, limit: Timestamp) -> Option<CompactRecord> {
+    pub(crate) fn pop_ended_before(&mut self, limit: Timestamp) -> Option<CompactRecord> {
         let oldest = (self.next + self.calls.len() - self.len).checked_rem(self.calls.len())?;
         let expired = self.calls[oldest].take_if(|call| call.ended() < Some(limit))?;
         if let Some(range) = expired.range() {
@@ -60,7 +65,7 @@ impl EndedCalls {
     }
 
     /// The calls in one of the ring's parts of `size` slots; `None` beyond the last part.
-    pub(super) fn batch(&self, index: usize, size: usize) -> Option<Vec<CallRecord>> {
+    pub(crate) fn batch(&self, index: usize, size: usize) -> Option<Vec<CallRecord>> {
         let calls = self.calls.chunks(size).nth(index)?.iter().flatten();
         Some(
             calls
@@ -70,14 +75,14 @@ impl EndedCalls {
     }
 
     /// Sets the number of packets that arrived after the end of a call, and returns the `Call-ID`.
-    pub(super) fn heard_after_end(&mut self, id: &str, packets: u64) -> Option<Box<str>> {
+    pub(crate) fn heard_after_end(&mut self, id: &str, packets: u64) -> Option<Box<str>> {
         let (compact, sip_call_id) = self.find_mut(id)?;
         compact.heard_after_end(packets);
         Some(sip_call_id)
     }
 
     /// Adds an irregularity to a call.
-    pub(super) fn notice(&mut self, id: &str, reason: ReasonCode) {
+    pub(crate) fn notice(&mut self, id: &str, reason: ReasonCode) {
         if let Some((compact, _)) = self.find_mut(id) {
             compact.notice(reason);
         }
@@ -98,11 +103,26 @@ impl EndedCalls {
     }
 
     /// All calls, latest first.
-    pub(super) fn latest(&self) -> impl Iterator<Item = Ended<'_>> {
+    pub(crate) fn latest(&self) -> impl Iterator<Item = Ended<'_>> {
         let (before, behind) = self.calls.split_at(self.next);
         let latest = before.iter().rev().chain(behind.iter().rev());
         latest
             .flatten()
             .map(|compact| Ended::new(compact, &self.texts))
+    }
+
+    /// The latest `limit` matching calls before a position, latest first.
+    pub(crate) fn search(
+        &self,
+        query: &CallQuery<'_>,
+        before: Option<CallPosition<'_>>,
+        limit: usize,
+    ) -> Vec<CallRecord> {
+        let calls = self.latest().map(|call| (call.summary(), call));
+        query
+            .select(calls, before, limit)
+            .into_iter()
+            .map(|call| call.to_record())
+            .collect()
     }
 }

@@ -1,32 +1,16 @@
-//! Records of a node's live calls and of its last ended ones, and the state of the trunks that it monitors.
-//!
-//! The gateway writes them, and the API reads them. Everything is in memory. Read [`CallLog`] first.
-
-mod ended;
-mod ended_calls;
-mod events;
-mod failover;
-mod flood;
 mod retention;
 mod search;
-mod texts;
-pub mod trunks;
 
+use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use tandem_model::{
-    AccountId, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
-    Timestamp, TrunkId,
-};
+use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
 
-use ended_calls::EndedCalls;
-use events::{EventSender, RecordSnapshot};
-
-pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
-pub use search::{CallPosition, CallQuery};
+use crate::ended::EndedCalls;
+use crate::events::{EventSender, RecordSnapshot};
+use crate::{CallEvent, CallFilter, CallKey, CallObserver, CallRecord, CallState, LockoutEvent};
 
 /// The default number of ended calls that are kept; the oldest are dropped first.
 pub const ENDED_CALLS: usize = 10_000;
@@ -34,236 +18,8 @@ pub const ENDED_CALLS: usize = 10_000;
 /// The default number of refused calls that are kept apart from them; the oldest are dropped first.
 pub const REFUSED_CALLS: usize = 2_000;
 
-/// The maximum number of former `Call-ID`s in a record.
-const MAX_FORMER: usize = 8;
-
 /// Locks over the live calls: enough that writing threads seldom wait for each other.
 const SHARDS: usize = 16;
-
-/// The record of one call.
-#[derive(Clone, PartialEq, Debug)]
-pub struct CallRecord {
-    /// The call's id, which is also the local tag of its dialog.
-    pub id: CallId,
-    /// The `Call-ID` header.
-    pub sip_call_id: Box<str>,
-    /// Which side began the call.
-    pub direction: Direction,
-    /// The caller and the callee.
-    pub parties: Parties,
-    /// The call's state.
-    pub state: CallState,
-    /// When the call began, was answered and ended.
-    pub times: Times,
-    /// The final status of the INVITE, once there is one.
-    pub final_status: Option<u16>,
-    /// Why the call was refused or ended; `None` while it is live.
-    pub reason: Option<ReasonCode>,
-    /// The `Reason` headers (RFC 3326) of the peer's CANCEL, BYE or final response.
-    pub peer_reason: Option<Box<str>>,
-    /// The matcher's verdict.
-    pub verdict: Option<VerdictRecord>,
-    /// The room of the call.
-    pub room: Option<RoomName>,
-    /// The participant's identity in the room.
-    pub identity: Option<Box<str>>,
-    /// The codec by its `rtpmap` name, such as `PCMU`.
-    pub codec: Option<&'static str>,
-    /// The key exchange of encrypted media; `None` while media is unencrypted.
-    pub media_encryption: Option<KeyExchange>,
-    /// The media statistics, once the media leg is closed.
-    pub media: Option<MediaReport>,
-    /// The side that holds the call; `None` once it has ended.
-    pub hold: Option<Hold>,
-    /// Irregularities that did not end the call, each listed once.
-    pub notices: Vec<ReasonCode>,
-    /// The last `Call-ID`s that the call had before another dialog replaced its own (RFC 3891), oldest first.
-    pub former_sip_call_ids: Vec<Box<str>>,
-}
-
-impl CallRecord {
-    /// Adds an irregularity, unless it is listed already.
-    pub fn notice(&mut self, reason: ReasonCode) {
-        if !self.notices.contains(&reason) {
-            self.notices.push(reason);
-        }
-    }
-
-    /// Changes the `Call-ID` after another dialog has replaced the call's own.
-    pub fn continues_as(&mut self, sip_call_id: Box<str>) {
-        let former = std::mem::replace(&mut self.sip_call_id, sip_call_id);
-        if self.former_sip_call_ids.len() >= MAX_FORMER {
-            self.former_sip_call_ids.remove(0);
-        }
-        self.former_sip_call_ids.push(former);
-    }
-
-    /// All known `Call-ID`s of the call, oldest first.
-    pub fn sip_call_ids(&self) -> impl Iterator<Item = &str> {
-        let former = self.former_sip_call_ids.iter();
-        former.chain([&self.sip_call_id]).map(|id| &**id)
-    }
-}
-
-/// The key exchange of encrypted media. Anybody who could read the keys on the way can decrypt the media.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum KeyExchange {
-    /// In the session description (RFC 4568), over TLS.
-    Sdes,
-    /// In the session description, where others may have read them.
-    SdesInClear,
-    /// By a DTLS handshake (RFC 5764).
-    Dtls,
-}
-
-impl KeyExchange {
-    /// The name in call records.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Sdes => "sdes",
-            Self::SdesInClear => "sdes-in-clear",
-            Self::Dtls => "dtls",
-        }
-    }
-}
-
-/// Which side began the call.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Direction {
-    /// The peer.
-    Inbound,
-    /// This node.
-    Outbound,
-}
-
-/// The caller and the callee, with the peer's address.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Parties {
-    /// The calling number or user.
-    pub from: PhoneNumber,
-    /// The called number or user.
-    pub to: PhoneNumber,
-    /// The peer's signalling address.
-    pub source: SocketAddr,
-    /// The transport of the signalling: `UDP`, `TCP` or `TLS`.
-    pub transport: &'static str,
-}
-
-/// The state of a call.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallState {
-    /// Not answered yet.
-    Ringing,
-    /// Answered.
-    Active,
-    /// Over.
-    Ended,
-}
-
-/// When a call began, was answered and ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Times {
-    /// When the INVITE was received or sent.
-    pub started: Timestamp,
-    /// When the 200 was sent or received.
-    pub answered: Option<Timestamp>,
-    /// When the call ended.
-    pub ended: Option<Timestamp>,
-}
-
-/// The matcher's verdict on a call.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct VerdictRecord {
-    /// The verdict in one word, such as `enter`, or the code of the refusal.
-    pub code: &'static str,
-    /// The trunk that admitted the call.
-    pub trunk: Option<TrunkId>,
-    /// The account of the phone that calls or is called.
-    pub account: Option<AccountId>,
-    /// The rule that took the call.
-    pub rule: Option<DispatchRuleId>,
-    /// The catalog revision of the decision.
-    pub revision: Revision,
-    /// The keyed hash of the dialled PIN, to repeat the decision. Leaves the node only encrypted.
-    pub pin: PinInput,
-    /// Whether the caller requested privacy, which changes the names of individual rooms.
-    pub is_private: bool,
-}
-
-/// Media statistics of a call.
-#[derive(Clone, Copy, PartialEq, Default, Debug)]
-pub struct MediaReport {
-    /// RTP packets received.
-    pub packets_received: u64,
-    /// RTP packets lost (RFC 3550 A.3).
-    pub packets_lost: u64,
-    /// Interarrival jitter in milliseconds (RFC 3550 A.8).
-    pub jitter_ms: f32,
-    /// RTP packets sent.
-    pub packets_sent: u64,
-    /// Payload octets received.
-    pub octets_received: u64,
-    /// Payload octets sent.
-    pub octets_sent: u64,
-    /// Frames for which no packet had arrived in time.
-    pub underruns: u64,
-    /// Digits received by RFC 4733.
-    pub digits: u64,
-    /// The estimated mean opinion score of received audio, 1 to 4.5 (ITU-T G.107); 0 without received audio.
-    pub mos: f32,
-    /// The peer's speech level, -60 to 0 dBov; `None` if no speech was decoded here.
-    pub level_dbov: Option<f32>,
-    /// RTP packets dropped because they came from another source than the peer.
-    pub packets_foreign: u64,
-    /// Packets that failed decryption with the agreed keys, because they were forged or replayed.
-    pub packets_refused: u64,
-    /// RTP packets dropped because they arrived half a second or more after the end of the call.
-    pub packets_after_end: u64,
-}
-
-/// A criterion for finding one call.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallKey<'a> {
-    /// The `Call-ID` header.
-    SipCallId(&'a str),
-    /// The call's participant.
-    Participant {
-        /// The participant's identity.
-        identity: &'a str,
-        /// The room; `None` stands for any room.
-        room: Option<&'a str>,
-    },
-}
-
-impl CallKey<'_> {
-    /// Whether a call with these `Call-ID`s, this identity and this room meets the criterion.
-    fn matches<'b>(
-        self,
-        mut sip_call_ids: impl Iterator<Item = &'b str>,
-        identity: &str,
-        room: &str,
-    ) -> bool {
-        match self {
-            Self::SipCallId(wanted) => sip_call_ids.any(|id| id == wanted),
-            Self::Participant {
-                identity: wanted,
-                room: of_room,
-            } => identity == wanted && of_room.is_none_or(|wanted| room == wanted),
-        }
-    }
-}
-
-/// Which calls to list.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CallFilter {
-    /// Live calls.
-    Live,
-    /// Ended calls.
-    Ended,
-    /// All calls.
-    All,
-}
 
 /// The call records of this node. Clones share the records.
 #[derive(Clone)]
@@ -307,9 +63,24 @@ impl CallLog {
 
     /// Adds the record of a new call.
     pub fn begin(&self, record: CallRecord) {
+        // Locked before the event, so that no later event of the call can overtake it.
         let mut live = self.shard(&record.id);
         self.inner.events.send(CallEvent::Began, &record);
         live.insert(record.id.clone(), Box::new(record));
+    }
+
+    /// Adds the record of a call that another process has begun.
+    pub fn resume(&self, record: CallRecord) {
+        let mut live = self.shard(&record.id);
+        self.inner.events.send(CallEvent::Resumed, &record);
+        live.insert(record.id.clone(), Box::new(record));
+    }
+
+    /// Removes the record of a call that goes on at another node, so that requests for it are forwarded there.
+    pub fn hand_over(&self, id: &CallId) {
+        if let Some(record) = self.shard(id).remove(id) {
+            self.inner.events.send(CallEvent::HandedOver, &record);
+        }
     }
 
     /// Sets the observer of call events. Only the first call has an effect. `is_always_enabled` overrides
@@ -330,6 +101,11 @@ impl CallLog {
         {
             self.inner.events.send(event, record);
         }
+    }
+
+    /// Passes a lock-out to the observer.
+    pub fn report_lockout(&self, event: &LockoutEvent) {
+        self.inner.events.send_lockout(event);
     }
 
     /// Changes the record of a call. Ignored if the call is not live.
@@ -366,6 +142,33 @@ impl CallLog {
         self.finish(&mut record, ended, change);
         let forgotten = self.refused().push(&record);
         drop((record, forgotten));
+    }
+
+    /// Like [`Self::refuse`], but without events.
+    pub fn refuse_in_flood(
+        &self,
+        mut record: CallRecord,
+        ended: Timestamp,
+        change: impl FnOnce(&mut CallRecord),
+    ) {
+        record.state = CallState::Ended;
+        record.times.ended = Some(ended);
+        change(&mut record);
+        lock(&self.inner.flood).push(&record);
+    }
+
+    /// Like [`Self::end`], for a call that was never confirmed. The record counts among the refused calls.
+    pub fn end_in_flood(
+        &self,
+        id: &CallId,
+        ended: Timestamp,
+        change: impl FnOnce(&mut CallRecord),
+    ) {
+        let Some(mut record) = self.shard(id).remove(id) else {
+            return;
+        };
+        self.finish(&mut record, ended, change);
+        lock(&self.inner.flood).push(&record);
     }
 
     fn finish(
@@ -448,10 +251,26 @@ impl CallLog {
             let latest = ended.latest().take(limit);
             records.extend(latest.map(|record| record.to_record()));
             drop(ended);
-            let most = (limit / 2).max(limit.saturating_sub(records.len()));
-            records.extend(self.latest_refused(most));
+            let max_refused = (limit / 2).max(limit.saturating_sub(records.len()));
+            records.extend(self.latest_refused(max_refused));
         }
-        records.sort_by_key(|record| std::cmp::Reverse(record.times.started));
+        records.sort_by_key(|record| Reverse(record.times.started));
+        records.truncate(limit);
+        records
+    }
+
+    /// The latest refused calls, in floods and outside them.
+    fn latest_refused(&self, limit: usize) -> Vec<CallRecord> {
+        let mut records = Vec::new();
+        for store in [&self.inner.refused, &self.inner.flood] {
+            records.extend(
+                lock(store)
+                    .latest()
+                    .take(limit)
+                    .map(|record| record.to_record()),
+            );
+        }
+        records.sort_by_key(|record| Reverse(record.times.started));
         records.truncate(limit);
         records
     }
@@ -494,4 +313,4 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

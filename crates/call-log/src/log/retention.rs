@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use tandem_model::Timestamp;
 
-use super::{CallFilter, CallLog, CallRecord, lock};
+use super::{CallLog, lock};
+use crate::{CallFilter, CallRecord};
 
 /// The maximum number of ended calls that are copied under one lock.
 const BATCH: usize = 256;

@@ -1,10 +1,14 @@
 //! Tests of the call log.
 
+use std::net::SocketAddr;
 use std::sync::mpsc::{SyncSender, sync_channel};
 
-use super::*;
+use tandem_model::PhoneNumber;
 
-pub(super) fn record(number: u64) -> CallRecord {
+use super::*;
+use crate::{Direction, Parties, Times, TransferStep};
+
+pub(crate) fn record(number: u64) -> CallRecord {
     CallRecord {
         id: CallId::from_random(u128::from(number)),
         sip_call_id: format!("{number}@example.test").into(),

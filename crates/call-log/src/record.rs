@@ -1,0 +1,191 @@
+use std::net::SocketAddr;
+
+use tandem_model::{
+    AccountId, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
+    Timestamp, TrunkId,
+};
+
+/// The maximum number of former `Call-ID`s in a record.
+const MAX_FORMER: usize = 8;
+
+/// The record of one call.
+#[derive(Clone, PartialEq, Debug)]
+pub struct CallRecord {
+    /// The call's id, which is also the local tag of its dialog.
+    pub id: CallId,
+    /// The `Call-ID` header.
+    pub sip_call_id: Box<str>,
+    /// Which side began the call.
+    pub direction: Direction,
+    /// The caller and the callee.
+    pub parties: Parties,
+    /// The call's state.
+    pub state: CallState,
+    /// When the call began, was answered and ended.
+    pub times: Times,
+    /// The final status of the INVITE, once there is one.
+    pub final_status: Option<u16>,
+    /// Why the call was refused or ended; `None` while it is live.
+    pub reason: Option<ReasonCode>,
+    /// The `Reason` headers (RFC 3326) of the peer's CANCEL, BYE or final response.
+    pub peer_reason: Option<Box<str>>,
+    /// The matcher's verdict.
+    pub verdict: Option<VerdictRecord>,
+    /// The room of the call.
+    pub room: Option<RoomName>,
+    /// The participant's identity in the room.
+    pub identity: Option<Box<str>>,
+    /// The codec by its `rtpmap` name, such as `PCMU`.
+    pub codec: Option<&'static str>,
+    /// The key exchange of encrypted media; `None` while media is unencrypted.
+    pub media_encryption: Option<KeyExchange>,
+    /// The media statistics, once the media leg is closed.
+    pub media: Option<MediaReport>,
+    /// The side that holds the call; `None` once it has ended.
+    pub hold: Option<Hold>,
+    /// Irregularities that did not end the call, each listed once.
+    pub notices: Vec<ReasonCode>,
+    /// The last `Call-ID`s that the call had before another dialog replaced its own (RFC 3891), oldest first.
+    pub former_sip_call_ids: Vec<Box<str>>,
+}
+
+impl CallRecord {
+    /// Adds an irregularity, unless it is listed already.
+    pub fn notice(&mut self, reason: ReasonCode) {
+        if !self.notices.contains(&reason) {
+            self.notices.push(reason);
+        }
+    }
+
+    /// Changes the `Call-ID` after another dialog has replaced the call's own.
+    pub fn continues_as(&mut self, sip_call_id: Box<str>) {
+        let former = std::mem::replace(&mut self.sip_call_id, sip_call_id);
+        if self.former_sip_call_ids.len() >= MAX_FORMER {
+            self.former_sip_call_ids.remove(0);
+        }
+        self.former_sip_call_ids.push(former);
+    }
+
+    /// All known `Call-ID`s of the call, oldest first.
+    pub fn sip_call_ids(&self) -> impl Iterator<Item = &str> {
+        let former = self.former_sip_call_ids.iter();
+        former.chain([&self.sip_call_id]).map(|id| &**id)
+    }
+}
+
+/// The key exchange of encrypted media. Anybody who could read the keys on the way can decrypt the media.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum KeyExchange {
+    /// In the session description (RFC 4568), over TLS.
+    Sdes,
+    /// In the session description, where others may have read them.
+    SdesInClear,
+    /// By a DTLS handshake (RFC 5764).
+    Dtls,
+}
+
+impl KeyExchange {
+    /// The name in call records.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Sdes => "sdes",
+            Self::SdesInClear => "sdes-in-clear",
+            Self::Dtls => "dtls",
+        }
+    }
+}
+
+/// Which side began the call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Direction {
+    /// The peer.
+    Inbound,
+    /// This node.
+    Outbound,
+}
+
+/// The caller and the callee, with the peer's address.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Parties {
+    /// The calling number or user.
+    pub from: PhoneNumber,
+    /// The called number or user.
+    pub to: PhoneNumber,
+    /// The peer's signalling address.
+    pub source: SocketAddr,
+    /// The transport of the signalling: `UDP`, `TCP` or `TLS`.
+    pub transport: &'static str,
+}
+
+/// The state of a call.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CallState {
+    /// Not answered yet.
+    Ringing,
+    /// Answered.
+    Active,
+    /// Over.
+    Ended,
+}
+
+/// When a call began, was answered and ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Times {
+    /// When the INVITE was received or sent.
+    pub started: Timestamp,
+    /// When the 200 was sent or received.
+    pub answered: Option<Timestamp>,
+    /// When the call ended.
+    pub ended: Option<Timestamp>,
+}
+
+/// The matcher's verdict on a call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct VerdictRecord {
+    /// The verdict in one word, such as `enter`, or the code of the refusal.
+    pub code: &'static str,
+    /// The trunk that admitted the call.
+    pub trunk: Option<TrunkId>,
+    /// The account of the phone that calls or is called.
+    pub account: Option<AccountId>,
+    /// The rule that took the call.
+    pub rule: Option<DispatchRuleId>,
+    /// The catalog revision of the decision.
+    pub revision: Revision,
+    /// The keyed hash of the dialled PIN, to repeat the decision. Leaves the node only encrypted.
+    pub pin: PinInput,
+    /// Whether the caller requested privacy, which changes the names of individual rooms.
+    pub is_private: bool,
+}
+
+/// Media statistics of a call.
+#[derive(Clone, Copy, PartialEq, Default, Debug)]
+pub struct MediaReport {
+    /// RTP packets received.
+    pub packets_received: u64,
+    /// RTP packets lost (RFC 3550 A.3).
+    pub packets_lost: u64,
+    /// Interarrival jitter in milliseconds (RFC 3550 A.8).
+    pub jitter_ms: f32,
+    /// RTP packets sent.
+    pub packets_sent: u64,
+    /// Payload octets received.
+    pub octets_received: u64,
+    /// Payload octets sent.
+    pub octets_sent: u64,
+    /// Frames for which no packet had arrived in time.
+    pub underruns: u64,
+    /// Digits received by RFC 4733.
+    pub digits: u64,
+    /// The estimated mean opinion score of received audio, 1 to 4.5 (ITU-T G.107); 0 without received audio.
+    pub mos: f32,
+    /// The peer's speech level, -60 to 0 dBov; `None` if no speech was decoded here.
+    pub level_dbov: Option<f32>,
+    /// RTP packets dropped because they came from another source than the peer.
+    pub packets_foreign: u64,
+    /// Packets that failed decryption with the agreed keys, because they were forged or replayed.
+    pub packets_refused: u64,
+    /// RTP packets dropped because they arrived half a second or more after the end of the call.
+    pub packets_after_end: u64,
+}
