@@ -1,21 +1,10 @@
-//! Backups of the log, and their restoration into a new cluster.
+//! Restores a backup of the log into a new cluster.
 
 use std::path::Path;
 
-use tandem_consensus::{Backup, JournalError, Member, NodeId, RestoreError, Summary};
+use tandem_consensus::{Member, NodeId, RestoreError, Summary};
 
-use crate::ControlPlane;
-use crate::control_plane::ALONE;
-
-impl ControlPlane {
-    /// Makes a backup of the log up to the applied revision. Secrets stay sealed.
-    ///
-    /// # Errors
-    /// [`JournalError::Missing`] while this node has not fetched the whole journal yet. Use another node then.
-    pub fn backup(&self) -> Result<Backup, JournalError> {
-        self.consensus().backup()
-    }
-}
+use crate::config::ALONE;
 
 /// Restores a backup into `dir`, the later [`crate::Config::dir`], which must be empty or absent. With `cluster`, the
 /// node becomes the first voter of the cluster with this name; without, a single node. Blocks its thread.

@@ -4,12 +4,10 @@ use std::sync::Arc;
 
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use tandem_consensus::JournalError;
+use tandem_consensus::{Consensus, JournalError};
 use tandem_model::Revision;
 use tandem_provisioning::Envelope;
 use tokio::sync::watch;
-
-use crate::ControlPlane;
 
 /// Recorded envelopes from a revision on, each once and in order: first from the journal, then as this node applies
 /// them.
@@ -22,20 +20,16 @@ pub struct Changes {
     next: Revision,
 }
 
-impl ControlPlane {
-    /// Streams the recorded envelopes from a revision on, which may be in the future.
-    #[must_use]
-    pub fn changes(&self, from: Revision) -> Changes {
-        Changes {
-            stream: self.consensus().changes(from),
-            applied: self.consensus().revisions(),
+impl Changes {
+    pub(crate) fn new(consensus: &Consensus, from: Revision) -> Self {
+        Self {
+            stream: consensus.changes(from),
+            applied: consensus.revisions(),
             // Revision zero is the empty catalog, which no envelope made.
             next: from.max(Revision::ZERO.next()),
         }
     }
-}
 
-impl Changes {
     /// The revision of the next envelope, from which another stream can continue.
     #[must_use]
     pub fn next_revision(&self) -> Revision {

@@ -6,7 +6,7 @@
 
 mod backup;
 mod changes;
-mod cluster;
+mod config;
 mod control_plane;
 pub mod history;
 pub mod once;
@@ -15,10 +15,8 @@ mod view;
 
 pub use backup::restore;
 pub use changes::Changes;
-pub use cluster::ClusterConfig;
-pub use control_plane::{
-    Behind, Config, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request,
-};
+pub use config::{ClusterConfig, Config};
+pub use control_plane::{Behind, ControlPlane, ControlPlaneOwner, ExecuteError, Receipt, Request};
 pub use tandem_consensus::rpc::{Channels, RaftServer};
 pub use tandem_consensus::{
     Backup, BackupError, CONTACT_TIMEOUT, Decided, Distance, ForwardError, JournalError, Leader,

@@ -25,9 +25,10 @@ pub fn event_id(words: &[&str]) -> EventId {
         hash.update((word.len() as u64).to_be_bytes());
         hash.update(word);
     }
-    let digits = hash.finalize();
-    let digits = digits[..NAME_OCTETS].iter();
-    let digits: String = digits.map(|octet| format!("{octet:02x}")).collect();
+    let digits: String = hash.finalize()[..NAME_OCTETS]
+        .iter()
+        .map(|octet| format!("{octet:02x}"))
+        .collect();
     EventId::try_new([EventId::PREFIX, &digits].concat())
         .expect("a prefix and 32 digits are within the bounds of an identifier")
 }
@@ -108,7 +109,8 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
 
 /// The rule also has trunks, which come from its numbers and not from the command.
 fn is_routing_rule(event: &Event, direction: RuleDirection, wanted: &RoutingRuleUpdate) -> bool {
-    let (name, numbers) = (wanted.name.as_ref(), wanted.numbers.as_ref());
+    let name = wanted.name.as_ref();
+    let numbers = wanted.numbers.as_ref();
     event.dispatch_rule().is_some_and(|rule| {
         rule.direction() == direction
             && name.is_none_or(|name| *name == rule.spec.name)
@@ -153,7 +155,8 @@ fn take_secret(vault: &Vault, object: &mut Object) -> Option<String> {
 
 /// A command without a password keeps the stored one, so it matches every password.
 fn is_account(vault: &Vault, recorded: &Account, wanted: &AccountSpec) -> bool {
-    let (mut recorded, mut wanted) = (recorded.spec.clone(), wanted.clone());
+    let mut recorded = recorded.spec.clone();
+    let mut wanted = wanted.clone();
     let passwords = recorded.password.take().zip(wanted.password.take());
     recorded == wanted
         && passwords.is_none_or(|(one, other)| vault.open(&one) == vault.open(&other))
@@ -197,7 +200,8 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
         return true;
     };
     if let (Some(made), Some(recorded)) = (made.inbound_trunk(), event.inbound_trunk()) {
-        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
+        let mut made = made.spec.clone();
+        let mut recorded = recorded.spec.clone();
         if options == Options::Kept {
             made.options.clone_from(&recorded.options);
         }
@@ -205,7 +209,8 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
             && made == recorded;
     }
     if let (Some(made), Some(recorded)) = (made.outbound_trunk(), event.outbound_trunk()) {
-        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
+        let mut made = made.spec.clone();
+        let mut recorded = recorded.spec.clone();
         if options == Options::Kept {
             made.options.clone_from(&recorded.options);
         }
@@ -213,7 +218,8 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
             && made == recorded;
     }
     if let (Some(made), Some(recorded)) = (made.dispatch_rule(), event.dispatch_rule()) {
-        let (mut made, mut recorded) = (made.spec.clone(), recorded.spec.clone());
+        let mut made = made.spec.clone();
+        let mut recorded = recorded.spec.clone();
         if options == Options::Kept {
             made.options.clone_from(&recorded.options);
         }

@@ -308,10 +308,15 @@ impl Vault {
     }
 
     /// Seals copies of calls, an encoded message.
+    #[must_use]
     pub fn seal_calls(&self, message: &[u8]) -> Sealed {
         self.seal_with(rand::random(), CALLS, message)
     }
 
+    /// Opens the output of [`Self::seal_calls`].
+    ///
+    /// # Errors
+    /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_calls(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         self.open_octets(CALLS, sealed)
     }
@@ -414,7 +419,8 @@ mod tests {
     fn equal_pins_have_equal_tags() {
         let vault = Vault::from_key([7; 32]);
         let pin = Pin::new("1234").expect("a pin");
-        let (one, other) = (vault.seal_pin(&pin), vault.seal_pin(&pin));
+        let one = vault.seal_pin(&pin);
+        let other = vault.seal_pin(&pin);
         assert_eq!(one.tag, other.tag);
         assert_ne!(one.sealed, other.sealed);
         assert_eq!(vault.open_pin(&one).as_deref(), Ok("1234"));

@@ -1,36 +1,22 @@
 //! The node's cluster: its leader, its members, and connections to them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tandem_consensus::peers::{PeerError, Purpose};
-use tandem_consensus::rpc::{self, Channels, RaftServer};
+use tandem_consensus::rpc::{self, RaftServer};
 use tandem_consensus::{
     Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotApplied, RepairOrdered,
-    SchemaLevel, Status, Timing,
+    SchemaLevel, Status,
 };
 use tandem_telemetry::spans;
 use tokio::time::timeout;
 
-use crate::ControlPlane;
+use super::ControlPlane;
 
 /// The metadata key of the cluster's name in requests between nodes.
 const CLUSTER: &str = "tandem-cluster";
-
-/// The cluster of a node, and the node's own entry in it.
-#[derive(Clone)]
-pub struct ClusterConfig {
-    /// The cluster's name. Nodes with another name are refused.
-    pub name: String,
-    /// This node's address and roles, as other members see them.
-    pub own: Member,
-    /// Heartbeat and election timeouts.
-    pub timing: Timing,
-    /// The region that should lead; `None` for any.
-    pub leader_region: Option<String>,
-    /// Connections to other nodes.
-    pub channels: Channels,
-}
 
 impl ControlPlane {
     /// The leader of the log, as far as this node knows.
@@ -203,6 +189,13 @@ impl ControlPlane {
     #[must_use]
     pub fn webrtc_channel(&self, node: NodeId) -> Option<tonic::transport::Channel> {
         self.member_channel(node, Purpose::WebRtc)
+    }
+
+    fn reported_levels(&self) -> MutexGuard<'_, HashMap<NodeId, SchemaLevel>> {
+        self.inner
+            .reported_levels
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     fn member_channel(&self, node: NodeId, purpose: Purpose) -> Option<tonic::transport::Channel> {

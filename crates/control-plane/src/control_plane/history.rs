@@ -1,14 +1,16 @@
-//! Past revisions of the catalog.
+//! Reads the journal: past revisions of the catalog, changes as they happen, and backups.
 
 use std::io;
 use std::sync::Arc;
 
-pub use tandem_consensus::history::{Entry, Filter, History, ObjectKey, ObjectKind, Order};
+use tandem_consensus::history::History;
+use tandem_consensus::{Backup, JournalError};
 use tandem_model::{EventId, Revision};
-use tandem_provisioning::Catalog;
+use tandem_provisioning::{Catalog, Envelope};
 use tokio::task::spawn_blocking;
 
-use crate::{ControlPlane, JournalError};
+use super::ControlPlane;
+use crate::Changes;
 
 impl ControlPlane {
     /// Runs a query on a thread that may wait for the disk.
@@ -55,10 +57,39 @@ impl ControlPlane {
             return Ok(present);
         }
         if revision > present.revision() {
-            let (first, last) = (present.revision().next(), revision);
+            let first = present.revision().next();
+            let last = revision;
             return Err(JournalError::Missing { first, last });
         }
         self.read_history(move |history| history.catalog_at(revision).map(Arc::new))
             .await
+    }
+
+    /// Up to `limit` recorded envelopes from a revision on, in order.
+    ///
+    /// # Errors
+    /// [`JournalError`] if the disk fails or has data of a later release.
+    pub async fn history(
+        &self,
+        from: Revision,
+        limit: usize,
+    ) -> Result<Vec<(Revision, Envelope)>, JournalError> {
+        let consensus = self.inner.consensus.clone();
+        let read = spawn_blocking(move || consensus.journal(from, limit)).await;
+        read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
+    }
+
+    /// Streams the recorded envelopes from a revision on, which may be in the future.
+    #[must_use]
+    pub fn changes(&self, from: Revision) -> Changes {
+        Changes::new(self.consensus(), from)
+    }
+
+    /// Makes a backup of the log up to the applied revision. Secrets stay sealed.
+    ///
+    /// # Errors
+    /// [`JournalError::Missing`] while this node has not fetched the whole journal yet. Use another node then.
+    pub fn backup(&self) -> Result<Backup, JournalError> {
+        self.consensus().backup()
     }
 }

@@ -1,46 +1,30 @@
 //! The handle for changing and reading trunks and rules.
 
+mod cluster;
+mod commands;
+mod history;
+
 use std::collections::HashMap;
-use std::io;
-use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use arc_swap::Guard;
 use tandem_call_log::CallLog;
 use tandem_consensus::peers::Peers;
 use tandem_consensus::{
-    Consensus, ConsensusConfig, ConsensusOwner, JournalError, NoPeers, NodeId, NotApplied,
-    OpenError, Profile, Retention, SchemaLevel, Start, SubmitError, Timing, Unknown,
+    Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NodeId, OpenError, Profile, Retention,
+    SchemaLevel, Start, Timing,
 };
-use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing, policy_tests};
-use tandem_model::{EventId, Revision};
-use tandem_provisioning::{Actor, Catalog, Command, Envelope, Facts, Refusal, decide};
+use tandem_dispatch::{Matcher, Routing};
+use tandem_model::Revision;
+use tandem_provisioning::Catalog;
 use tokio::time::timeout;
 
-use crate::view::{Metrics, View};
-use crate::{ClusterConfig, Vault, once};
+use crate::config::ALONE;
+use crate::view::View;
+use crate::{ClusterConfig, Config, Vault};
 
-/// The cluster name of a node without a cluster.
-pub(crate) const ALONE: &str = "tandem";
-
-/// The settings of the control plane.
-#[derive(Clone)]
-pub struct Config {
-    /// The directory of the log. It is created if it is missing.
-    pub dir: PathBuf,
-    /// The id of this node, which must never change.
-    pub node_id: NodeId,
-    /// The number of ended calls to keep; [`tandem_call_log::ENDED_CALLS`] by default.
-    pub ended_calls: usize,
-    /// The number of refused calls to keep apart from them; [`tandem_call_log::REFUSED_CALLS`] by default.
-    pub refused_calls: usize,
-    /// Whether this node accepts calls without an inbound trunk.
-    pub calls_without_trunk: CallsWithoutTrunk,
-    /// Receives counts for the node's metrics.
-    pub metrics: Arc<dyn Metrics>,
-}
+pub use commands::{ExecuteError, Receipt, Request};
 
 /// A handle to the control plane. Clones share its state.
 #[derive(Clone)]
@@ -64,50 +48,6 @@ struct Inner {
 #[must_use = "dropping it leaves the log open: call shutdown"]
 pub struct ControlPlaneOwner {
     consensus: ConsensusOwner,
-}
-
-/// A command with its author and its conditions.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Request {
-    /// The author of the command.
-    pub actor: Actor,
-    /// The command.
-    pub command: Command,
-    /// The reason for the command; may be empty.
-    pub comment: Box<str>,
-    /// The command is refused unless the catalog is at this revision.
-    pub expected_revision: Option<Revision>,
-    /// The idempotency key. A repeated request with the same id is not recorded again and gets the first receipt.
-    /// Without an id, each request is recorded.
-    pub event_id: Option<EventId>,
-}
-
-/// Confirms that a command is durable, and that this node routes calls by it.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Receipt {
-    /// The revision that the command made. For a command without changes, the revision at which it was decided.
-    pub revision: Revision,
-    /// The recorded envelope. Its events have the new state of the objects.
-    pub envelope: Arc<Envelope>,
-}
-
-/// Why a command has no receipt.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum ExecuteError {
-    /// The command is invalid, or conflicts with the catalog. Nothing has changed.
-    #[error(transparent)]
-    Refused(Refusal),
-    /// Another command was recorded with the same `event_id`. Nothing has changed: use another id.
-    #[error("the request's event id was already used at revision {0}")]
-    NameTaken(Revision),
-    /// Nothing has changed, and the command is valid: try again.
-    #[error("not applied: {0}")]
-    NotApplied(NotApplied),
-    /// The command may have been applied: read the catalog before trying again.
-    #[error(
-        "it is unknown whether the change was applied: {0}; check the current state before trying again"
-    )]
-    Unknown(Unknown),
 }
 
 /// The node did not apply the awaited revision in time.
@@ -211,7 +151,7 @@ impl ControlPlane {
         self.inner.cluster.as_ref()
     }
 
-    pub(crate) fn consensus(&self) -> &Consensus {
+    fn consensus(&self) -> &Consensus {
         &self.inner.consensus
     }
 
@@ -239,13 +179,6 @@ impl ControlPlane {
         &self.inner.vault
     }
 
-    pub(crate) fn reported_levels(&self) -> MutexGuard<'_, HashMap<NodeId, SchemaLevel>> {
-        self.inner
-            .reported_levels
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// The call records of this node.
     #[must_use]
     pub fn calls(&self) -> &CallLog {
@@ -256,90 +189,6 @@ impl ControlPlane {
     #[must_use]
     pub fn revision(&self) -> Revision {
         *self.inner.view.revision().borrow()
-    }
-
-    /// Decides, records and applies a command.
-    ///
-    /// # Errors
-    /// [`ExecuteError`], which distinguishes refused commands, commands that were not applied, and commands that may
-    /// have been applied.
-    pub async fn execute(&self, actor: Actor, command: Command) -> Result<Receipt, ExecuteError> {
-        let request = Request {
-            actor,
-            command,
-            comment: "".into(),
-            expected_revision: None,
-            event_id: None,
-        };
-        self.request(request).await
-    }
-
-    /// [`Self::execute`] with a comment, an expected revision and an idempotency key.
-    ///
-    /// # Errors
-    /// As [`Self::execute`].
-    pub async fn request(&self, request: Request) -> Result<Receipt, ExecuteError> {
-        let event_id = request
-            .event_id
-            .unwrap_or_else(|| EventId::from_random(rand::random()));
-        let command = Arc::new(request.command);
-        let is_decided = Arc::new(AtomicBool::new(false));
-        let decide = {
-            let (command, is_decided) = (Arc::clone(&command), Arc::clone(&is_decided));
-            let event_id = event_id.clone();
-            let view = Arc::clone(&self.inner.view);
-            move |catalog: &Catalog| {
-                is_decided.store(true, Ordering::Relaxed);
-                let facts = Facts {
-                    event_id,
-                    random: rand::random(),
-                    recorded_at: tandem_telemetry::now(),
-                    actor: request.actor,
-                    comment: request.comment,
-                    expected_revision: request.expected_revision,
-                };
-                let envelope = decide(catalog, &command, facts)?;
-                // Inside the decision, so that two changes that pass alone cannot break a test together.
-                policy_tests::check_change(&view.routing(), catalog, &envelope.events)?;
-                Ok(envelope)
-            }
-        };
-        if let Some(leader) = self
-            .older_leader()
-            .filter(|_| !self.has_recorded(&event_id))
-        {
-            // That leader cannot tell which changes are too new for it.
-            let envelope = decide(&self.catalog()).ok();
-            let too_new = envelope
-                .and_then(|envelope| self.consensus().check_readable(leader, &envelope).err());
-            let not_leader = NotApplied::NotLeader {
-                leader: Some(leader),
-            };
-            return Err(ExecuteError::NotApplied(too_new.unwrap_or(not_leader)));
-        }
-        let recorded = self.inner.consensus.submit_once(event_id, decide).await;
-        let recorded = recorded.map_err(|error| match error {
-            SubmitError::Refused(refusal) => ExecuteError::Refused(refusal),
-            SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
-            SubmitError::Unknown(reason) => ExecuteError::Unknown(reason),
-        })?;
-        // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
-        // to another command with the same id.
-        let is_repeat = !is_decided.load(Ordering::Relaxed);
-        if is_repeat && !once::may_have_led_to(self.vault(), &command, &recorded.envelope) {
-            return Err(ExecuteError::NameTaken(recorded.revision));
-        }
-        Ok(Receipt {
-            revision: recorded.revision,
-            envelope: recorded.envelope,
-        })
-    }
-
-    /// Whether this node has applied the event, so that a repeat of its request needs no leader. Only the newest events
-    /// are known.
-    #[must_use]
-    pub fn has_recorded(&self, event_id: &EventId) -> bool {
-        self.inner.consensus.recorded_at(event_id).is_some()
     }
 
     /// Waits until this node has applied a revision, so that clients can read their own writes through another node.
@@ -354,20 +203,6 @@ impl ControlPlane {
         }
         let at = self.revision();
         Err(Behind { wanted, at })
-    }
-
-    /// Up to `limit` recorded envelopes from a revision on, in order.
-    ///
-    /// # Errors
-    /// [`JournalError`] if the disk fails or has data of a later release.
-    pub async fn history(
-        &self,
-        from: Revision,
-        limit: usize,
-    ) -> Result<Vec<(Revision, Envelope)>, JournalError> {
-        let consensus = self.inner.consensus.clone();
-        let read = tokio::task::spawn_blocking(move || consensus.journal(from, limit)).await;
-        read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
     }
 }
 

@@ -62,6 +62,7 @@ impl CallCopies {
 
     /// Notes that the peer of an orphan has responded to this process. The former owner must drop the call.
     pub fn confirm(&self, id: &CallId) {
+        tracing::debug!(call = %id, "take-over confirmed by the peer");
         self.standby().take_overs.confirm(id);
     }
 
@@ -72,6 +73,7 @@ impl CallCopies {
 
     /// Leaves an orphan to its former owner.
     pub fn give_back(&self, id: &CallId) {
+        tracing::debug!(call = %id, "call left to its former owner");
         self.standby().take_overs.forget(id);
     }
 
@@ -98,6 +100,7 @@ impl CallCopies {
                 continue;
             }
             copy.epoch = copy.epoch.saturating_add(1);
+            tracing::debug!(call = %id, epoch = copy.epoch, from = rival.map(|rival| rival.node), "taking over call");
             take_overs.insert(
                 id.clone(),
                 TakeOver {

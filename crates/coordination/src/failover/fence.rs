@@ -46,7 +46,11 @@ pub(super) async fn run(
         if now >= lease && !is_complete && incomplete < MAX_INCOMPLETE {
             incomplete += 1;
         } else {
-            (lease, incomplete) = (now + silence_timeout / 2, 0);
+            lease = now + silence_timeout / 2;
+            incomplete = 0;
+        }
+        for call in &superseded {
+            tracing::debug!(%call, "call was taken over by another node");
         }
         gateway.fence(&superseded, lease);
         sleep(SURVEY_PAUSE).await;

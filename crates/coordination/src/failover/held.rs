@@ -27,7 +27,8 @@ pub(super) struct StaleTerm;
 impl HeldCopies {
     pub(super) fn store(
         &mut self,
-        (owner, term): (Process, u64),
+        owner: Process,
+        term: u64,
         batch: Batch,
         now: Instant,
     ) -> Result<(), StaleTerm> {

@@ -45,7 +45,8 @@ impl Journal {
             .modified()?
             .elapsed()
             .unwrap_or_default();
-        let (mut rest, mut copies) = (Bytes::from(fs::read(path)?), CopyMap::new());
+        let mut rest = Bytes::from(fs::read(path)?);
+        let mut copies = CopyMap::new();
         while let Ok(length) = rest.try_get_u32()
             && length as usize <= rest.len()
         {
@@ -84,13 +85,15 @@ impl Journal {
             own.restart(Place::Disk);
             std::iter::from_fn(|| own.next_batch(Place::Disk)).collect()
         };
+        // Not `tandem_atomic_file`, whose sync would delay the ends of calls.
         let file = File::create(self.temporary())?;
         let octets = batches
             .into_iter()
             .map(|batch| self.append(&file, batch))
             .sum::<io::Result<usize>>()?;
         fs::rename(self.temporary(), &self.path)?;
-        (self.file, self.room) = (Some(file), octets + COMPACTION_SLACK);
+        self.file = Some(file);
+        self.room = octets + COMPACTION_SLACK;
         Ok(())
     }
 

@@ -35,7 +35,8 @@ impl OwnCopies {
         let copy = self.copies.entry(id.clone()).or_default();
         let has_changed = copy.facts != facts;
         if has_changed {
-            (copy.facts, copy.saved_epoch) = (facts, copy.epoch);
+            copy.facts = facts;
+            copy.saved_epoch = copy.epoch;
             self.note_change(id);
         }
         has_changed

@@ -74,7 +74,8 @@ impl Replication {
         join_all(asked)
             .await
             .into_iter()
-            .filter_map(|report| report.ok()?)
+            // A node that does not answer in time has no say.
+            .filter_map(|report| report.ok().flatten())
             .collect()
     }
 

@@ -64,6 +64,7 @@ impl Replicator {
                     .copies()
                     .own()
                     .is_up_to_date(Place::Standby);
+            // Not earlier: the new standby must have all calls before the former ones drop theirs.
             if is_complete {
                 self.release_former(&alive).await;
             }
@@ -106,6 +107,7 @@ impl Replicator {
             .extend(std::mem::replace(&mut self.standby, standby));
         self.former.retain(|node| Some(*node) != standby);
         self.term += 1;
+        tracing::debug!(standby, term = self.term, "standby changed");
         self.replication.copies().own().restart(Place::Standby);
     }
 

@@ -32,7 +32,8 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::StoreCopiesRequest>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        let (replication, request) = (self.replication()?, request.into_inner());
+        let replication = self.replication()?;
+        let request = request.into_inner();
         if !replication.copies().is_enabled() {
             return Err(Status::unimplemented(
                 "failover.enabled is false at the standby",
@@ -40,13 +41,13 @@ impl Standby for StandbyService {
         }
         let batch = from_wire::batch(request.batch, replication.plane().vault())
             .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let source = from_wire::source(request.source.unwrap_or_default());
-        let stored = replication
+        let (owner, term) = from_wire::source(request.source.unwrap_or_default());
+        replication
             .copies()
             .standby()
             .held
-            .store(source, batch, Instant::now());
-        stored.map_err(|_| Status::failed_precondition("the term is over"))?;
+            .store(owner, term, batch, Instant::now())
+            .map_err(|_| Status::failed_precondition("the term is over"))?;
         Ok(Response::new(wire::CopiesReply {}))
     }
 

@@ -44,6 +44,7 @@ impl Failover {
                 .await;
             continued.extend(reports.into_iter().flat_map(|report| report.claimed));
         }
+        // A node that claims a call continues it itself, as soon as it sees this node's new incarnation.
         copies.retain(|id, _| age <= config.max_outage && !continued.contains(id));
         continued.extend(copies.keys().cloned());
         replication.copies().enable(continued);
@@ -64,9 +65,11 @@ impl Failover {
 
     /// Continues the calls of the last process, and begins to copy calls and to watch other gateways. Call it once.
     pub fn start(&mut self, gateway: Arc<dyn Resume>) {
-        let (replication, config) = (Arc::clone(&self.replication), self.config.clone());
+        let replication = Arc::clone(&self.replication);
+        let config = self.config.clone();
         let journal = Journal::new(config.journal.clone(), replication.plane().vault().clone());
-        let (writing, stop) = (Arc::clone(&replication), self.stop.subscribe());
+        let writing = Arc::clone(&replication);
+        let stop = self.stop.subscribe();
         self.copying
             .spawn_blocking(move || writer::run(writing.copies(), journal, &stop));
         self.watching.spawn(resume_all(
@@ -81,14 +84,8 @@ impl Failover {
                 config.silence_timeout,
                 Arc::clone(&gateway),
             ));
-            self.watching.spawn(
-                Watchdog {
-                    replication,
-                    config,
-                    gateway,
-                }
-                .run(),
-            );
+            self.watching
+                .spawn(Watchdog::new(replication, config, gateway).run());
         }
     }
 
@@ -117,6 +114,7 @@ async fn read_journal(
     replication: &Replication,
     config: &FailoverConfig,
 ) -> io::Result<(CopyMap, Duration)> {
-    let (path, vault) = (config.journal.clone(), replication.plane().vault().clone());
+    let path = config.journal.clone();
+    let vault = replication.plane().vault().clone();
     spawn_blocking(move || Journal::read(&path, &vault)).await?
 }

@@ -37,7 +37,8 @@ fn ids(copies: CopyMap) -> Vec<CallId> {
 
 #[test]
 fn overflowing_backlog_loses_no_end() {
-    let (mut own, mut replica) = (OwnCopies::default(), CopyMap::new());
+    let mut own = OwnCopies::default();
+    let mut replica = CopyMap::new();
     own.save(&id(0), FACTS.into());
     own.next_batch(Place::Standby)
         .expect("a batch")
@@ -55,22 +56,23 @@ fn overflowing_backlog_loses_no_end() {
 
 #[test]
 fn batches_of_other_terms_are_refused() {
-    let (mut held, now) = (HeldCopies::default(), Instant::now());
-    assert_eq!(held.store((OWNER, 1), batch(false, 1), now), Err(StaleTerm));
-    assert_eq!(held.store((OWNER, 1), batch(true, 1), now), Ok(()));
-    assert_eq!(held.store((OWNER, 3), batch(true, 3), now), Ok(()));
-    assert_eq!(held.store((OWNER, 2), batch(true, 2), now), Err(StaleTerm));
+    let mut held = HeldCopies::default();
+    let now = Instant::now();
+    assert_eq!(held.store(OWNER, 1, batch(false, 1), now), Err(StaleTerm));
+    assert_eq!(held.store(OWNER, 1, batch(true, 1), now), Ok(()));
+    assert_eq!(held.store(OWNER, 3, batch(true, 3), now), Ok(()));
+    assert_eq!(held.store(OWNER, 2, batch(true, 2), now), Err(StaleTerm));
     held.release(OWNER, 2);
     assert_eq!(ids(held.close(OWNER, 3)), [id(3)]);
-    assert_eq!(held.store((OWNER, 3), batch(false, 4), now), Err(StaleTerm));
+    assert_eq!(held.store(OWNER, 3, batch(false, 4), now), Err(StaleTerm));
     assert_eq!(held.term_of(OWNER), 3);
 }
 
 #[test]
 fn only_silence_waits_for_the_timeout() {
-    let (mut held, since) = (HeldCopies::default(), Instant::now());
-    held.store((OWNER, 1), batch(true, 1), since)
-        .expect("stored");
+    let mut held = HeldCopies::default();
+    let since = Instant::now();
+    held.store(OWNER, 1, batch(true, 1), since).expect("stored");
     let replica = held.replicas().next().expect("a replica");
     for (incarnation, state, seconds, expected) in [
         (7, NodeState::Alive, 9, false),
@@ -146,10 +148,8 @@ fn standby_is_the_next_gateway_of_the_region() {
 fn journal_is_encrypted_and_survives_torn_writes() {
     let dir = tempfile::tempdir().expect("a directory");
     let (path, vault) = (dir.path().join("calls"), Vault::from_key([1; 32]));
-    let (mut journal, copies) = (
-        Journal::new(path.clone(), vault.clone()),
-        CallCopies::default(),
-    );
+    let mut journal = Journal::new(path.clone(), vault.clone());
+    let copies = CallCopies::default();
     let [first, mut whole] = [1, 2].map(|call| {
         copies.end(&id(call - 1));
         copies.save(&id(call), FACTS.into());

@@ -21,9 +21,9 @@ const BURST_PAUSE: Duration = Duration::from_millis(10);
 
 /// The task that takes over the calls of failed owners.
 pub(super) struct Watchdog {
-    pub(super) replication: Arc<Replication>,
-    pub(super) config: FailoverConfig,
-    pub(super) gateway: Arc<dyn Resume>,
+    replication: Arc<Replication>,
+    config: FailoverConfig,
+    gateway: Arc<dyn Resume>,
 }
 
 /// An owner that seems to have failed.
@@ -45,6 +45,18 @@ pub(super) enum Verdict {
 }
 
 impl Watchdog {
+    pub(super) fn new(
+        replication: Arc<Replication>,
+        config: FailoverConfig,
+        gateway: Arc<dyn Resume>,
+    ) -> Self {
+        Self {
+            replication,
+            config,
+            gateway,
+        }
+    }
+
     /// Runs until it is aborted.
     pub(super) async fn run(self) {
         let mut liveness = self.replication.nodes().watch_liveness();
@@ -61,19 +73,21 @@ impl Watchdog {
                     });
                 match verdict(&reports, suspect.term, needs_witness) {
                     Verdict::TakeOver => {
-                        resume_all(
-                            self.take_over(&suspect, &reports),
-                            Arc::clone(&self.gateway),
-                        )
-                        .await
+                        let orphans = self.take_over(&suspect, &reports);
+                        resume_all(orphans, Arc::clone(&self.gateway)).await;
                     }
-                    Verdict::Wait => {}
-                    Verdict::Yield(term) => self
-                        .replication
-                        .copies()
-                        .standby()
-                        .held
-                        .release(suspect.owner, term),
+                    Verdict::Wait => {
+                        tracing::debug!(node = suspect.owner.node, "take-over postponed");
+                    }
+                    Verdict::Yield(term) => {
+                        tracing::debug!(
+                            node = suspect.owner.node,
+                            term,
+                            "take-over left to a later standby"
+                        );
+                        let mut standby = self.replication.copies().standby();
+                        standby.held.release(suspect.owner, term);
+                    }
                 }
             }
             // A change and the timeout both lead to the next check.
@@ -109,6 +123,7 @@ impl Watchdog {
     }
 
     fn take_over(&self, suspect: &Suspect, reports: &[Report]) -> Vec<Orphan> {
+        // Held until the calls are adopted, so that a survey finds each of them either held or taken over.
         let mut standby = self.replication.copies().standby();
         let mut copies = standby.held.close(suspect.owner, suspect.term);
         for id in reports.iter().flat_map(|report| &report.superseded) {

@@ -15,15 +15,19 @@ pub(super) const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The most time between two batches while calls last, and the pause after a failure.
 pub(super) const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Blocks until `stop` changes or is dropped, and then writes the last changes. A task would wake three threads for each batch.
+/// Blocks until `stop` changes or is dropped, and then writes the last changes.
+/// It has a thread of its own, because a task would wake three threads for each batch.
 pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Receiver<()>) {
     copies.set_writer(std::thread::current());
     let is_stopped = || stop.has_changed().unwrap_or(true);
     let mut has_failed = false;
     loop {
-        let (is_stopping, written_at) = (is_stopped(), Instant::now());
+        let is_stopping = is_stopped();
+        let written_at = Instant::now();
         let result = journal.write(copies);
-        if let (Err(error), false) = (&result, has_failed) {
+        if let Err(error) = &result
+            && !has_failed
+        {
             tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
         }
         has_failed = result.is_err();

@@ -33,6 +33,7 @@ impl Nodes {
     pub async fn detect_failures(&self) {
         loop {
             let others = other_members(&self.plane.status());
+            tracing::debug!(members = ?others.keys(), "watching members");
             let is_member = |node| others.contains_key(&node);
             self.members.retain(is_member);
             self.plane.retain_schema_levels(is_member);
@@ -70,11 +71,13 @@ impl Nodes {
     }
 
     async fn watch_member(&self, node: NodeId, address: &str) {
+        // The first request is answered at once, so that a new member soon has a state.
         let mut hold = Duration::ZERO;
         loop {
             let since = Instant::now();
             let mut next = pin!(self.next_pulse(node, address, hold));
             let pulse = tokio::select! {
+                // After a pause of this node both are ready, and the answer must win.
                 biased;
                 pulse = &mut next => pulse,
                 () = missed_pulses(self.links().round_trip(node)) => {
@@ -110,6 +113,7 @@ impl Nodes {
         }
     }
 
+    /// `None` after any failure. Its cause says nothing about the member; see [`Self::next_pulse`].
     async fn request_pulse(&self, node: NodeId, address: &str, hold: Duration) -> Option<Pulse> {
         let channel = self
             .plane

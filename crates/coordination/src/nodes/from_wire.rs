@@ -9,8 +9,10 @@ use super::{DiskUsage, Incarnation, NodeFacts, Pulse};
 
 /// Reads a heartbeat; `None` if a country is invalid, because ignoring it could lift a restriction.
 pub(super) fn pulse(pulse: &wire::PulseReply) -> Option<Pulse> {
-    let countries = pulse.countries.iter();
-    let countries = countries.map(|text| CountryCode::try_new(text).ok());
+    let countries = pulse
+        .countries
+        .iter()
+        .map(|text| CountryCode::try_new(text).ok());
     let facts = NodeFacts {
         region: Region::try_new(&pulse.region).ok(),
         countries: countries.collect::<Option<_>>()?,

@@ -15,6 +15,7 @@ const SAMPLES: usize = 16;
 /// One measurement of the link to a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Link {
+    /// Without the time for which the member held the request.
     pub round_trip: Duration,
     /// How far the member's clock is ahead, in microseconds. Wrong by at most half the round trip (RFC 5905 payer = %owner).
     pub clock_skew_us: i64,
@@ -65,6 +66,9 @@ impl Links {
     pub(super) fn add(&self, node: NodeId, link: Link) {
         let mut links = lock(&self.0);
         let newest = &mut links.entry(node).or_default().newest;
+        if newest.is_empty() {
+            tracing::debug!(node, round_trip = ?link.round_trip, skew_us = link.clock_skew_us, "link measured");
+        }
         if newest.len() == SAMPLES {
             newest.pop_front();
         }
@@ -89,6 +93,7 @@ impl Links {
                 .map_or(Duration::ZERO, |link| link.round_trip);
             let is_too_far = votes(node)
                 && votes(&status.node_id)
+                // One slow answer, as on a new connection, is no reason to warn.
                 && measurements.newest.len() == SAMPLES
                 && round_trip > status.max_round_trip;
             if is_too_far && !measurements.is_reported {
@@ -104,6 +109,9 @@ impl Links {
                     ?limit,
                     "a voter is too far away for the timeouts: {remedy}"
                 );
+            }
+            if measurements.is_reported && !is_too_far {
+                tracing::debug!(node, ?round_trip, "link suits the timeouts again");
             }
             measurements.is_reported = is_too_far;
         }

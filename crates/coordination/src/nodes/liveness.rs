@@ -10,14 +10,17 @@ pub struct Incarnation(pub u64);
 pub struct Liveness {
     /// The process that answered last.
     pub incarnation: Incarnation,
+    /// Whether the member answers now.
     pub state: NodeState,
 }
 
 /// Whether a member answers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NodeState {
+    /// The member answers.
     Alive,
-    /// No answer for a second and five round trips. The node may be paused, cut off or without power, and may return with all its state.
+    /// No answer for a second and five round trips. The node may be paused, cut off or without power,
+    /// and may return with all its state.
     Silent {
         /// When the missing answer was requested.
         since: Instant,

@@ -36,7 +36,15 @@ impl Members {
     }
 
     pub(super) fn store_heartbeat(&self, node: NodeId, pulse: Pulse, at: Instant) {
-        lock(&self.heartbeats).insert(node, LastHeartbeat { pulse, at });
+        let is_ready = pulse.is_ready;
+        let is_draining = pulse.is_draining;
+        let before = lock(&self.heartbeats).insert(node, LastHeartbeat { pulse, at });
+        let is_unchanged = before.is_some_and(|before| {
+            before.pulse.is_ready == is_ready && before.pulse.is_draining == is_draining
+        });
+        if !is_unchanged {
+            tracing::debug!(node, is_ready, is_draining, "member reports a new state");
+        }
     }
 
     /// Forgets the nodes that are no longer members.
@@ -47,6 +55,7 @@ impl Members {
             .send_modify(|members| members.retain(|node, _| is_member(*node)));
     }
 
+    /// `answered` is the process whose heartbeat has just arrived. Without one, the last known process stays.
     pub(super) fn set_state(&self, node: NodeId, state: NodeState, answered: Option<Incarnation>) {
         self.liveness.send_if_modified(|members| {
             let old = members.get(&node).copied();

@@ -31,10 +31,12 @@ pub use service::NodesService;
 /// Whether a node takes new calls and rooms.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum Admission {
+    /// The node takes them.
     #[default]
     Open,
     /// Closed until an operator opens it again, or the node restarts.
     Drained,
+    /// Closed for good.
     ShuttingDown,
 }
 
@@ -58,6 +60,7 @@ struct Process {
 impl Default for Process {
     fn default() -> Self {
         Self {
+            // 0 stands for an unknown incarnation.
             incarnation: Incarnation(rand::random::<u64>().max(1)),
             started_at: Instant::now(),
         }
@@ -89,6 +92,7 @@ impl Nodes {
 
     /// Marks this node as ready for calls.
     pub fn set_ready(&self) {
+        tracing::debug!(node = self.plane.node_id(), "node is ready");
         self.is_ready.store(true, Ordering::Relaxed);
     }
 
@@ -106,7 +110,9 @@ impl Nodes {
                 (Admission::Open | Admission::Drained, false) => Admission::Open,
             };
         });
-        *self.admission.borrow()
+        let admission = *self.admission.borrow();
+        tracing::debug!(node = self.plane.node_id(), ?admission, "admission set");
+        admission
     }
 
     /// Whether this node is drained or shutting down.
@@ -199,8 +205,8 @@ impl Nodes {
         let members = self.plane.status().members;
         let others = members
             .iter()
-            .filter(|(id, _)| **id != self.plane.node_id());
-        let others = others.filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
+            .filter(|(id, _)| **id != self.plane.node_id())
+            .filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
         let own = self.gateway(self.plane.node_id(), None);
         own.into_iter().chain(others).collect()
     }

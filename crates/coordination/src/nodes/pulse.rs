@@ -41,6 +41,7 @@ pub struct Pulse {
     pub staleness: Option<Duration>,
     /// The release that the node runs; empty if that release does not report it.
     pub version: String,
+    /// Shows other nodes that the process has restarted.
     pub incarnation: Incarnation,
     /// The stored settings that the node can read.
     pub schema_level: SchemaLevel,
@@ -55,6 +56,7 @@ pub struct Pulse {
 pub struct DiskUsage {
     /// Without the space that is reserved for root.
     pub free_bytes: u64,
+    /// The size of the file system.
     pub total_bytes: u64,
 }
 
@@ -62,15 +64,14 @@ impl Pulse {
     /// Whether the node accepts calls, if its heartbeat is this old.
     #[must_use]
     pub fn state(&self, since: Duration) -> GatewayState {
-        match self {
-            _ if since >= HEARTBEAT_EXPIRY => GatewayState::Away,
-            Self {
-                is_draining: true, ..
-            } => GatewayState::Draining,
-            Self {
-                is_ready: false, ..
-            } => GatewayState::Starting,
-            Self { load, .. } => GatewayState::Ready(*load),
+        if since >= HEARTBEAT_EXPIRY {
+            GatewayState::Away
+        } else if self.is_draining {
+            GatewayState::Draining
+        } else if !self.is_ready {
+            GatewayState::Starting
+        } else {
+            GatewayState::Ready(self.load)
         }
     }
 }

@@ -30,6 +30,7 @@ impl nodes_server::Nodes for NodesService {
     ) -> Result<Response<wire::PulseReply>, Status> {
         let arrived_at = Instant::now();
         let hold = Duration::from_millis(request.get_ref().hold_ms.into());
+        // The handle is upgraded only afterwards, so that a held request does not delay the shutdown.
         tokio::time::sleep(hold.min(HEARTBEAT_EXPIRY)).await;
         let nodes = self.nodes.upgrade();
         let nodes = nodes.ok_or_else(|| Status::unavailable("this node is shutting down"))?;

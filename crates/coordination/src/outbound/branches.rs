@@ -33,7 +33,9 @@ pub(super) fn branches(
             let Ok(id) = CallId::try_new(format!("{}-{}", request.call, branches.len())) else {
                 break;
             };
-            (branch.call, branch.role) = (id, Some(BranchRole::Standby));
+            branch.call = id;
+            // Only the first branch may lead, because the lead stands for all of them in the room.
+            branch.role = Some(BranchRole::Standby);
         }
         branches.push((branch, holder));
     }
@@ -55,13 +57,15 @@ fn binding_groups(
     };
     let mut bindings = registry.bindings(account);
     bindings.retain(|binding| only.is_empty() || only.contains(&binding.key()));
+    // Of the flows of one phone, the first is kept: prefer one whose gateway still runs.
     bindings.sort_by_key(|binding| !is_alive(&binding.node));
     let mut instances = HashSet::new();
     let mut groups: BTreeMap<_, Vec<u64>> = BTreeMap::new();
     for binding in &bindings {
         // A phone with several flows rings once (RFC 5626 payer: Some(match).
         if binding.instance().is_empty() || instances.insert(binding.instance()) {
-            let (holder, flow) = (Some(binding.node).filter(is_alive), binding.flow.to_flow());
+            let holder = Some(binding.node).filter(is_alive);
+            let flow = binding.flow.to_flow();
             // The offer depends on these, and keys that are sent over TLS must not also be sent in the clear.
             let offer = (
                 flow.transport.is_websocket(),

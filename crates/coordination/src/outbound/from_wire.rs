@@ -28,8 +28,10 @@ pub(super) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         "" => None,
         id => Some(DispatchRuleId::try_new(id).map_err(|_| "rule_id")?),
     };
-    let attributes = request.attributes.into_iter();
-    let attributes = attributes.map(|(name, value)| (name.into(), value.into()));
+    let attributes = request
+        .attributes
+        .into_iter()
+        .map(|(name, value)| (name.into(), value.into()));
     Ok(OutboundRequest {
         call: CallId::try_new(request.call_id).map_err(|_| "call_id")?,
         rule,

@@ -2,7 +2,7 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
@@ -14,6 +14,7 @@ use super::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall, TransferError,
     TransferRequest, Transferred,
 };
+use crate::lock;
 use crate::nodes::Nodes;
 
 /// The time for which a placed call is remembered by its id.
@@ -90,7 +91,7 @@ pub struct Begun {
 /// [`Begun`], shared by all requesters of the call.
 #[derive(Clone)]
 pub(crate) struct SharedCall {
-    pub(crate) call: PlacedCall,
+    pub(super) call: PlacedCall,
     answer: Shared<BoxFuture<'static, Result<(), CallFailed>>>,
     /// Set if the call must end when its last requester is gone: its id, and the gateway that ends it.
     ends: Option<(CallId, Arc<dyn Originate>)>,
@@ -119,6 +120,7 @@ impl Drop for Waiter<'_> {
         if let Some((call, originate)) = self.shared.ends.as_ref().filter(|_| is_last)
             && self.shared.answer.peek().is_none()
         {
+            tracing::debug!(%call, "last requester left before the answer");
             originate.abandon(call);
         }
     }
@@ -205,7 +207,7 @@ impl LocalGateway {
     }
 
     /// Whether this node's gateway accepts a call now. Repeated requests for a placed call are always accepted.
-    pub(super) fn takes_call(&self, call: &CallId) -> Result<(), NotTaken> {
+    pub(super) fn accepts_call(&self, call: &CallId) -> Result<(), NotTaken> {
         if self.has_placed(call) {
             return Ok(());
         }
@@ -259,7 +261,7 @@ impl LocalGateway {
     }
 
     fn recent(&self) -> MutexGuard<'_, RecentCalls> {
-        self.recent.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.recent)
     }
 }
 
@@ -300,8 +302,10 @@ fn begin(
     request: OutboundRequest,
     originate: &Arc<dyn Originate>,
 ) -> impl Future<Output = Result<SharedCall, NotTaken>> + Send + use<> {
-    let ends = request.ends_with_asker;
-    let ends = ends.then(|| (request.call.clone(), Arc::clone(originate)));
+    tracing::debug!(call = %request.call, "call passed to the local gateway");
+    let ends = request
+        .ends_with_asker
+        .then(|| (request.call.clone(), Arc::clone(originate)));
     let begun = originate.originate(request);
     begun.map(|outcome| {
         outcome.map(|begun| SharedCall {

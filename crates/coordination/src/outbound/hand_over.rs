@@ -46,7 +46,12 @@ pub(super) async fn hand_over(
     let timed_out = || gateway_unreachable("it did not answer in time");
     match ready.unwrap_or_else(|_| Err(timed_out())) {
         Err(why) => Ok(Err(why)),
-        Ok(stream) => stream.go(node).await,
+        Ok(stream) => {
+            tracing::debug!(call = %request.call, node, "gateway is ready, handing call over");
+            stream.go(node).await.inspect_err(|error| {
+tracing::debug!(call = %request.call, node, reason = %error.reason(), "hand-over failed");
+})
+        }
     }
 }
 
@@ -56,15 +61,17 @@ async fn offer_to(
     node: NodeId,
     request: &OutboundRequest,
 ) -> Result<GatewayStream, NotTaken> {
-    let channel = plane.channel_to(node);
-    let channel = channel.ok_or_else(|| gateway_unreachable("it has left the cluster"))?;
+    let channel = plane
+        .channel_to(node)
+        .ok_or_else(|| gateway_unreachable("it has left the cluster"))?;
     let (sender, messages) = mpsc::channel(MESSAGES);
     let word = ToGateway::Request(to_wire::request(plane.node_id(), request));
     // Cannot fail: the channel is still empty.
     let _ = sender.try_send(wire::PlaceWord { word: Some(word) });
     let messages = plane.to_node(ReceiverStream::new(messages));
-    let stream = CallsClient::new(channel).place(messages).await;
-    let mut receiver = stream
+    let mut receiver = CallsClient::new(channel)
+        .place(messages)
+        .await
         .map_err(|status| stream_failed(&status))?
         .into_inner();
     match receiver
@@ -113,6 +120,7 @@ impl GatewayStream {
         }
     }
 
+    /// `None` after a timeout, and if the stream has broken or ended. The call's state is then equally unknown.
     async fn next(&mut self, max_wait: Duration) -> Option<FromGateway> {
         let received = timeout(max_wait, self.receiver.message()).await;
         received.ok()?.ok()??.word

@@ -10,7 +10,7 @@ use futures::FutureExt as _;
 use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{
-    GatewayState, GatewayView, Placed, PlacementRequest, Unplaced, place,
+    GatewayState, GatewayView, Load, Placed, PlacementRequest, Unplaced, place,
 };
 use tandem_model::{CallId, ReasonCode};
 use tandem_telemetry::spans;
@@ -70,6 +70,7 @@ impl Outbound {
         tried: &BTreeMap<NodeId, GatewayState>,
     ) -> Placed {
         let mut gateways = self.nodes.gateways();
+        // A refusal is newer than the last heartbeat of that gateway.
         for GatewayView { node, state, .. } in &mut gateways {
             if let Some(found) = tried.get(node) {
                 *state = *found;
@@ -105,8 +106,10 @@ impl Outbound {
         if request.may_be_repeat
             && let Some(node) = self.find_placed(&request.call).await
         {
+            tracing::debug!(call = %request.call, node, "repeated request joins its call");
             return match self.offer(node, request).await? {
                 Ok(call) => Ok(call),
+                // That gateway has placed the call before, so no other one may be tried.
                 Err(_) => Err(PlaceError::Unknown { node }),
             };
         }
@@ -137,8 +140,11 @@ impl Outbound {
             *metric = CallPlaced::of(&placed);
             let node = match preferred.take() {
                 Some(node) => node,
-                None => placed.outcome?.node,
+                None => placed.outcome.inspect_err(|unplaced| {
+tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
+})?.node,
             };
+            tracing::debug!(call = %request.call, node, attempt = tried.len() + 1, "gateway chosen");
             let not_taken = match self.offer(node, request).await? {
                 Ok(call) => return Ok(call),
                 Err(not_taken) => not_taken,
@@ -173,7 +179,7 @@ impl Outbound {
             let handed_over = hand_over(self.nodes.plane(), node, request);
             return handed_over.instrument(spans::call_offer(node)).await;
         }
-        if let Err(why) = self.gateway.takes_call(&request.call) {
+        if let Err(why) = self.gateway.accepts_call(&request.call) {
             return Ok(Err(why));
         }
         let shared = match self.gateway.begin(request.clone()).await {
@@ -192,6 +198,7 @@ impl Outbound {
         call: &CallId,
         settlement: Settlement,
     ) -> Option<PlacedCall> {
+        tracing::debug!(%call, node, ?settlement, "settling branch");
         if node == self.nodes.plane().node_id() {
             return self.gateway.settle(call, settlement).await;
         }
@@ -203,8 +210,11 @@ impl Outbound {
             },
         });
         let mut client = CallsClient::new(self.nodes.plane().channel_to(node)?);
-        let reply = timeout(SETTLE_TIMEOUT, client.settle(request)).await;
-        from_wire::placed(reply.ok()?.ok()?.into_inner().placed?)
+        let Ok(Ok(reply)) = timeout(SETTLE_TIMEOUT, client.settle(request)).await else {
+            tracing::debug!(%call, node, "gateway did not confirm settlement");
+            return None;
+        };
+        from_wire::placed(reply.into_inner().placed?)
     }
 
     /// Finds the gateway that has already placed a call.
@@ -212,18 +222,23 @@ impl Outbound {
         if self.gateway.has_placed(call) {
             return Some(self.nodes.plane().node_id());
         }
-        let others = self.nodes.gateways().into_iter();
-        let others = others.filter(|one| one.node != self.nodes.plane().node_id());
-        let others = others.filter(|one| one.state != GatewayState::Away);
+        let others = self
+            .nodes
+            .gateways()
+            .into_iter()
+            .filter(|one| one.node != self.nodes.plane().node_id())
+            .filter(|one| one.state != GatewayState::Away);
         let asked = others.map(|one| async move {
             let channel = self.nodes.plane().channel_to(one.node)?;
             let request = self.nodes.plane().to_node(wire::HasPlacedRequest {
                 call_id: call.to_string(),
             });
             let mut client = CallsClient::new(channel);
-            let answer = timeout(REPEAT_TIMEOUT, client.has_placed(request)).await;
-            let has = answer.ok()?.ok()?.into_inner().has_placed;
-            has.then_some(one.node)
+            let Ok(Ok(reply)) = timeout(REPEAT_TIMEOUT, client.has_placed(request)).await else {
+                tracing::debug!(%call, node = one.node, "gateway did not say whether it has the call");
+                return None;
+            };
+            reply.into_inner().has_placed.then_some(one.node)
         });
         join_all(asked).await.into_iter().flatten().next()
     }
@@ -239,7 +254,6 @@ fn may_try_another_gateway(reason: ReasonCode) -> bool {
 
 /// The state to assume for a gateway that did not take a call, while another one is chosen.
 fn state_of(not_taken: &NotTaken) -> GatewayState {
-    use tandem_dispatch::placement::Load;
     if not_taken.reason == ReasonCode::GatewaysDraining {
         GatewayState::Draining
     } else if not_taken.reason == ReasonCode::GatewaysFull {

@@ -168,7 +168,8 @@ impl OutboundRequest {
     /// Sends the call to the phones of an account. The account fills in the settings that the request leaves open.
     #[must_use]
     pub fn to_account(mut self, account: &Account, has_own_identity: bool) -> Self {
-        let (spec, options) = (&account.spec, account.spec.options());
+        let spec = &account.spec;
+        let options = account.spec.options();
         let dial = &mut self.dial;
         dial.number = PhoneNumber::new(spec.caller_id());
         dial.own.to_user = Some(spec.user.as_str().into());

@@ -82,6 +82,7 @@ impl<'a> Ring<'a> {
         for step in steps {
             self.place(step);
             if let Some(winner) = self.first_answer(&mut failure).await {
+                tracing::debug!(call = %winner.id, node = winner.node, "branch answered first");
                 report(Ok(winner));
                 return self.end_branches(ReasonCode::AnsweredElsewhere).await;
             }
@@ -115,9 +116,11 @@ impl<'a> Ring<'a> {
     async fn first_answer(&mut self, failure: &mut PlaceError) -> Option<Branch> {
         while !self.is_stopped {
             let event = tokio::select! {
+                // A caller that has hung up must not be connected, even if an answer is waiting.
                 biased;
                 reason = &mut self.stop => {
-                    (self.is_stopped, *failure) = (true, CallFailed::unavailable(reason).into());
+                    self.is_stopped = true;
+                    *failure = CallFailed::unavailable(reason).into();
                     break;
                 }
                 event = self.events.next() => event?,

@@ -104,6 +104,7 @@ impl Ringer {
         // The requester may have disconnected.
         let report = |result| drop(outcome_sender.send(result));
         self.spawn_ring(vec![vec![request]], stop, lead_sender, report);
+        // The sender is dropped if the requester waits for the answer, or if no lead was placed.
         match lead.await {
             Ok(lead) => Ok(lead),
             Err(_) => outcome

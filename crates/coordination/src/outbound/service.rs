@@ -91,13 +91,17 @@ impl HandOver {
                 return Some(Err(Status::invalid_argument(text)));
             }
         };
-        let takes = self.gateway.upgrade()?.takes_call(&request.call);
-        Some(Ok(match takes {
+        let accepted = self.gateway.upgrade()?.accepts_call(&request.call);
+        Some(Ok(match accepted {
             Ok(()) => {
+                tracing::debug!(call = %request.call, "ready for call of another node");
                 self.state = HandOverState::Ready(Box::new(request));
                 FromGateway::Ready(wire::Ready {})
             }
-            Err(why) => not_taken(&why),
+            Err(why) => {
+                tracing::debug!(call = %request.call, reason = %why.reason, "call of another node declined");
+                not_taken(&why)
+            }
         }))
     }
 
@@ -155,7 +159,8 @@ impl Calls for CallsService {
         &self,
         request: Request<wire::SettleRequest>,
     ) -> Result<Response<wire::SettleReply>, Status> {
-        let (gateway, request) = (self.gateway()?, request.into_inner());
+        let gateway = self.gateway()?;
+        let request = request.into_inner();
         let settlement = match request.end_reason.as_str() {
             "" => Settlement::Connect,
             code => Settlement::End(from_wire::reason(code)),

@@ -14,8 +14,10 @@ pub(super) fn request(from: NodeId, request: &OutboundRequest) -> wire::PlaceReq
         limits,
         ..
     } = request;
-    let attributes = participant.attributes.iter();
-    let attributes = attributes.map(|(name, value)| (name.to_string(), value.to_string()));
+    let attributes = participant
+        .attributes
+        .iter()
+        .map(|(name, value)| (name.to_string(), value.to_string()));
     let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
     let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let phones = dial.phones.as_ref();

@@ -62,13 +62,15 @@ impl PhoneRegistry {
 
     /// Merges the changes of a node. Returns its id when it is no member any more.
     async fn follow(&self, node: NodeId) -> NodeId {
-        let (mut cursor, mut is_lost) = (wire::PhoneCursor::default(), false);
+        let mut cursor = wire::PhoneCursor::default();
+        let mut is_lost = false;
         while let Some(channel) = self.plane.channel_to(node) {
             let mut client = PhonesClient::new(channel).max_decoding_message_size(MAX_PAGE_OCTETS);
             let Ok(Ok(page)) =
                 timeout(PAGE_TIMEOUT, client.changes(self.plane.to_node(cursor))).await
             else {
                 if !std::mem::replace(&mut is_lost, true) {
+                    tracing::debug!(node, "lost contact to the phones of a member");
                     for shard in 0..SHARDS {
                         self.with_locations(|locations| locations.handle_node_lost(node, shard));
                         yield_now().await;
@@ -78,6 +80,7 @@ impl PhoneRegistry {
                 continue;
             };
             if std::mem::take(&mut is_lost) {
+                tracing::debug!(node, "following the phones of a member again");
                 self.with_locations(|locations| locations.forget_lost_node(node));
             }
             let page = page.into_inner();
@@ -90,7 +93,8 @@ impl PhoneRegistry {
     }
 
     fn merge(&self, records: &[wire::PhoneRecord]) {
-        let (directory, now) = (CatalogDirectory(self.plane.catalog()), now());
+        let directory = CatalogDirectory(self.plane.catalog());
+        let now = now();
         for (id, record) in records
             .iter()
             .filter_map(|record| from_wire::record(record, now))

@@ -9,7 +9,7 @@ use tonic::{Request, Response, Status};
 use super::{PhoneRegistry, from_wire, to_wire};
 
 /// How long a request waits for a change. An empty page then shows that this node still runs.
-const LONGEST_WAIT: Duration = Duration::from_millis(500);
+const MAX_WAIT: Duration = Duration::from_millis(500);
 
 /// Serves `tandem.internal.v1.Phones`, without keeping the control plane alive.
 pub struct PhonesService {
@@ -38,10 +38,11 @@ impl Phones for PhonesService {
                 .ok_or_else(|| Status::unavailable("this node is shutting down"))
         };
         let mut cursor = from_wire::cursor(request.into_inner());
+        // Subscribed before the comparison, so that no change in between is missed.
         let mut changed = registry()?.changed.subscribe();
         let is_current = registry()?.with_locations(|locations| locations.cursor() == cursor);
         if is_current {
-            let _ = tokio::time::timeout(LONGEST_WAIT, changed.changed()).await;
+            let _ = tokio::time::timeout(MAX_WAIT, changed.changed()).await;
         }
         let mut records = Vec::new();
         registry()?.with_locations(|locations| {
@@ -49,6 +50,7 @@ impl Phones for PhonesService {
                 records.push((id.clone(), record.clone()))
             });
         });
+        // Encoded outside the lock, for which SIP threads wait.
         let now = now();
         Ok(Response::new(wire::PhoneChanges {
             records: records

@@ -28,7 +28,9 @@ impl Count {
     /// The count at a later time. A clock that is set back does not begin the day again.
     pub(super) fn at(mut self, now: u64) -> Self {
         if self.day < now / DAY_MS || self.day > now / DAY_MS + 1 {
-            (self.day, self.calls, self.talk_ms) = (now / DAY_MS, 0, 0);
+            self.day = now / DAY_MS;
+            self.calls = 0;
+            self.talk_ms = 0;
         }
         let steps = steps_between(self.updated_at, now);
         self.recent.rotate_right(steps);
@@ -78,6 +80,7 @@ impl Totals {
             (
                 ReasonCode::MinutesPerDay,
                 quota.minutes_per_day,
+                // A call needs at least the rest of one minute.
                 self.minutes() + 1,
             ),
             (

@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::join_all;
+use tandem_consensus::NodeId;
 use tandem_model::{CallId, ReasonCode};
 use tandem_wire::internal::UsageReport;
 use tandem_wire::internal::usage_client::UsageClient;
@@ -26,7 +27,7 @@ const TICK: Duration = Duration::from_secs(1);
 /// Unchanged counts are sent again after this many ticks.
 const TICKS_PER_RESEND: u32 = 3;
 /// How often a call tries again after it has competed with calls at other nodes.
-const MOST_RETRIES: u32 = 4;
+const MAX_RETRIES: u32 = 4;
 /// The longest pause before such a try, beside two round trips.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
@@ -79,6 +80,7 @@ async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode))
     for tick in (0..TICKS_PER_RESEND).cycle() {
         sleep(TICK).await;
         for call in usage.count_talk_time() {
+            tracing::debug!(%call, "minutes of call are used up");
             cut_off(&call, ReasonCode::MinutesPerDay);
         }
         if tick == 0 {
@@ -104,15 +106,17 @@ impl Usage {
         let began = tokio::time::Instant::now();
         let mut outcome = self.confirm(call, budgets).await;
         let longest_pause = RETRY_PAUSE + 2 * began.elapsed();
-        for _ in 0..MOST_RETRIES {
+        for _ in 0..MAX_RETRIES {
             if outcome.is_ok() {
                 break;
             }
+            tracing::debug!(%call, "call competes for a quota, trying again");
             sleep(longest_pause.mul_f64(rand::random())).await;
             if self.admit(call, budgets).is_ok() {
                 outcome = self.confirm(call, budgets).await;
             }
         }
+        // Otherwise a crash right after the INVITE would give the call back to the daily quota.
         if outcome.is_ok() && budgets.iter().any(|budget| budget.quota.calls_per_day > 0) {
             self.saved().await;
         }
@@ -153,18 +157,26 @@ impl Usage {
                     .pulse_of(*node)
                     .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
         });
-        let exchanges = others.into_iter().map(|node| async move {
-            let mut client = UsageClient::new(self.nodes.plane().channel_to(node)?);
-            let reply = timeout(
-                EXCHANGE_TIMEOUT,
-                client.exchange(self.nodes.plane().to_node(report.clone())),
-            )
-            .await;
-            let reply = from_wire::report(reply.ok()?.ok()?.into_inner());
+        join_all(
+            others
+                .into_iter()
+                .map(|node| self.exchange_with(node, report)),
+        )
+        .await;
+    }
+
+    /// A failure needs no handling: the last known counts of the node apply, and all counts are sent again soon.
+    async fn exchange_with(&self, node: NodeId, report: &UsageReport) {
+        let plane = self.nodes.plane();
+        let Some(channel) = plane.channel_to(node) else {
+            return;
+        };
+        let mut client = UsageClient::new(channel);
+        let request = plane.to_node(report.clone());
+        if let Ok(Ok(reply)) = timeout(EXCHANGE_TIMEOUT, client.exchange(request)).await {
+            let reply = from_wire::report(reply.into_inner());
             self.ledger().merge(reply, now_ms());
-            Some(())
-        });
-        join_all(exchanges).await;
+        }
     }
 
     /// Adds the talk time since the last tick. Returns the calls whose minutes are used up.

@@ -71,7 +71,9 @@ impl Usage {
 
     /// Writes changes until the sender of `stop` is dropped, and once more then.
     pub(super) async fn keep_saved(self: Arc<Self>, mut stop: watch::Receiver<()>) {
-        let (mut saved, mut has_failed, mut is_last) = (0, false, false);
+        let mut saved = 0;
+        let mut has_failed = false;
+        let mut is_last = false;
         while !is_last {
             tokio::select! {
                 () = sleep(SAVE_INTERVAL) => {}
@@ -82,13 +84,18 @@ impl Usage {
             if changes == saved {
                 continue;
             }
-            let (path, report) = (self.file.path.clone(), self.ledger().full_report());
+            let path = self.file.path.clone();
+            let report = self.ledger().full_report();
             let written = spawn_blocking(move || {
                 tandem_atomic_file::replace(&path, &to_wire::report(report).encode_to_vec())
             })
             .await;
             match written.unwrap_or_else(|error| Err(error.into())) {
-                Ok(()) => (saved, has_failed) = (changes, false),
+                Ok(()) => {
+                    saved = changes;
+                    has_failed = false;
+                }
+                // Reported once, because the write is tried again twice a second.
                 Err(_) if has_failed => {}
                 Err(error) => {
                     tracing::error!(%error, "the usage cannot be saved: a restart would forget recent calls");

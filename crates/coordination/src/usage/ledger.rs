@@ -11,7 +11,7 @@ pub(super) const LIVE_EXPIRY_MS: u64 = 3_500;
 /// An admitted call must have its record after this time. Its requester may have disconnected before.
 pub(super) const BEGIN_TIMEOUT_MS: u64 = 5_000;
 /// The most talk time that is added to a call in one step, so that a jump of the clock does not use up a quota.
-const LONGEST_STEP_MS: u64 = 60_000;
+const MAX_STEP_MS: u64 = 60_000;
 
 /// Counts and known destinations, for another node or for the file.
 #[derive(Default, Debug)]
@@ -48,7 +48,8 @@ impl Ledger {
             ..Self::default()
         };
         for (_, _, count) in &mut saved.counts {
-            (count.live, count.recent) = Default::default();
+            count.live = 0;
+            count.recent.fill(0);
         }
         ledger.merge(saved, now);
         for owner in ledger.own_owners() {
@@ -291,7 +292,7 @@ impl Ledger {
             .map_or(now, |until| std::mem::replace(until, now));
         for budget in &call.budgets {
             self.change(&budget.owner, now, |count| {
-                count.talk_ms += now.saturating_sub(since).min(LONGEST_STEP_MS);
+                count.talk_ms += now.saturating_sub(since).min(MAX_STEP_MS);
                 count.live = count.live.saturating_sub(is_over.into());
             });
         }

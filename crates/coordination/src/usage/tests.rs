@@ -23,13 +23,11 @@ fn admit(ledger: &mut Ledger, number: u32, quota: Quota, now: u64) -> Result<(),
 
 #[test]
 fn daily_calls_last_until_midnight() {
-    let (mut first, quota) = (
-        ledger(1),
-        Quota {
-            calls_per_day: 1,
-            ..Quota::default()
-        },
-    );
+    let mut first = ledger(1);
+    let quota = Quota {
+        calls_per_day: 1,
+        ..Quota::default()
+    };
     assert_eq!(admit(&mut first, 1, quota, NOON), Ok(()));
     first.cancel(&call(1), NOON);
     assert_eq!(admit(&mut first, 2, quota, NOON), Ok(()));
@@ -49,13 +47,11 @@ fn daily_calls_last_until_midnight() {
 
 #[test]
 fn second_slides() {
-    let (mut ledger, quota) = (
-        ledger(1),
-        Quota {
-            calls_per_second: 1,
-            ..Quota::default()
-        },
-    );
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        calls_per_second: 1,
+        ..Quota::default()
+    };
     assert_eq!(admit(&mut ledger, 1, quota, NOON + 900), Ok(()));
     assert_eq!(
         admit(&mut ledger, 2, quota, NOON + 1_899),
@@ -66,13 +62,11 @@ fn second_slides() {
 
 #[test]
 fn spent_minutes_end_live_calls() {
-    let (mut ledger, quota) = (
-        ledger(1),
-        Quota {
-            minutes_per_day: 1,
-            ..Quota::default()
-        },
-    );
+    let mut ledger = ledger(1);
+    let quota = Quota {
+        minutes_per_day: 1,
+        ..Quota::default()
+    };
     for number in [1, 2] {
         assert_eq!(admit(&mut ledger, number, quota, NOON), Ok(()));
         ledger.answer(&call(number), NOON + 10_000);
@@ -89,7 +83,8 @@ fn spent_minutes_end_live_calls() {
 
 #[test]
 fn lost_calls_free_their_places() {
-    let (mut here, mut there) = (ledger(1), ledger(2));
+    let mut here = ledger(1);
+    let mut there = ledger(2);
     let quota = Quota {
         calls_at_once: 1,
         ..Quota::default()
@@ -107,7 +102,8 @@ fn lost_calls_free_their_places() {
 
 #[test]
 fn late_report_is_ignored() {
-    let (mut here, mut there) = (ledger(1), ledger(2));
+    let mut here = ledger(1);
+    let mut there = ledger(2);
     let quota = Quota {
         calls_at_once: 1,
         ..Quota::default()
