@@ -3,8 +3,8 @@
 //! the two steps repeats the report.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::io::{self, Write as _};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -147,12 +147,8 @@ impl Index {
         let path = self.path(recording.id, recording.status.is_final());
         let folder = path.parent().expect("entries are in folders");
         fs::create_dir_all(folder)?;
-        let partial = path.with_extension("new");
-        let mut file = File::create(&partial)?;
-        file.write_all(&serde_json::to_vec(recording)?)?;
-        file.sync_data()?;
-        fs::rename(partial, &path)?;
-        File::open(folder)?.sync_all()
+        tandem_atomic_file::replace(&path, &serde_json::to_vec(recording)?)?;
+        tandem_atomic_file::sync_dir(folder)
     }
 
     fn path(&self, id: RecordingId, is_final: bool) -> PathBuf {
