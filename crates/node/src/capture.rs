@@ -1,6 +1,6 @@
 use std::io;
 
-use tandem_node::config::sections::Config;
+use tandem_node::config::Config;
 use tandem_sip_trace::{Bounds, Capture, HepConfig, HepOwner};
 
 /// Starts the recording of SIP messages, and the sender to Homer if it is configured.

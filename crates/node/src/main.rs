@@ -24,7 +24,7 @@ fn main() -> ExitCode {
     let exit = cli::invoke(|command| match command {
         Command::Client(command) => cli::run(command),
         Command::Dev(args) => {
-            let config = config::dev(&args).map_err(|mistakes| {
+            let config = args.to_config().map_err(|mistakes| {
                 let lines: Vec<_> = mistakes.iter().map(ToString::to_string).collect();
                 Fault::Input(lines.join("\n"))
             })?;

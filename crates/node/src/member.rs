@@ -8,7 +8,7 @@ use tandem_model::Region;
 
 use crate::config::Config;
 use crate::config::sections::Cluster;
-use crate::config::values::Role;
+use crate::config::sections::Role;
 
 /// Returns the node's entry in the cluster membership.
 #[must_use]
@@ -22,9 +22,9 @@ pub fn own(config: &Config, cluster: &Cluster) -> Member {
         http: or(&cluster.advertised_http, config.http.listen),
         region: node.region.clone(),
         roles: Roles {
-            voter: node.roles.contains(&Role::Voter),
-            gateway: node.roles.contains(&Role::Gateway),
-            rooms: node.roles.contains(&Role::Rooms),
+            voter: node.has_role(Role::Voter),
+            gateway: node.has_role(Role::Gateway),
+            rooms: node.has_role(Role::Rooms),
         },
     }
 }
@@ -36,7 +36,7 @@ pub fn facts(config: &Config) -> NodeFacts {
     NodeFacts {
         region: Region::try_new(&node.region).ok(),
         countries: node.countries.iter().map(|country| country.0).collect(),
-        is_gateway: node.roles.contains(&Role::Gateway),
+        is_gateway: node.has_role(Role::Gateway),
         most_calls: u32::try_from(config.limits.calls).unwrap_or(u32::MAX),
     }
 }

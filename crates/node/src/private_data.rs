@@ -8,7 +8,7 @@ use std::path::Path;
 
 use nix::sys::stat::{Mode, umask};
 
-use crate::config::sections::Config;
+use crate::config::Config;
 
 /// Permission bits of group and others.
 const GROUP_AND_OTHERS: u32 = 0o077;

@@ -25,9 +25,10 @@ use tandem_gateway::{
 };
 use tandem_model::Revision;
 use tandem_node::certificates::{Reloader, reload, sip_tls};
+use tandem_node::config::Config;
 use tandem_node::config::DEV_KEY;
-use tandem_node::config::sections::Config;
-use tandem_node::config::values::{Answer, LogFormat as ConfigLogFormat, Role, Secret};
+use tandem_node::config::sections::{Answer, LogFormat as ConfigLogFormat, Role};
+use tandem_node::config::values::Secret;
 use tandem_node::sounds::{load_recording_announcement, load_sounds};
 use tandem_node::{member, private_data};
 use tandem_rooms::{Cluster, Rooms};
@@ -291,7 +292,7 @@ fn start_calling(
     resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
 ) -> Option<TrunkPlanner> {
-    if !config.node.roles.contains(&Role::Gateway) {
+    if !config.node.has_role(Role::Gateway) {
         return None;
     }
     let originator = Originator::new(
@@ -425,7 +426,7 @@ fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         digit_timeout: sip.digit_timeout,
         max_calls: config.limits.calls,
         hide_unmatched: sip.hide_unmatched,
-        edge: (&sip.strangers).into(),
+        edge: sip.edge(),
         retry_after_s: u32::try_from(sip.retry_after.as_secs()).unwrap_or(u32::MAX),
         redirects: RedirectPolicy {
             most: sip.outbound.redirects,
@@ -481,7 +482,7 @@ fn sip_config(
         capture: Some(capture.clone()),
         receive_buffer: limits.receive_buffer_bytes,
         max_queue_delay: limits.queue_delay,
-        requests_per_stranger: sip.strangers.per_source.requests_per_second,
+        requests_per_stranger: sip.per_source.requests_per_second,
         max_connections: limits.connections,
         max_connections_per_source: limits.connections_per_source,
         message_timeout: limits.message_timeout,
@@ -512,14 +513,19 @@ fn api_config(
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
         keys: Keys::new(config.api.keys.iter().map(revealed)),
         videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed)),
-        access: config.access_config(),
+        access: config.api.access(&config.http, &config.metrics),
         max_body: config.http.max_body_bytes,
         timeout: config.http.request_timeout,
         reveal_secrets: config.api.reveal_secrets,
-        recordings: config.recordings_config(),
+        recordings: config
+            .recordings
+            .to_api(&config.storage, config.webhooks.networks()),
         capture: capture.clone(),
-        webhooks: config.webhook_delivery().context("webhooks.ca")?,
-        livekit_webhooks: config.livekit_webhooks(),
+        webhooks: config
+            .webhooks
+            .delivery(config.webhook_journal())
+            .context("webhooks.ca")?,
+        livekit_webhooks: config.webhooks.livekit(&config.api),
         rtc: webrtc.map(|webrtc| webrtc.rtc.clone()),
         relayed: tandem_api::RelayedParticipants {
             clients: config.webrtc.relay_clients,

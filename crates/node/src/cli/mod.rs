@@ -7,6 +7,7 @@ mod args;
 mod backup;
 mod completion;
 mod config;
+mod dev;
 mod help;
 mod invocation;
 mod recording;
@@ -16,8 +17,9 @@ use std::io::{self, Write};
 use clap::{Parser, Subcommand};
 use tandem_cli::{AdminCommand, TelephonyCommand, VersionArgs};
 
+pub use self::args::ServeArgs;
 use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
-pub use self::args::{DevArgs, ServeArgs};
+pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
 use self::recording::RecordingCommand;
 pub use tandem_cli::Fault;

@@ -2,45 +2,31 @@
 
 use std::net::SocketAddr;
 
-use super::access::check_key_limits;
-use super::livekit::check_backend;
-use super::mistakes::{Mistake, Mistakes};
-use super::nat::check_networks;
-use super::sections::{Config, Transport};
-use super::values::{Role, format_duration};
-use super::webhooks::check_webhooks;
+use super::Config;
+use super::duration::format_duration;
+use super::mistakes::Mistakes;
+use super::sections::{Api, Backend, Recordings, Registrar, Role, Rooms, Secrets, Sip, Transport};
 
-/// Returns all mistakes: those found while reading, and those in relations between keys.
-pub(super) fn check(config: &Config, mistakes: Mistakes<'_>) -> Vec<Mistake> {
-    check_roles(config, &mistakes);
-    check_ports(config, &mistakes);
-    check_listeners(config, &mistakes);
-    check_calls(config, &mistakes);
-    check_networks(&config.sip, &mistakes);
-    check_webhooks(config, &mistakes);
-    check_key_limits(&config.api, &mistakes);
-    check_backend(&config.rooms, &mistakes);
-    check_cluster(config, &mistakes);
-    check_certificates(config, &mistakes);
-    if let (Some(file), Some(variable)) = (&config.secrets.key_file, &config.secrets.key_env) {
-        let text = format!(
-            "secrets.key_file is {:?} and secrets.key_env is {variable:?}: keep one of them",
-            file.display().to_string()
-        );
-        mistakes.at_key("secrets.key_env", text);
-    }
-    if let Some(Err(text)) = config
-        .recordings
-        .s3
-        .as_ref()
-        .map(|s3| s3.to_bucket().check())
-    {
-        mistakes.at_key("recordings.s3", format!("recordings.s3: {text}"));
-    }
-    mistakes.into_sorted()
+/// Reports the mistakes in relations between keys.
+pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
+    check_roles(config, mistakes);
+    check_ports(config, mistakes);
+    check_listeners(&config.sip, mistakes);
+    check_port_conflicts(&tcp_listeners(config), mistakes);
+    check_port_conflicts(&udp_listeners(&config.sip), mistakes);
+    check_calls(config, mistakes);
+    check_expiry(&config.sip.registrar, mistakes);
+    check_networks(&config.sip, mistakes);
+    check_webhooks(config, mistakes);
+    check_key_limits(&config.api, mistakes);
+    check_backend(&config.rooms, mistakes);
+    check_cluster(config, mistakes);
+    check_certificates(config, mistakes);
+    check_key_source(&config.secrets, mistakes);
+    check_bucket(&config.recordings, mistakes);
 }
 
-fn check_roles(config: &Config, mistakes: &Mistakes<'_>) {
+fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {
     let roles = &config.node.roles;
     if roles.is_empty() {
         let text = "node.roles is empty: list one or more of \"voter\", \"gateway\" and \"rooms\"";
@@ -53,46 +39,7 @@ fn check_roles(config: &Config, mistakes: &Mistakes<'_>) {
     }
 }
 
-fn check_certificates(config: &Config, mistakes: &Mistakes<'_>) {
-    for (number, listener) in config.sip.listeners.iter().enumerate() {
-        if listener.transport == Transport::Wss && config.sip.tls.is_none() {
-            let key = format!("sip.listeners[{number}].transport");
-            let text = format!("{key} is \"wss\", and there are no certificates: add [sip.tls]");
-            mistakes.at_key(&key, text);
-        }
-    }
-    for (key, has_tls) in [
-        ("http.tls", config.http.tls),
-        ("grpc.tls", config.grpc.tls),
-        (
-            "webrtc.turn.tls_listen",
-            config.webrtc.turn.tls_listen.is_some(),
-        ),
-    ] {
-        if has_tls && config.sip.tls.is_none() {
-            let text = format!("{key} is set, and there are no certificates: add [sip.tls]");
-            mistakes.at_key(key, text);
-        }
-    }
-}
-
-/// Without certificates, any program that reaches the port between nodes can read and change everything.
-fn check_cluster(config: &Config, mistakes: &Mistakes<'_>) {
-    let Some(cluster) = &config.cluster else {
-        return;
-    };
-    let is_here = cluster.listen.ip().to_canonical().is_loopback();
-    if cluster.tls.is_none() && !cluster.insecure && !is_here {
-        let text = format!(
-            "cluster.listen is {} without [cluster.tls]: create certificates with \"tandem cluster cert\", or set \
-             cluster.insecure = true if only nodes can reach this port",
-            cluster.listen
-        );
-        mistakes.at_key("cluster.listen", text);
-    }
-}
-
-fn check_ports(config: &Config, mistakes: &Mistakes<'_>) {
+fn check_ports(config: &Config, mistakes: &mut Mistakes<'_>) {
     let ports = config.rtp.ports;
     if ports.pairs() == 0 {
         let text = format!("rtp.ports is {ports}: it needs an even port and the odd port after it");
@@ -100,73 +47,92 @@ fn check_ports(config: &Config, mistakes: &Mistakes<'_>) {
     }
 }
 
-fn check_listeners(config: &Config, mistakes: &Mistakes<'_>) {
-    if config.sip.listeners.is_empty() {
-        mistakes.at_key(
-            "sip.listeners",
-            "sip.listeners is empty: add at least one".to_owned(),
-        );
+fn check_listeners(sip: &Sip, mistakes: &mut Mistakes<'_>) {
+    if sip.listeners.is_empty() {
+        let text = "sip.listeners is empty: add at least one";
+        mistakes.at_key("sip.listeners", text.to_owned());
     }
-    let mut taken: Vec<(String, SocketAddr)> = vec![("http.listen".to_owned(), config.http.listen)];
-    let tcp = config.sip.listeners.iter().enumerate();
-    let tcp = tcp.filter(|(_, listener)| listener.transport != Transport::Udp);
-    let tcp = tcp
-        .map(|(number, listener)| (format!("sip.listeners[{number}].address"), listener.address));
-    let tcp = tcp.chain(
-        config
-            .metrics
-            .listen
-            .map(|address| ("metrics.listen".to_owned(), address)),
-    );
-    let grpc = ("grpc.listen".to_owned(), config.grpc.listen);
-    let cluster = config.cluster.as_ref();
-    let cluster = cluster.map(|cluster| ("cluster.listen".to_owned(), cluster.listen));
-    let tls = config.sip.tls.iter().flat_map(|tls| &tls.listen);
-    let tls = tls.map(|address| ("sip.tls.listen".to_owned(), *address));
-    if config
-        .sip
-        .tls
-        .as_ref()
-        .is_some_and(|tls| tls.listen.is_empty())
-    {
+    if sip.tls.as_ref().is_some_and(|tls| tls.listen.is_empty()) {
         let text = "sip.tls.listen is empty: add at least one address, or remove [sip.tls]";
         mistakes.at_key("sip.tls.listen", text.to_owned());
     }
-    for (key, address) in std::iter::once(grpc).chain(cluster).chain(tcp).chain(tls) {
-        report_port_conflict(&taken, &key, address, mistakes);
-        taken.push((key, address));
+}
+
+/// An address that the node binds, and the key that names it.
+struct Binding {
+    key: String,
+    address: SocketAddr,
+}
+
+impl Binding {
+    fn new(key: &str, address: SocketAddr) -> Self {
+        Self {
+            key: key.to_owned(),
+            address,
+        }
     }
-    let mut taken = Vec::new();
-    for (number, listener) in config.sip.listeners.iter().enumerate() {
-        if listener.transport == Transport::Udp {
-            let key = format!("sip.listeners[{number}].address");
-            report_port_conflict(&taken, &key, listener.address, mistakes);
-            taken.push((key, listener.address));
+
+    /// Port 0 picks a free port, so it never conflicts.
+    fn conflicts_with(&self, other: &Self) -> bool {
+        let one = self.address;
+        let other = other.address;
+        let same_family = one.is_ipv4() == other.is_ipv4();
+        let wildcard = same_family && (one.ip().is_unspecified() || other.ip().is_unspecified());
+        one.port() != 0 && one.port() == other.port() && (wildcard || one.ip() == other.ip())
+    }
+}
+
+fn tcp_listeners(config: &Config) -> Vec<Binding> {
+    let mut bindings = vec![
+        Binding::new("http.listen", config.http.listen),
+        Binding::new("grpc.listen", config.grpc.listen),
+    ];
+    if let Some(cluster) = &config.cluster {
+        bindings.push(Binding::new("cluster.listen", cluster.listen));
+    }
+    bindings.extend(sip_listeners(&config.sip, |transport| {
+        transport != Transport::Udp
+    }));
+    if let Some(address) = config.metrics.listen {
+        bindings.push(Binding::new("metrics.listen", address));
+    }
+    for address in config.sip.tls.iter().flat_map(|tls| &tls.listen) {
+        bindings.push(Binding::new("sip.tls.listen", *address));
+    }
+    bindings
+}
+
+fn udp_listeners(sip: &Sip) -> Vec<Binding> {
+    sip_listeners(sip, |transport| transport == Transport::Udp)
+}
+
+fn sip_listeners(sip: &Sip, is_wanted: fn(Transport) -> bool) -> Vec<Binding> {
+    sip.listeners
+        .iter()
+        .enumerate()
+        .filter(|(_, listener)| is_wanted(listener.transport))
+        .map(|(number, listener)| Binding {
+            key: format!("sip.listeners[{number}].address"),
+            address: listener.address,
+        })
+        .collect()
+}
+
+/// Reports each binding whose port an earlier one has taken at the same address.
+fn check_port_conflicts(bindings: &[Binding], mistakes: &mut Mistakes<'_>) {
+    for (number, binding) in bindings.iter().enumerate() {
+        let earlier = &bindings[..number];
+        if let Some(other) = earlier.iter().find(|other| binding.conflicts_with(other)) {
+            let text = format!(
+                "{} is {} and {} is {}: change one of the ports",
+                binding.key, binding.address, other.key, other.address
+            );
+            mistakes.at_key(&binding.key, text);
         }
     }
 }
 
-/// Reports a listener whose port is already taken at the same address. Port 0 never conflicts.
-fn report_port_conflict(
-    taken: &[(String, SocketAddr)],
-    key: &str,
-    address: SocketAddr,
-    mistakes: &Mistakes<'_>,
-) {
-    let conflicts = |other: &&(String, SocketAddr)| {
-        let (one, other) = (address, other.1);
-        let same_family = one.is_ipv4() == other.is_ipv4();
-        let wildcard = same_family && (one.ip().is_unspecified() || other.ip().is_unspecified());
-        one.port() != 0 && one.port() == other.port() && (wildcard || one.ip() == other.ip())
-    };
-    if let Some((other_key, other)) = taken.iter().find(conflicts) {
-        let text =
-            format!("{key} is {address} and {other_key} is {other}: change one of the ports");
-        mistakes.at_key(key, text);
-    }
-}
-
-fn check_calls(config: &Config, mistakes: &Mistakes<'_>) {
+fn check_calls(config: &Config, mistakes: &mut Mistakes<'_>) {
     let pairs = config.rtp.ports.pairs();
     if pairs > 0 && config.limits.calls > pairs {
         let text = format!(
@@ -191,5 +157,133 @@ fn check_calls(config: &Config, mistakes: &Mistakes<'_>) {
             limits.connections_per_source, limits.connections
         );
         mistakes.at_key("sip.limits.connections_per_source", text);
+    }
+}
+
+fn check_expiry(registrar: &Registrar, mistakes: &mut Mistakes<'_>) {
+    if registrar.max_expiry < registrar.min_expiry {
+        let key = "sip.registrar.max_expiry";
+        let text = format!(
+            "{key}: {} is out of range: write {} to 24h",
+            format_duration(registrar.max_expiry),
+            format_duration(registrar.min_expiry)
+        );
+        mistakes.at_key(key, text);
+    }
+}
+
+/// Peers only receive addresses of their own IP family.
+fn check_networks(sip: &Sip, mistakes: &mut Mistakes<'_>) {
+    for (number, peers) in sip.networks.iter().enumerate() {
+        let network = &peers.network.0;
+        if let Some(ip) = peers.advertised_ip
+            && ip.is_ipv4() != network.network().addr().is_ipv4()
+        {
+            let key = format!("sip.networks[{number}].advertised_ip");
+            let text = format!(
+                "{key} is {ip}, but its network is {}: write both as IPv4, or both as IPv6",
+                network.as_str()
+            );
+            mistakes.at_key(&key, text);
+        }
+    }
+}
+
+fn check_webhooks(config: &Config, mistakes: &mut Mistakes<'_>) {
+    let keys = &config.api.keys;
+    match &config.webhooks.api_key {
+        Some(key) if !keys.contains_key(key) => {
+            let text = format!("webhooks.api_key is {key:?}: name a key of [api.keys]");
+            mistakes.at_key("webhooks.api_key", text);
+        }
+        None if !config.webhooks.urls.is_empty() && keys.len() != 1 => {
+            let text = format!(
+                "webhooks.urls is set, and [api.keys] has {} keys: name the signing key in webhooks.api_key",
+                keys.len()
+            );
+            mistakes.at_key("webhooks.urls", text);
+        }
+        Some(_) | None => {}
+    }
+}
+
+/// A mistyped name would leave the key without limits.
+fn check_key_limits(api: &Api, mistakes: &mut Mistakes<'_>) {
+    for key in api.limits_without_key() {
+        let text = format!(
+            "api.key_limits has the unknown key {key:?}: name one of [api.keys] or [api.videosdk_keys]"
+        );
+        mistakes.at_key("api.key_limits", text);
+    }
+}
+
+fn check_backend(rooms: &Rooms, mistakes: &mut Mistakes<'_>) {
+    match (rooms.backend, &rooms.livekit) {
+        (Backend::LiveKit, None) => {
+            let text = "rooms.backend is \"livekit\": add [rooms.livekit] with url, api_key and api_secret";
+            mistakes.at_key("rooms.backend", text.to_owned());
+        }
+        (Backend::Tandem, Some(_)) => {
+            let text = "[rooms.livekit] is not used: set rooms.backend = \"livekit\", or remove the section";
+            mistakes.at_key("rooms.livekit", text.to_owned());
+        }
+        (Backend::LiveKit, Some(_)) | (Backend::Tandem, None) => {}
+    }
+}
+
+/// Without certificates, any program that reaches the port between nodes can read and change everything.
+fn check_cluster(config: &Config, mistakes: &mut Mistakes<'_>) {
+    let Some(cluster) = &config.cluster else {
+        return;
+    };
+    let is_here = cluster.listen.ip().to_canonical().is_loopback();
+    if cluster.tls.is_none() && !cluster.insecure && !is_here {
+        let text = format!(
+            "cluster.listen is {} without [cluster.tls]: create certificates with \"tandem cluster cert\", or set \
+             cluster.insecure = true if only nodes can reach this port",
+            cluster.listen
+        );
+        mistakes.at_key("cluster.listen", text);
+    }
+}
+
+fn check_certificates(config: &Config, mistakes: &mut Mistakes<'_>) {
+    for (number, listener) in config.sip.listeners.iter().enumerate() {
+        if listener.transport == Transport::Wss && config.sip.tls.is_none() {
+            let key = format!("sip.listeners[{number}].transport");
+            let text = format!("{key} is \"wss\", and there are no certificates: add [sip.tls]");
+            mistakes.at_key(&key, text);
+        }
+    }
+    for (key, has_tls) in [
+        ("http.tls", config.http.tls),
+        ("grpc.tls", config.grpc.tls),
+        (
+            "webrtc.turn.tls_listen",
+            config.webrtc.turn.tls_listen.is_some(),
+        ),
+    ] {
+        if has_tls && config.sip.tls.is_none() {
+            let text = format!("{key} is set, and there are no certificates: add [sip.tls]");
+            mistakes.at_key(key, text);
+        }
+    }
+}
+
+fn check_key_source(secrets: &Secrets, mistakes: &mut Mistakes<'_>) {
+    if let (Some(file), Some(variable)) = (&secrets.key_file, &secrets.key_env) {
+        let text = format!(
+            "secrets.key_file is {:?} and secrets.key_env is {variable:?}: keep one of them",
+            file.display().to_string()
+        );
+        mistakes.at_key("secrets.key_env", text);
+    }
+}
+
+fn check_bucket(recordings: &Recordings, mistakes: &mut Mistakes<'_>) {
+    if let Some(s3) = &recordings.s3
+        && let Err(text) = s3.to_bucket().check()
+    {
+        mistakes.at_key("recordings.s3", format!("recordings.s3: {text}"));
     }
 }

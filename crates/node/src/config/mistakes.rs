@@ -1,4 +1,5 @@
-use std::cell::RefCell;
+//! Mistakes in a configuration, with their positions in the file.
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
@@ -55,42 +56,50 @@ pub struct Position {
 /// Collects mistakes while a file is read, and remembers the position of each key.
 pub(super) struct Mistakes<'t> {
     source: &'t str,
-    found: RefCell<Vec<Mistake>>,
-    positions: RefCell<BTreeMap<String, Position>>,
+    found: Vec<Mistake>,
+    positions: BTreeMap<String, Position>,
 }
 
 impl<'t> Mistakes<'t> {
     pub(super) fn new(source: &'t str) -> Self {
         Self {
             source,
-            found: RefCell::default(),
-            positions: RefCell::default(),
+            found: Vec::new(),
+            positions: BTreeMap::new(),
         }
     }
 
     /// Reports a mistake at a position.
-    pub(super) fn at(&self, span: Range<usize>, text: String) {
+    pub(super) fn at(&mut self, span: Range<usize>, text: String) {
         let position = Some(self.position(span));
-        self.found.borrow_mut().push(Mistake { position, text });
+        self.found.push(Mistake { position, text });
     }
 
     /// Reports a mistake in the value of a key; a default value has no position.
-    pub(super) fn at_key(&self, key: &str, text: String) {
-        let position = self.positions.borrow().get(key).copied();
-        self.found.borrow_mut().push(Mistake { position, text });
+    pub(super) fn at_key(&mut self, key: &str, text: String) {
+        let position = self.positions.get(key).copied();
+        self.found.push(Mistake { position, text });
     }
 
     /// Remembers the position of a key's value.
-    pub(super) fn remember_position(&self, key: String, span: Range<usize>) {
+    pub(super) fn remember_position(&mut self, key: String, span: Range<usize>) {
         let position = self.position(span);
-        self.positions.borrow_mut().insert(key, position);
+        self.positions.insert(key, position);
     }
 
     /// All mistakes, in the order of the file.
-    pub(super) fn into_sorted(self) -> Vec<Mistake> {
-        let mut found = self.found.into_inner();
-        found.sort();
-        found
+    pub(super) fn into_sorted(mut self) -> Vec<Mistake> {
+        self.found.sort();
+        self.found
+    }
+
+    /// Returns `value` if there is no mistake.
+    pub(super) fn into_result<T>(self, value: T) -> Result<T, Vec<Mistake>> {
+        if self.found.is_empty() {
+            Ok(value)
+        } else {
+            Err(self.into_sorted())
+        }
     }
 
     fn position(&self, span: Range<usize>) -> Position {

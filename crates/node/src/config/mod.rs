@@ -1,42 +1,44 @@
 //! The configuration of a node: one strict file, in which all mistakes are reported together.
 //!
-//! [`load`] reads a file into a [`Config`]; [`sections`] documents every key and its default. This module opens no
-//! socket and no directory.
+//! [`Config`] and the structs in [`sections`] declare every key. Their derived JSON schema guides the reader, and is
+//! the source of `docs/configuration.md`. This module opens no socket and no directory.
 
-mod access;
 mod check;
-mod failover;
-mod livekit;
+mod duration;
 mod mistakes;
-mod nat;
-mod outbound;
 mod read;
-mod reader;
-mod recordings;
-mod registrar;
+#[cfg(test)]
+mod reference;
+mod schema;
 pub mod sections;
-mod sip_transport;
-mod siprec;
-mod strangers;
+mod syntax;
+#[cfg(test)]
+mod tests;
 pub mod values;
-mod webhooks;
-mod webrtc;
 
+use std::collections::BTreeMap;
 use std::fs;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-pub use mistakes::{ConfigError, Mistake, Position};
-pub use sections::Config;
-use tandem_control_plane::CallsWithoutTrunk;
-use tandem_limits::LocalSites;
-pub use webhooks::ReceiverUrl;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
-use crate::cli::DevArgs;
-use sections::{Listener, Transport};
-use values::Secret;
-use webhooks::Webhooks;
-use webrtc::DEFAULT_PORT;
+use self::mistakes::Mistakes;
+pub use self::mistakes::{ConfigError, Mistake, Position};
+use self::sections::{
+    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Recordings, Rooms, Rtp,
+    Secrets, Sip, Siprec, Storage, Telemetry, WebRtc, Webhooks,
+};
+
+/// API key of `tandem dev`.
+pub const DEV_KEY: &str = "devkey";
+/// Secret of [`DEV_KEY`].
+pub const DEV_SECRET: &str = "secret";
+
+/// API key of `tandem dev` for the VideoSDK API.
+pub const DEV_VIDEOSDK_KEY: &str = "videosdk-devkey";
+/// Secret of [`DEV_VIDEOSDK_KEY`].
+pub const DEV_VIDEOSDK_SECRET: &str = "videosdk-secret";
 
 /// Reads a configuration file.
 ///
@@ -61,133 +63,100 @@ pub fn load(file: &Path) -> Result<Config, ConfigError> {
 /// # Errors
 /// Every [`Mistake`], in the order of the text.
 pub fn parse(text: &str) -> Result<Config, Vec<Mistake>> {
-    let (config, mistakes) = read::read(text)?;
-    let mistakes = check::check(&config, mistakes);
-    if mistakes.is_empty() {
-        Ok(config)
-    } else {
-        Err(mistakes)
-    }
-}
-
-/// API key of `tandem dev`.
-pub const DEV_KEY: &str = "devkey";
-/// Secret of [`DEV_KEY`].
-pub const DEV_SECRET: &str = "secret";
-
-/// API key of `tandem dev` for the VideoSDK API.
-pub const DEV_VIDEOSDK_KEY: &str = "videosdk-devkey";
-/// Secret of [`DEV_VIDEOSDK_KEY`].
-pub const DEV_VIDEOSDK_SECRET: &str = "videosdk-secret";
-
-/// Returns the configuration of `tandem dev`: defaults, well-known API keys, and the options.
-///
-/// # Errors
-/// Every [`Mistake`] in the options, under the names of the equivalent configuration keys.
-pub fn dev(args: &DevArgs) -> Result<Config, Vec<Mistake>> {
-    let mut config = Config::default();
-    let keys = &mut config.api.keys;
-    keys.insert(DEV_KEY.to_owned(), Secret::new(DEV_SECRET));
-    let keys = &mut config.api.videosdk_keys;
-    keys.insert(
-        DEV_VIDEOSDK_KEY.to_owned(),
-        Secret::new(DEV_VIDEOSDK_SECRET),
-    );
-    config.webhooks = Webhooks::for_local_receivers(args.webhook_url.clone());
-    let first = args.bind.first().copied();
-    let first = first.unwrap_or_else(|| config.http.listen.ip());
-    config.http.listen = SocketAddr::new(first, args.http_port);
-    config.http.local_sites = Some(LocalSites::new(
-        args.bind.clone(),
-        args.allow_host.clone(),
-        args.allow_origin.clone(),
-    ));
-    config.grpc.listen = SocketAddr::new(first, args.grpc_port);
-    config.webrtc.listen = SocketAddr::new(args.webrtc_ip.unwrap_or(first), args.webrtc_port);
-    // Another UDP port suggests a second node on this machine.
-    if args.webrtc_port != DEFAULT_PORT {
-        config.webrtc.tcp_port = 0;
-    }
-    config.sip.listeners = listeners(args);
-    config.sip.answer = args.answer;
-    config.sip.strangers = strangers::Strangers::for_development(&args.bind);
-    config.sip.threads =
-        std::num::NonZero::new(args.sip_threads.into()).unwrap_or(config.sip.threads);
-    // A first call needs only a rule; calls from other machines still need a trunk.
-    config.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
-    for file in &args.sound {
-        let name = file.file_stem().unwrap_or_default().to_string_lossy();
-        config.sounds.insert(name.into_owned(), file.clone());
-    }
-    config.rtp.ports = args.rtp_ports;
-    config.limits.calls = args.rtp_ports.pairs();
-    config.storage.dir.clone_from(&args.data_dir);
-    let mistakes = check::check(&config, mistakes::Mistakes::new(""));
-    if mistakes.is_empty() {
-        Ok(config)
-    } else {
-        Err(mistakes)
-    }
-}
-
-/// Checks the origin of a web page.
-pub(crate) fn parse_origin(origin: &str) -> Result<String, String> {
-    match origin.split_once("://") {
-        Some((_, host)) if !host.is_empty() && !host.contains(['/', '*']) => Ok(origin.to_owned()),
-        Some(_) | None => Err(format!(
-            "{origin:?} is not an origin: write scheme and host, as in \"https://example.com\""
-        )),
-    }
-}
-
-/// Checks a value of `--allow-host`.
-pub(crate) fn parse_host(host: &str) -> Result<String, String> {
-    let is_name = !host.is_empty() && !host.contains([':', '/', '*']);
-    if is_name || host.parse::<IpAddr>().is_ok() {
-        return Ok(host.to_owned());
-    }
-    Err(format!(
-        "{host:?} is not a host: leave out scheme and port, as in \"example.com\""
-    ))
-}
-
-/// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.
-const DEV_WS_PORT: u16 = 7886;
-
-/// Listens for SIP over UDP, TCP and WebSocket at each address. A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to
-/// accept IPv4 as HTTP does.
-fn listeners(args: &DevArgs) -> Vec<Listener> {
-    // Another SIP port suggests a second node on this machine.
-    let is_first = args.sip_port == Listener::default_for(Transport::Udp).address.port();
-    let ws_port = args
-        .sip_ws_port
-        .unwrap_or(if is_first { DEV_WS_PORT } else { 0 });
-    let ports = [
-        (Transport::Udp, args.sip_port),
-        (Transport::Tcp, args.sip_port),
-        (Transport::Ws, ws_port),
-    ];
-    let all = |ip: &IpAddr| {
-        ports.map(|(transport, port)| Listener {
-            transport,
-            address: SocketAddr::new(*ip, port),
-        })
+    let mut mistakes = Mistakes::new(text);
+    let Some(config) = read::read(text, &mut mistakes) else {
+        return Err(mistakes.into_sorted());
     };
-    let addresses = &args.bind[..];
-    let ipv4 = match addresses {
-        [IpAddr::V6(ip)] if ip.is_unspecified() => Some(IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
-        _ => None,
-    };
-    addresses.iter().chain(&ipv4).flat_map(all).collect()
+    check::check(&config, &mut mistakes);
+    mistakes.into_result(config)
+}
+
+/// The configuration of a node.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Config {
+    /// Identity and roles of this node.
+    pub node: Node,
+    /// The cluster of this node; without it, the node runs alone.
+    pub cluster: Option<Cluster>,
+    /// HTTP server for Twirp, REST, health and metrics.
+    pub http: Http,
+    /// gRPC server for the same services.
+    pub grpc: Grpc,
+    /// SIP signalling.
+    pub sip: Sip,
+    /// An external recorder that receives calls by SIPREC (RFC 7866).
+    pub siprec: Option<Siprec>,
+    /// Calls that outlive their gateway.
+    pub failover: Failover,
+    /// RTP media.
+    pub rtp: Rtp,
+    /// WebRTC media of browsers, programs and agents. Only nodes with the role `rooms` serve it.
+    pub webrtc: WebRtc,
+    /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
+    pub rooms: Rooms,
+    /// WAV files for waiting callers, by the names that rules use.
+    #[schemars(extend("additionalProperties" = { "type": "string", "minLength": 1 }))]
+    pub sounds: BTreeMap<String, PathBuf>,
+    /// Limits of the node as a whole.
+    pub limits: Limits,
+    /// Recorded SIP messages and media events, for `tandem call trace` and Homer.
+    pub capture: Capture,
+    /// Audio recordings. Each node makes and keeps those of its own rooms.
+    pub recordings: Recordings,
+    /// Data storage.
+    pub storage: Storage,
+    /// The key that encrypts passwords and PINs: 32 bytes, the same on all nodes of a cluster.
+    pub secrets: Secrets,
+    /// Logging.
+    pub telemetry: Telemetry,
+    /// Access to `/metrics`. By default it is open, at the address of HTTP.
+    pub metrics: Metrics,
+    /// Delivery of call events over HTTP.
+    pub webhooks: Webhooks,
+    /// Access to the API.
+    pub api: Api,
 }
 
 impl Config {
+    /// Checks the relations between the keys of a configuration that comes from no file.
+    ///
+    /// # Errors
+    /// Every [`Mistake`], without positions.
+    pub fn checked(self) -> Result<Self, Vec<Mistake>> {
+        let mut mistakes = Mistakes::new("");
+        check::check(&self, &mut mistakes);
+        mistakes.into_result(self)
+    }
+
     /// Returns the complete configuration as a file, with all defaults; secrets are `[hidden]`.
     #[must_use]
     pub fn show(&self) -> String {
         toml::to_string(self).expect("every value of the configuration has a form in TOML")
     }
-}
 
-#[cfg(test)]
-mod tests;
+    /// Returns the directory of the log, with journal and snapshot.
+    #[must_use]
+    pub fn log_dir(&self) -> PathBuf {
+        self.storage.dir.join("log")
+    }
+
+    /// Returns the file with the encryption key, which is unused if the key is in the environment.
+    #[must_use]
+    pub fn key_file(&self) -> PathBuf {
+        let file = self.secrets.key_file.clone();
+        file.unwrap_or_else(|| self.storage.dir.join("vault.key"))
+    }
+
+    /// Returns the file with the webhook events of this node.
+    #[must_use]
+    pub fn webhook_journal(&self) -> PathBuf {
+        self.storage.dir.join("webhooks.journal")
+    }
+
+    /// Returns the file with the copies of this node's calls.
+    #[must_use]
+    pub fn call_journal(&self) -> PathBuf {
+        self.storage.dir.join("calls.journal")
+    }
+}

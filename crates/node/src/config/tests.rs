@@ -1,28 +1,15 @@
 use std::path::Path;
 
-use clap::Parser;
 use tandem_control_plane::CallsWithoutTrunk;
-use tandem_limits::LocalSites;
 
-use super::sections::Transport;
-use super::values::{Answer, PortRange, Role, format_duration, parse_duration};
-use super::{Config, dev, parse};
-use crate::cli::{Cli, Command, DevArgs};
+use super::duration::{format_duration, parse_duration};
+use super::sections::{Answer, Role, Transport};
+use super::values::PortRange;
+use super::{Config, parse};
 
 fn mistakes(text: &str) -> Vec<String> {
     let mistakes = parse(text).expect_err("the text has mistakes");
     mistakes.iter().map(ToString::to_string).collect()
-}
-
-fn dev_args(flags: &[&str]) -> DevArgs {
-    let arguments = ["tandem", "dev"].iter().chain(flags);
-    match Cli::try_parse_from(arguments)
-        .expect("the flags are known")
-        .command
-    {
-        Command::Dev(args) => args,
-        other @ (Command::Serve(_) | Command::Client(_)) => panic!("{other:?}"),
-    }
 }
 
 #[test]
@@ -392,34 +379,6 @@ fn shown_config_parses_and_hides_secrets() {
 }
 
 #[test]
-fn dev_defaults() {
-    let config = dev(&dev_args(&[])).expect("no mistakes");
-    assert_eq!(config.api.keys["devkey"].reveal(), "secret");
-    let networks = config.webhooks.allowed_networks.iter();
-    let networks: Vec<_> = networks.map(|network| network.0.as_str()).collect();
-    assert_eq!(networks, ["127.0.0.0/8", "::1"]);
-    assert_eq!(
-        config.sip.calls_without_trunk,
-        CallsWithoutTrunk::FromLoopback
-    );
-    let mut defaults = Config::default();
-    defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
-    let loopback = vec![defaults.http.listen.ip()];
-    defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
-    defaults.sip.strangers.refusals = super::strangers::Refusals::Detailed;
-    defaults.sip.listeners.push(super::sections::Listener {
-        transport: Transport::Ws,
-        address: ([127, 0, 0, 1], 7886).into(),
-    });
-    let bare = Config {
-        api: defaults.api.clone(),
-        webhooks: defaults.webhooks.clone(),
-        ..config
-    };
-    assert_eq!(bare, defaults);
-}
-
-#[test]
 fn calls_without_trunk() {
     for (text, expected) in [
         ("", CallsWithoutTrunk::Refuse),
@@ -438,83 +397,6 @@ fn calls_without_trunk() {
         mistakes("[sip]\ncalls_without_trunk = \"yes\"\n"),
         ["2:23: sip.calls_without_trunk: write true, false or \"from-loopback\""]
     );
-}
-
-#[test]
-fn dev_ipv6_wildcard_accepts_ipv4() {
-    let config = dev(&dev_args(&["--bind", "::"])).expect("no mistakes");
-    let listeners = config.sip.listeners.iter();
-    let addresses = listeners.map(|listener| listener.address.to_string());
-    let expected = [
-        "[::]:5060",
-        "[::]:5060",
-        "[::]:7886",
-        "0.0.0.0:5060",
-        "0.0.0.0:5060",
-        "0.0.0.0:7886",
-    ];
-    assert_eq!(addresses.collect::<Vec<_>>(), expected);
-}
-
-#[test]
-fn dev_webrtc_ip_moves_only_the_media() {
-    let config = dev(&dev_args(&["--webrtc-ip", "192.0.2.1"])).expect("no mistakes");
-    assert_eq!(config.webrtc.listen.to_string(), "192.0.2.1:7885");
-    assert!(config.http.listen.ip().is_loopback());
-}
-
-#[test]
-fn dev_options() {
-    let config = dev(&dev_args(&[
-        "--data-dir",
-        "/tmp/data",
-        "--bind",
-        "127.0.0.2",
-        "--bind",
-        "::1",
-        "--answer",
-        "at-once",
-        "--http-port",
-        "0",
-        "--grpc-port",
-        "0",
-        "--sip-port",
-        "5070",
-        "--rtp-ports",
-        "30000-30099",
-    ]))
-    .expect("no mistakes");
-    assert_eq!(config.storage.dir.to_str(), Some("/tmp/data"));
-    assert_eq!(config.http.listen.to_string(), "127.0.0.2:0");
-    let listeners = config
-        .sip
-        .listeners
-        .iter()
-        .map(|listener| listener.address.to_string());
-    let expected = [
-        "127.0.0.2:5070",
-        "127.0.0.2:5070",
-        "127.0.0.2:0",
-        "[::1]:5070",
-        "[::1]:5070",
-        "[::1]:0",
-    ];
-    assert_eq!(listeners.collect::<Vec<_>>(), expected);
-    assert_eq!(
-        (config.sip.answer, config.limits.calls),
-        (Answer::AtOnce, 50)
-    );
-
-    let mistakes = dev(&dev_args(&[
-        "--http-port",
-        "9000",
-        "--grpc-port",
-        "9000",
-        "--sip-port",
-        "10000",
-    ]));
-    assert_eq!(mistakes.expect_err("ports meet").len(), 1);
-    assert!(Cli::try_parse_from(["tandem", "dev", "--rtp-ports", "2-1"]).is_err());
 }
 
 #[test]
@@ -545,4 +427,27 @@ fn duration_and_port_range_forms() {
     for text in ["", "1", "0-10", "1-65536", "a-b", "10000:20000"] {
         assert!(text.parse::<PortRange>().is_err(), "{text}");
     }
+}
+
+#[test]
+fn durations_with_several_units() {
+    assert_eq!(parse_duration("1h30m"), parse_duration("90m"));
+    assert_eq!(parse_duration("+1d"), parse_duration("24h"));
+    for text in ["0", "5M", "1ns", "1h30", "1h 30m"] {
+        assert!(parse_duration(text).is_err(), "{text}");
+    }
+}
+
+#[test]
+fn keys_that_depend_on_others() {
+    let resume_keys = |text: &str| parse(text).expect("no mistakes").recordings.resume_keys;
+    assert_eq!(resume_keys("[recordings]\npause_keys = '*7'"), "*7");
+    assert_eq!(
+        resume_keys("[recordings]\npause_keys = '*7'\nresume_keys = ''"),
+        ""
+    );
+    assert_eq!(
+        mistakes("[sip.registrar]\nmin_expiry = '1m'\nmax_expiry = '30s'"),
+        ["3:14: sip.registrar.max_expiry: 30s is out of range: write 1m to 24h"]
+    );
 }

@@ -1,16 +1,18 @@
-//! Values with their own syntax in the configuration file or on the command line.
+//! Values that several sections or the command line share, each with its own syntax.
 
 use std::fmt;
+use std::net::Ipv6Addr;
 use std::str::FromStr;
-use std::time::Duration;
 
-use serde::{Serialize, Serializer};
-use tandem_consensus::Distance;
-use tandem_control_plane::CallsWithoutTrunk;
-use tandem_model::CountryCode;
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use tandem_model::AllowedAddress;
+
+use super::syntax::parse_text;
 
 /// A range of UDP ports, both ends included; written `10000-20000`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, JsonSchema)]
+#[schemars(with = "String")]
 pub struct PortRange {
     /// The lowest port.
     pub first: u16,
@@ -41,7 +43,8 @@ impl FromStr for PortRange {
             let port = text.trim().parse::<u16>().ok();
             port.filter(|port| *port > 0).ok_or_else(fault)
         };
-        let (first, last) = (port(first)?, port(last)?);
+        let first = port(first)?;
+        let last = port(last)?;
         if first > last {
             return Err(format!(
                 "the port range begins at {first} and ends at {last}: swap them"
@@ -63,143 +66,16 @@ impl Serialize for PortRange {
     }
 }
 
-/// A role of a node; written `voter`, `gateway` or `rooms`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Role {
-    /// Votes, and may lead.
-    Voter,
-    /// Takes calls.
-    Gateway,
-    /// Hosts rooms.
-    Rooms,
-}
-
-impl Role {
-    /// All roles.
-    pub const ALL: [Self; 3] = [Self::Voter, Self::Gateway, Self::Rooms];
-}
-
-impl FromStr for Role {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "voter" => Ok(Self::Voter),
-            "gateway" => Ok(Self::Gateway),
-            "rooms" => Ok(Self::Rooms),
-            other => Err(format!(
-                "{other:?} is not \"voter\", \"gateway\" or \"rooms\""
-            )),
-        }
-    }
-}
-
-/// A country by its ISO 3166-1 alpha-2 code; written `DE`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Country(pub CountryCode);
-
-impl FromStr for Country {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let code = CountryCode::try_new(text);
-        code.map(Self).map_err(|fault| fault.to_string())
-    }
-}
-
-impl Serialize for Country {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(&self.0)
-    }
-}
-
-/// When a call is answered; written `when-heard` or `at-once`.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize, clap::ValueEnum)]
-#[serde(rename_all = "kebab-case")]
-pub enum Answer {
-    /// When a participant in the room listens, as LiveKit does.
-    #[default]
-    WhenHeard,
-    /// As soon as the call enters its room.
-    AtOnce,
-}
-
-impl FromStr for Answer {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "when-heard" => Ok(Self::WhenHeard),
-            "at-once" => Ok(Self::AtOnce),
-            other => Err(format!("{other:?} is not \"when-heard\" or \"at-once\"")),
-        }
-    }
-}
-
-/// The timeouts between voters; written `auto`, `local` or `regions`.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum ClusterTiming {
-    /// `regions` if the voters have different regions, unless they all answer within 25 ms.
-    #[default]
-    Auto,
-    /// For round trips up to 60 ms. A lost leader is replaced within a second.
-    Local,
-    /// For round trips up to 300 ms. A lost leader is replaced in 3 to 6 s.
-    Regions,
-}
-
-impl FromStr for ClusterTiming {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "auto" => Ok(Self::Auto),
-            "local" => Ok(Self::Local),
-            "regions" => Ok(Self::Regions),
-            other => Err(format!(
-                "{other:?} is not \"auto\", \"local\" or \"regions\""
-            )),
-        }
-    }
-}
-
-impl From<ClusterTiming> for Distance {
-    fn from(timing: ClusterTiming) -> Self {
-        match timing {
-            ClusterTiming::Auto => Self::Auto,
-            ClusterTiming::Local => Self::Local,
-            ClusterTiming::Regions => Self::Regions,
-        }
-    }
-}
-
-/// Format of log lines; written `text` or `json`.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum LogFormat {
-    /// Readable text.
-    #[default]
-    Text,
-    /// One JSON object per line.
-    Json,
-}
-
-impl FromStr for LogFormat {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "text" => Ok(Self::Text),
-            "json" => Ok(Self::Json),
-            other => Err(format!("{other:?} is not \"text\" or \"json\"")),
-        }
+impl<'de> Deserialize<'de> for PortRange {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse_text(deserializer, str::parse)
     }
 }
 
 /// A string that is never printed.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(transparent)]
+#[schemars(extend("minLength" = 1))]
 pub struct Secret(Box<str>);
 
 impl Secret {
@@ -231,71 +107,89 @@ impl Serialize for Secret {
     }
 }
 
-/// Units of a duration in milliseconds, largest first.
-const UNITS: [(&str, u64); 5] = [
-    ("d", 86_400_000),
-    ("h", 3_600_000),
-    ("m", 60_000),
-    ("s", 1_000),
-    ("ms", 1),
-];
+/// A host name or address, without port.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, JsonSchema)]
+#[schemars(with = "String")]
+pub struct Host(pub String);
 
-/// Parses a duration: a whole number with `ms`, `s`, `m`, `h` or `d`.
-///
-/// # Errors
-/// A message with the remedy.
-pub fn parse_duration(text: &str) -> Result<Duration, String> {
-    let fault = || {
-        format!(
-            "{text:?} is not a duration: write a number and a unit, such as \"500ms\", \"30s\", \"5m\" or \"24h\""
-        )
-    };
-    let digits = text.trim_end_matches(|letter: char| letter.is_ascii_alphabetic());
-    let unit = UNITS
-        .iter()
-        .find(|(unit, _)| *unit == &text[digits.len()..]);
-    let (_, factor) = unit.ok_or_else(fault)?;
-    let number: u64 = digits.parse().map_err(|_| fault())?;
-    let millis = number.checked_mul(*factor).ok_or_else(fault)?;
-    Ok(Duration::from_millis(millis))
-}
+impl FromStr for Host {
+    type Err = String;
 
-/// Formats a duration in the largest unit that fits exactly, up to hours.
-#[must_use]
-pub fn format_duration(span: Duration) -> String {
-    let millis = u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
-    let fits = |unit: &&(&str, u64)| millis > 0 && millis.is_multiple_of(unit.1);
-    match UNITS[1..].iter().find(fits) {
-        Some((unit, factor)) => format!("{}{unit}", millis / factor),
-        None => format!("{}s", millis / 1_000),
+    fn from_str(text: &str) -> Result<Self, String> {
+        let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "-._".contains(letter);
+        let is_name = !text.is_empty() && text.chars().all(is_allowed);
+        if is_name || text.parse::<Ipv6Addr>().is_ok() {
+            Ok(Self(text.to_owned()))
+        } else {
+            Err(format!(
+                "{text:?} is not a host: write a name or address without port, or .example.com for all its subdomains"
+            ))
+        }
     }
 }
 
-/// Serializes a duration in the form of [`format_duration`].
-///
-/// # Errors
-/// Errors of the serializer.
-pub fn serialize_duration<S: Serializer>(
-    span: &Duration,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&format_duration(*span))
+impl<'de> Deserialize<'de> for Host {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse_text(deserializer, str::parse)
+    }
 }
 
-/// Configuration value of [`CallsWithoutTrunk::FromLoopback`]; the other settings are `false` and `true`.
-pub(super) const FROM_LOOPBACK: &str = "from-loopback";
+/// A network or a single address; written `10.0.0.0/8` or `192.0.2.7`.
+#[derive(Clone, PartialEq, Eq, Debug, JsonSchema)]
+#[schemars(with = "String")]
+pub struct Network(pub AllowedAddress);
 
-/// Serializes the setting in its form in a file.
-///
-/// # Errors
-/// Errors of the serializer.
-pub fn serialize_calls_without_trunk<S: Serializer>(
-    setting: &CallsWithoutTrunk,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
-    match setting {
-        CallsWithoutTrunk::Refuse => serializer.serialize_bool(false),
-        CallsWithoutTrunk::FromLoopback => serializer.serialize_str(FROM_LOOPBACK),
-        CallsWithoutTrunk::Accept => serializer.serialize_bool(true),
+impl Network {
+    /// Returns the loopback networks of IPv4 and IPv6.
+    #[must_use]
+    pub fn loopback() -> Vec<Self> {
+        let networks = ["127.0.0.0/8", "::1"].map(|text| text.parse().expect("a network"));
+        networks.into()
     }
+}
+
+impl FromStr for Network {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let network = AllowedAddress::try_new(text);
+        network.map(Self).map_err(|fault| fault.to_string())
+    }
+}
+
+impl Serialize for Network {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.0.as_str())
+    }
+}
+
+impl<'de> Deserialize<'de> for Network {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse_text(deserializer, str::parse)
+    }
+}
+
+/// Checks the origin of a web page, in the form that browsers send (RFC 6454 §6.2).
+pub(crate) fn parse_origin(origin: &str) -> Result<String, String> {
+    match origin.split_once("://") {
+        Some((_, host)) if !host.is_empty() && !host.contains(['/', '*']) => Ok(origin.to_owned()),
+        Some(_) | None => Err(format!(
+            "{origin:?} is not an origin: write scheme and host, as in \"https://example.com\""
+        )),
+    }
+}
+
+/// Reads a host name or address without port. Unlike a [`Host`], it cannot stand for subdomains.
+pub(super) fn host_name<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<String>, D::Error> {
+    parse_text(deserializer, |text| {
+        let Host(host) = text.parse()?;
+        if host.starts_with('.') {
+            return Err(format!(
+                "{host:?} is not a host name: write one such as \"sbc.example.com\""
+            ));
+        }
+        Ok(Some(host))
+    })
 }

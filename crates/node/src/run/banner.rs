@@ -1,6 +1,6 @@
 use std::io::Write as _;
 
-use tandem_node::config::sections::Config;
+use tandem_node::config::Config;
 use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
 
 use super::Node;

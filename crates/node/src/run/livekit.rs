@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result};
 use tandem_control_plane::ControlPlane;
 use tandem_livekit_client::{LiveKit, LiveKitConfig, RuleSettings};
 use tandem_model::DispatchRuleId;
-use tandem_node::config::sections::Config;
+use tandem_node::config::Config;
 use tandem_rooms::Backend;
 use tandem_rtp_io::Media;
 

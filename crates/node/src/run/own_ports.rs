@@ -2,8 +2,9 @@
 
 use std::net::SocketAddr;
 
-use tandem_node::config::sections::{self, Config};
-use tandem_node::config::values::Role;
+use tandem_node::config::Config;
+use tandem_node::config::sections;
+use tandem_node::config::sections::Role;
 use tandem_sip_io::Listener;
 use tandem_sip_proto::{OwnPort, RefusedNetworks, Transport};
 
@@ -39,7 +40,7 @@ pub(super) fn sip_listeners(config: &Config) -> Vec<Listener> {
         },
         address: listener.address,
     };
-    let is_gateway = config.node.roles.contains(&Role::Gateway);
+    let is_gateway = config.node.has_role(Role::Gateway);
     let listeners = sip.listeners.iter().map(listener);
     let secure = sip.tls.iter().flat_map(|tls| &tls.listen);
     let secure = secure.map(|address| Listener {

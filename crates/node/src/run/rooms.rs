@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_api::IceServers;
+use tandem_node::config::Config;
 use tandem_node::config::DEV_KEY;
-use tandem_node::config::sections::Config;
-use tandem_node::config::values::Role;
+use tandem_node::config::sections::Role;
 use tandem_rooms::{Bridge, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
 use tandem_rtp_io::Media;
 use tandem_sip_io::Tls;
@@ -24,7 +24,7 @@ pub(super) struct WebRtc {
 impl WebRtc {
     /// Binds the ports; `None` without the role `rooms`, or if an external server has them.
     pub(super) async fn start(config: &Config, tls: Option<&Tls>) -> Result<Option<Self>> {
-        if !config.node.roles.contains(&Role::Rooms) || config.rooms.livekit.is_some() {
+        if !config.node.has_role(Role::Rooms) || config.rooms.livekit.is_some() {
             return Ok(None);
         }
         let webrtc = &config.webrtc;

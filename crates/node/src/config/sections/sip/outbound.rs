@@ -1,48 +1,12 @@
-use std::str::FromStr;
+//! The section `[sip.outbound]`.
 
-use serde::{Serialize, Serializer};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use tandem_model::AllowedAddress;
 use tandem_sip_proto::RefusedNetworks;
 
-use super::reader::{Section, number, numbers, parse_list};
-
-/// A host name or address, without port.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
-pub struct Host(pub String);
-
-impl FromStr for Host {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let is_written = |letter: char| letter.is_ascii_alphanumeric() || "-._".contains(letter);
-        let is_ipv6 = text.parse::<std::net::Ipv6Addr>().is_ok();
-        match !text.is_empty() && (is_ipv6 || text.chars().all(is_written)) {
-            true => Ok(Self(text.to_owned())),
-            false => Err(format!(
-                "{text:?} is not a host: write a name or address without port, or .example.com for all its subdomains"
-            )),
-        }
-    }
-}
-
-/// A network or a single address; written `10.0.0.0/8` or `192.0.2.7`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Network(pub AllowedAddress);
-
-impl FromStr for Network {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let network = AllowedAddress::try_new(text);
-        network.map(Self).map_err(|fault| fault.to_string())
-    }
-}
-
-impl Serialize for Network {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.0.as_str())
-    }
-}
+use crate::config::syntax::distinct;
+use crate::config::values::{Host, Network};
 
 /// Link-local networks, and the addresses where clouds serve metadata and credentials. No SIP peer is there.
 const LOCAL_SERVICES: [&str; 9] = [
@@ -60,20 +24,26 @@ const LOCAL_SERVICES: [&str; 9] = [
 ];
 
 /// Settings of outbound calls.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
 pub struct Outbound {
-    /// Maximum redirections to follow per call, up to 5; 0 follows none.
+    /// Maximum redirections to follow per call; 0 follows none.
+    #[schemars(range(min = 0, max = 5))]
     pub redirects: u8,
     /// Hosts that a redirection may lead to besides the trunk's own; `.example.com` covers all its subdomains.
+    #[serde(deserialize_with = "distinct")]
     pub redirect_hosts: Vec<Host>,
     /// Response statuses after which the next address of a trunk is tried.
+    #[schemars(inner(range(min = 300, max = 699)))]
     pub failover: Vec<u16>,
     /// Networks that are never called, whether the address comes from a trunk, a request, a redirection or the DNS; for
     /// example the operator's internal networks. Unspecified, multicast and broadcast addresses are never called
     /// either.
+    #[serde(deserialize_with = "distinct")]
     pub refused_networks: Vec<Network>,
     /// Networks that may be called although they are refused. Link-local addresses and the metadata services of clouds
     /// are refused by default. The narrowest network decides.
+    #[serde(deserialize_with = "distinct")]
     pub allowed_networks: Vec<Network>,
 }
 
@@ -114,27 +84,4 @@ impl Outbound {
             self.allowed_networks.iter().map(network),
         )
     }
-}
-
-pub(super) fn outbound(mut section: Section<'_>) -> Outbound {
-    let mut outbound = Outbound::default();
-    section.set("redirects", &mut outbound.redirects, |value| {
-        number(value, 0..=5)
-    });
-    section.set("redirect_hosts", &mut outbound.redirect_hosts, parse_list);
-    section.set("failover", &mut outbound.failover, |value| {
-        numbers(value, 300..=699)
-    });
-    section.set(
-        "refused_networks",
-        &mut outbound.refused_networks,
-        parse_list,
-    );
-    section.set(
-        "allowed_networks",
-        &mut outbound.allowed_networks,
-        parse_list,
-    );
-    section.finish();
-    outbound
 }

@@ -1,0 +1,305 @@
+//! The options of `tandem dev`, and the configuration that they stand for.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::num::NonZero;
+use std::path::PathBuf;
+
+use clap::Args;
+use tandem_control_plane::CallsWithoutTrunk;
+use tandem_limits::LocalSites;
+
+use crate::config::sections::{Answer, Listener, ReceiverUrl, Refusals, Sip, Transport, WebRtc};
+use crate::config::values::{Network, PortRange, Secret, parse_origin};
+use crate::config::{Config, DEV_KEY, DEV_SECRET, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET, Mistake};
+
+/// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.
+const DEV_WS_PORT: u16 = 7886;
+
+/// Options of `tandem dev`; [`DevArgs::to_config`] sets everything else.
+#[derive(Clone, Debug, Args)]
+pub struct DevArgs {
+    /// Data directory; created if missing
+    #[arg(long, value_name = "DIR", default_value = "./tandem-data")]
+    pub data_dir: PathBuf,
+    /// Address to listen on; repeat for several (HTTP and gRPC use the first)
+    #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
+    pub bind: Vec<IpAddr>,
+    /// Also serve requests for this host name, and its pages; repeat for several
+    #[arg(long, value_name = "NAME", value_parser = parse_host)]
+    pub allow_host: Vec<String>,
+    /// Also serve the pages of this origin, such as `https://app.example.com`; repeat for several
+    #[arg(long, value_name = "ORIGIN", value_parser = parse_origin)]
+    pub allow_origin: Vec<String>,
+    /// When to answer inbound calls
+    #[arg(long, value_enum, default_value = "when-heard")]
+    pub answer: Answer,
+    /// Send webhooks in LiveKit's form to this URL; repeat for several
+    #[arg(long, value_name = "URL")]
+    pub webhook_url: Vec<ReceiverUrl>,
+    /// Port for Twirp, health and metrics; 0 picks a free one
+    #[arg(long, value_name = "PORT", default_value_t = 7880)]
+    pub http_port: u16,
+    /// Port for gRPC; 0 picks a free one
+    #[arg(long, value_name = "PORT", default_value_t = 7882)]
+    pub grpc_port: u16,
+    /// Port for SIP over UDP and TCP; 0 picks free ones
+    #[arg(long, value_name = "PORT", default_value_t = 5060)]
+    pub sip_port: u16,
+    /// Port for SIP over WebSocket; 7886 with the default SIP port, otherwise a free one
+    #[arg(long, value_name = "PORT")]
+    pub sip_ws_port: Option<u16>,
+    /// Signalling threads, 1 to 8.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
+    pub sip_threads: u8,
+    /// Address for WebRTC media; the first of --bind by default. Firefox cannot use the loopback
+    #[arg(long, value_name = "IP")]
+    pub webrtc_ip: Option<IpAddr>,
+    /// UDP port for WebRTC; 0 picks a free one
+    #[arg(long, value_name = "PORT", default_value_t = 7885)]
+    pub webrtc_port: u16,
+    /// UDP ports for media
+    #[arg(long, value_name = "FIRST-LAST", default_value = "10000-20000")]
+    pub rtp_ports: PortRange,
+    /// WAV file for waiting callers; rules name it without folder and extension. Repeat for several
+    #[arg(long, value_name = "FILE")]
+    pub sound: Vec<PathBuf>,
+}
+
+impl DevArgs {
+    /// Returns the configuration of `tandem dev`: defaults, well-known API keys, and the options.
+    ///
+    /// # Errors
+    /// Every [`Mistake`] in the options, under the names of the equivalent configuration keys.
+    pub fn to_config(&self) -> Result<Config, Vec<Mistake>> {
+        let mut config = Config::default();
+        let api = &mut config.api;
+        api.keys.insert(DEV_KEY.to_owned(), Secret::new(DEV_SECRET));
+        api.videosdk_keys.insert(
+            DEV_VIDEOSDK_KEY.to_owned(),
+            Secret::new(DEV_VIDEOSDK_SECRET),
+        );
+
+        let ip = self
+            .bind
+            .first()
+            .copied()
+            .unwrap_or(config.http.listen.ip());
+        config.http.listen = SocketAddr::new(ip, self.http_port);
+        config.http.local_sites = Some(LocalSites::new(
+            self.bind.clone(),
+            self.allow_host.clone(),
+            self.allow_origin.clone(),
+        ));
+        config.grpc.listen = SocketAddr::new(ip, self.grpc_port);
+        config.webrtc = self.webrtc(ip);
+        config.sip = self.sip();
+        config.rtp.ports = self.rtp_ports;
+        config.limits.calls = self.rtp_ports.pairs();
+
+        config.webhooks.urls.clone_from(&self.webhook_url);
+        // A developer's endpoints run on the same machine.
+        config.webhooks.allowed_networks = Network::loopback();
+        for file in &self.sound {
+            let name = file.file_stem().unwrap_or_default().to_string_lossy();
+            config.sounds.insert(name.into_owned(), file.clone());
+        }
+        config.storage.dir.clone_from(&self.data_dir);
+        config.checked()
+    }
+
+    fn webrtc(&self, default_ip: IpAddr) -> WebRtc {
+        let mut webrtc = WebRtc::default();
+        // Another UDP port suggests a second node on this machine.
+        if self.webrtc_port != webrtc.listen.port() {
+            webrtc.tcp_port = 0;
+        }
+        webrtc.listen = SocketAddr::new(self.webrtc_ip.unwrap_or(default_ip), self.webrtc_port);
+        webrtc
+    }
+
+    fn sip(&self) -> Sip {
+        let mut sip = Sip {
+            listeners: self.sip_listeners(),
+            answer: self.answer,
+            threads: NonZero::new(self.sip_threads.into()).unwrap_or(NonZero::<usize>::MIN),
+            // A first call needs only a rule; calls from other machines still need a trunk.
+            calls_without_trunk: CallsWithoutTrunk::FromLoopback,
+            ..Sip::default()
+        };
+        // This machine sees the reasons of refusals, and no other does.
+        if self.bind.iter().all(IpAddr::is_loopback) {
+            sip.refusals = Refusals::Detailed;
+        } else {
+            sip.trusted_networks = Network::loopback();
+        }
+        sip
+    }
+
+    /// Listens for SIP over UDP, TCP and WebSocket at each address. A SIP socket has one IP family, so `::` alone adds `0.0.0.0`, to
+    /// accept IPv4 as HTTP does.
+    fn sip_listeners(&self) -> Vec<Listener> {
+        // Another SIP port suggests a second node on this machine.
+        let is_first = self.sip_port == Listener::default_for(Transport::Udp).address.port();
+        let ws_port = self
+            .sip_ws_port
+            .unwrap_or(if is_first { DEV_WS_PORT } else { 0 });
+        let ports = [
+            (Transport::Udp, self.sip_port),
+            (Transport::Tcp, self.sip_port),
+            (Transport::Ws, ws_port),
+        ];
+        let all = |ip: &IpAddr| {
+            ports.map(|(transport, port)| Listener {
+                transport,
+                address: SocketAddr::new(*ip, port),
+            })
+        };
+        let addresses = &self.bind[..];
+        let ipv4 = match addresses {
+            [IpAddr::V6(ip)] if ip.is_unspecified() => Some(IpAddr::V4(Ipv4Addr::UNSPECIFIED)),
+            _ => None,
+        };
+        addresses.iter().chain(&ipv4).flat_map(all).collect()
+    }
+}
+
+/// Checks a value of `--allow-host`.
+fn parse_host(host: &str) -> Result<String, String> {
+    let is_name = !host.is_empty() && !host.contains([':', '/', '*']);
+    if is_name || host.parse::<IpAddr>().is_ok() {
+        return Ok(host.to_owned());
+    }
+    Err(format!(
+        "{host:?} is not a host: leave out scheme and port, as in \"example.com\""
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser;
+
+    use super::*;
+    use crate::cli::{Cli, Command};
+
+    #[test]
+    fn dev_defaults() {
+        let config = dev_args(&[]).to_config().expect("no mistakes");
+        assert_eq!(config.api.keys["devkey"].reveal(), "secret");
+        let networks = config.webhooks.allowed_networks.iter();
+        let networks: Vec<_> = networks.map(|network| network.0.as_str()).collect();
+        assert_eq!(networks, ["127.0.0.0/8", "::1"]);
+        assert_eq!(
+            config.sip.calls_without_trunk,
+            CallsWithoutTrunk::FromLoopback
+        );
+        let mut defaults = Config::default();
+        defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+        let loopback = vec![defaults.http.listen.ip()];
+        defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
+        defaults.sip.refusals = Refusals::Detailed;
+        defaults.sip.listeners.push(Listener {
+            transport: Transport::Ws,
+            address: ([127, 0, 0, 1], 7886).into(),
+        });
+        let bare = Config {
+            api: defaults.api.clone(),
+            webhooks: defaults.webhooks.clone(),
+            ..config
+        };
+        assert_eq!(bare, defaults);
+    }
+
+    #[test]
+    fn dev_ipv6_wildcard_accepts_ipv4() {
+        let config = dev_args(&["--bind", "::"])
+            .to_config()
+            .expect("no mistakes");
+        let listeners = config.sip.listeners.iter();
+        let addresses = listeners.map(|listener| listener.address.to_string());
+        let expected = [
+            "[::]:5060",
+            "[::]:5060",
+            "[::]:7886",
+            "0.0.0.0:5060",
+            "0.0.0.0:5060",
+            "0.0.0.0:7886",
+        ];
+        assert_eq!(addresses.collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn dev_webrtc_ip_moves_only_the_media() {
+        let config = dev_args(&["--webrtc-ip", "192.0.2.1"])
+            .to_config()
+            .expect("no mistakes");
+        assert_eq!(config.webrtc.listen.to_string(), "192.0.2.1:7885");
+        assert!(config.http.listen.ip().is_loopback());
+    }
+
+    #[test]
+    fn dev_options() {
+        let config = dev_args(&[
+            "--data-dir",
+            "/tmp/data",
+            "--bind",
+            "127.0.0.2",
+            "--bind",
+            "::1",
+            "--answer",
+            "at-once",
+            "--http-port",
+            "0",
+            "--grpc-port",
+            "0",
+            "--sip-port",
+            "5070",
+            "--rtp-ports",
+            "30000-30099",
+        ])
+        .to_config()
+        .expect("no mistakes");
+        assert_eq!(config.storage.dir.to_str(), Some("/tmp/data"));
+        assert_eq!(config.http.listen.to_string(), "127.0.0.2:0");
+        let listeners = config
+            .sip
+            .listeners
+            .iter()
+            .map(|listener| listener.address.to_string());
+        let expected = [
+            "127.0.0.2:5070",
+            "127.0.0.2:5070",
+            "127.0.0.2:0",
+            "[::1]:5070",
+            "[::1]:5070",
+            "[::1]:0",
+        ];
+        assert_eq!(listeners.collect::<Vec<_>>(), expected);
+        assert_eq!(
+            (config.sip.answer, config.limits.calls),
+            (Answer::AtOnce, 50)
+        );
+
+        let mistakes = dev_args(&[
+            "--http-port",
+            "9000",
+            "--grpc-port",
+            "9000",
+            "--sip-port",
+            "10000",
+        ])
+        .to_config();
+        assert_eq!(mistakes.expect_err("ports meet").len(), 1);
+        assert!(Cli::try_parse_from(["tandem", "dev", "--rtp-ports", "2-1"]).is_err());
+    }
+
+    fn dev_args(flags: &[&str]) -> DevArgs {
+        let arguments = ["tandem", "dev"].iter().chain(flags);
+        match Cli::try_parse_from(arguments)
+            .expect("the flags are known")
+            .command
+        {
+            Command::Dev(args) => args,
+            other @ (Command::Serve(_) | Command::Client(_)) => panic!("{other:?}"),
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! The section `[api]`: keys, and the limits of keys and clients.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use tandem_api::{AccessConfig, ClientLimits};
+use tandem_limits::LockoutPolicy;
+use tandem_model::{AllowedDestinations, Quota, UsageLimits};
+
+use super::servers::{Http, Metrics};
+use crate::config::duration::{Between, DAY, SECOND};
+use crate::config::values::Secret;
+
+/// The highest value of a limit.
+const MAX_LIMIT: u32 = 100_000_000;
+
+/// Access to the API.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Api {
+    /// Shows stored passwords to clients with the admin grant.
+    pub reveal_secrets: bool,
+    /// Secrets by API key; without any, all requests are refused.
+    pub keys: BTreeMap<String, Secret>,
+    /// Secrets by API key for the VideoSDK API, which has its own keys.
+    pub videosdk_keys: BTreeMap<String, Secret>,
+    /// Limits for each IPv4 address and IPv6 /64, on this node; 0 means no limit.
+    source_limits: SourceLimits,
+    /// Limits of an API key, by its name in `keys` or `videosdk_keys`; 0 means no limit.
+    key_limits: BTreeMap<String, KeyLimits>,
+}
+
+impl Api {
+    /// Returns the limits of clients and keys, and the access to the metrics.
+    #[must_use]
+    pub fn access(&self, http: &Http, metrics: &Metrics) -> AccessConfig {
+        let keys = self.key_limits.iter();
+        let token = metrics.token.as_ref();
+        AccessConfig {
+            clients: self.source_limits.to_api(),
+            keys: keys
+                .map(|(key, limits)| (key.clone(), limits.to_api()))
+                .collect(),
+            local_sites: http.local_sites.clone(),
+            metrics_address: metrics.listen,
+            metrics_token: token.map(|token| token.reveal().to_owned()),
+        }
+    }
+
+    /// Returns the names in `key_limits` that belong to no API key.
+    pub(crate) fn limits_without_key(&self) -> impl Iterator<Item = &String> {
+        let names = self.key_limits.keys();
+        names.filter(|name| {
+            !self.keys.contains_key(*name) && !self.videosdk_keys.contains_key(*name)
+        })
+    }
+}
+
+/// Limits for each IPv4 address and IPv6 /64.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct SourceLimits {
+    /// Connections to each port that have not sent a valid token yet.
+    #[schemars(range(min = 1, max = 2_048))]
+    anonymous_connections: usize,
+    /// Requests a second without a valid token.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    anonymous_requests_per_second: u32,
+    /// Requests a second with a valid token. All of them may come through one proxy.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    requests_per_second: u32,
+    /// Forged tokens that begin a lock-out.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    auth_failures: u32,
+    /// How long forged tokens are counted, and how long a lock-out lasts.
+    #[serde(with = "Between::<SECOND, DAY>")]
+    lockout: Duration,
+}
+
+impl Default for SourceLimits {
+    fn default() -> Self {
+        let limits = ClientLimits::default();
+        Self {
+            anonymous_connections: limits.anonymous_connections,
+            anonymous_requests_per_second: limits.anonymous_requests_per_second,
+            requests_per_second: limits.requests_per_second,
+            auth_failures: limits.lockout.failures,
+            lockout: limits.lockout.duration,
+        }
+    }
+}
+
+impl SourceLimits {
+    fn to_api(&self) -> ClientLimits {
+        ClientLimits {
+            anonymous_connections: self.anonymous_connections,
+            anonymous_requests_per_second: self.anonymous_requests_per_second,
+            requests_per_second: self.requests_per_second,
+            lockout: LockoutPolicy {
+                failures: self.auth_failures,
+                duration: self.lockout,
+            },
+        }
+    }
+}
+
+/// Limits of one API key.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct KeyLimits {
+    /// Countries (`DE`) and prefixes (`+4930`) that the key may call. If empty, this key restricts no destination
+    /// except premium-rate and satellite numbers.
+    #[serde(
+        serialize_with = "serialize_destinations",
+        deserialize_with = "destinations"
+    )]
+    #[schemars(with = "Vec<String>")]
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    allowed_destinations: AllowedDestinations,
+    /// Ids of the trunks that its calls may use; `accounts` allows registered phones. If empty, all trunks, and trunks
+    /// inside requests.
+    #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
+    allowed_trunks: Vec<String>,
+    /// Refuses changes of trunks, rules, accounts and nodes, and backups, whatever the tokens of the key claim.
+    deny_changes: bool,
+    /// Calls that begin in a day, answered or not, in the whole cluster.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    calls_per_day: u32,
+    /// Minutes between answer and end, of all calls in a day, in the whole cluster.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    minutes_per_day: u32,
+    /// Calls that ring or talk, in the whole cluster.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    calls_at_once: u32,
+    /// Calls that begin in a second, in the whole cluster.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    calls_per_second: u32,
+    /// Requests a second to this node.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    requests_per_second: u32,
+    /// HTTP, WebSocket and gRPC connections to this node.
+    #[schemars(range(min = 0, max = MAX_LIMIT))]
+    connections: u32,
+}
+
+impl KeyLimits {
+    fn to_api(&self) -> tandem_api::KeyLimits {
+        tandem_api::KeyLimits {
+            usage: UsageLimits {
+                destinations: self.allowed_destinations.clone(),
+                quota: Quota {
+                    calls_per_day: self.calls_per_day,
+                    minutes_per_day: self.minutes_per_day,
+                    calls_at_once: self.calls_at_once,
+                    calls_per_second: self.calls_per_second,
+                },
+            },
+            trunks: self.allowed_trunks.clone(),
+            denies_changes: self.deny_changes,
+            requests_per_second: self.requests_per_second,
+            connections: self.connections,
+        }
+    }
+}
+
+fn destinations<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<AllowedDestinations, D::Error> {
+    let texts = Vec::<String>::deserialize(deserializer)?;
+    AllowedDestinations::try_new(&texts).map_err(D::Error::custom)
+}
+
+fn serialize_destinations<S: Serializer>(
+    destinations: &AllowedDestinations,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    destinations.to_texts().serialize(serializer)
+}

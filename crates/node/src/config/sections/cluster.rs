@@ -1,0 +1,96 @@
+//! The section `[cluster]`.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_consensus::Distance;
+
+use super::loopback;
+use crate::config::syntax::{host_and_port, region_name, socket_address};
+
+/// The cluster of a node.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["name"]))]
+pub struct Cluster {
+    /// Name of the cluster. Nodes of other clusters are rejected.
+    #[schemars(length(min = 1))]
+    pub name: String,
+    /// Address and port for connections from other nodes.
+    #[serde(deserialize_with = "socket_address")]
+    pub listen: SocketAddr,
+    /// `host:port` where other nodes reach this one, if it differs from `listen`.
+    #[serde(deserialize_with = "host_and_port")]
+    #[schemars(length(min = 1))]
+    pub advertised: Option<String>,
+    /// `host:port` where clients reach this node's HTTP server, if it differs from `http.listen`.
+    #[serde(deserialize_with = "host_and_port")]
+    #[schemars(length(min = 1))]
+    pub advertised_http: Option<String>,
+    /// Allows `listen` beyond the loopback without certificates. Any program that reaches the port can then read and
+    /// change everything.
+    pub insecure: bool,
+    /// The timeouts between voters. The leader's setting applies.
+    pub timing: ClusterTiming,
+    /// The region whose voters should lead; by default any.
+    #[serde(deserialize_with = "region_name")]
+    pub leader_region: Option<String>,
+    /// Certificates for TLS between nodes; required unless `listen` is a loopback address or `insecure` is set.
+    pub tls: Option<Tls>,
+}
+
+impl Default for Cluster {
+    fn default() -> Self {
+        Self {
+            name: String::new(),
+            listen: loopback(7883),
+            advertised: None,
+            advertised_http: None,
+            insecure: false,
+            timing: ClusterTiming::Auto,
+            leader_region: None,
+            tls: None,
+        }
+    }
+}
+
+/// PEM files for TLS between nodes.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["ca", "cert", "key"]))]
+pub struct Tls {
+    /// Certificate of the authority that signed every node's certificate.
+    #[schemars(length(min = 1))]
+    pub ca: PathBuf,
+    /// This node's certificate.
+    #[schemars(length(min = 1))]
+    pub cert: PathBuf,
+    /// Key of this node's certificate.
+    #[schemars(length(min = 1))]
+    pub key: PathBuf,
+}
+
+/// The timeouts between voters; written `auto`, `local` or `regions`.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ClusterTiming {
+    /// `regions` if the voters have different regions, unless they all answer within 25 ms.
+    #[default]
+    Auto,
+    /// For round trips up to 60 ms. A lost leader is replaced within a second.
+    Local,
+    /// For round trips up to 300 ms. A lost leader is replaced in 3 to 6 s.
+    Regions,
+}
+
+impl From<ClusterTiming> for Distance {
+    fn from(timing: ClusterTiming) -> Self {
+        match timing {
+            ClusterTiming::Auto => Self::Auto,
+            ClusterTiming::Local => Self::Local,
+            ClusterTiming::Regions => Self::Regions,
+        }
+    }
+}

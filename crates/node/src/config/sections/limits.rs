@@ -1,0 +1,39 @@
+//! The section `[limits]`.
+
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::rtp::Rtp;
+use crate::config::duration::{Between, DAY, SECOND};
+
+/// Limits of the node as a whole.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Limits {
+    /// Maximum concurrent calls; further ones get 503 with `Retry-After`. By default as many as `rtp.ports` can carry.
+    #[schemars(range(min = 1, max = 10_000_000))]
+    pub calls: usize,
+    /// Number of records kept of ended calls, the latest ones; 600 bytes are allocated for each at start.
+    #[schemars(range(min = 0, max = 10_000_000))]
+    pub ended_calls: usize,
+    /// Number of records kept of refused calls, with 600 bytes each. The separate limit keeps a network scan from
+    /// displacing the records of ended calls.
+    #[schemars(range(min = 0, max = 10_000_000))]
+    pub refused_calls: usize,
+    /// Time from the end of a call until its record is dropped.
+    #[serde(with = "Between::<SECOND, { 365 * DAY }>")]
+    pub call_retention: Duration,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            calls: Rtp::default().ports.pairs(),
+            ended_calls: tandem_call_log::ENDED_CALLS,
+            refused_calls: tandem_call_log::REFUSED_CALLS,
+            call_retention: Duration::from_secs(7 * 24 * 60 * 60),
+        }
+    }
+}

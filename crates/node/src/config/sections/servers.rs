@@ -1,0 +1,84 @@
+//! The sections `[http]`, `[grpc]` and `[metrics]`: the ports of the API.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer, Serialize};
+use tandem_limits::LocalSites;
+
+use super::loopback;
+use crate::config::duration::Timeout;
+use crate::config::syntax::{address_like, socket_address};
+use crate::config::values::Secret;
+
+/// HTTP server for Twirp, REST, health and metrics.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Http {
+    /// Address and port; port 0 picks a free one.
+    #[serde(deserialize_with = "socket_address")]
+    pub listen: SocketAddr,
+    /// Whether to use TLS, with the certificates of `sip.tls`.
+    pub tls: bool,
+    /// Maximum size of a request body in bytes; larger ones get 413.
+    #[schemars(range(min = 1 << 10, max = 1 << 30))]
+    pub max_body_bytes: usize,
+    /// Timeout of a request.
+    #[serde(with = "Timeout")]
+    pub request_timeout: Duration,
+    /// The only host names and pages that are served, also by gRPC and SIP over WebSocket. Set by `tandem dev`; not a key.
+    #[serde(skip)]
+    pub local_sites: Option<LocalSites>,
+}
+
+impl Default for Http {
+    fn default() -> Self {
+        Self {
+            listen: loopback(7880),
+            tls: false,
+            // The limit of LiveKit's server.
+            max_body_bytes: 10 << 20,
+            // LiveKit's SDKs also give up after 30 s.
+            request_timeout: Duration::from_secs(30),
+            local_sites: None,
+        }
+    }
+}
+
+/// gRPC server for the same services.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Grpc {
+    /// Address and port; port 0 picks a free one.
+    #[serde(deserialize_with = "socket_address")]
+    pub listen: SocketAddr,
+    /// Whether to use TLS, with the certificates of `sip.tls`.
+    pub tls: bool,
+}
+
+impl Default for Grpc {
+    fn default() -> Self {
+        Self {
+            listen: loopback(7882),
+            tls: false,
+        }
+    }
+}
+
+/// Access to `/metrics`. By default it is open, at the address of HTTP.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Metrics {
+    /// Serves the metrics only at this address, without TLS.
+    #[serde(deserialize_with = "metrics_address")]
+    pub listen: Option<SocketAddr>,
+    /// Requires this bearer token.
+    pub token: Option<Secret>,
+}
+
+fn metrics_address<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<SocketAddr>, D::Error> {
+    address_like("127.0.0.1:6789", deserializer).map(Some)
+}

@@ -1,0 +1,98 @@
+//! The sections `[sip.limits]` and `[sip.per_source]`.
+
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_gateway::EdgeConfig;
+
+use crate::config::duration::{Between, DAY, SECOND, Timeout};
+
+/// Limits on messages, transactions and connections.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct SipLimits {
+    /// Maximum size of start line and headers in bytes; larger ones get 513.
+    #[schemars(range(min = 1 << 10, max = 1 << 30))]
+    pub header_bytes: usize,
+    /// Maximum header lines per message.
+    #[schemars(range(min = 16, max = 1024))]
+    pub header_lines: usize,
+    /// Maximum size of a body in bytes; larger ones get 413.
+    #[schemars(range(min = 1 << 10, max = 1 << 30))]
+    pub body_bytes: usize,
+    /// Maximum concurrent transactions of each signalling thread; further requests get 503.
+    #[schemars(range(min = 1, max = 10_000_000))]
+    pub transactions: usize,
+    /// Maximum concurrent TCP connections; beyond that, the stranger with the most loses one.
+    #[schemars(range(min = 1, max = 10_000_000))]
+    pub connections: usize,
+    /// Maximum concurrent TCP connections of a stranger; at most `connections`.
+    #[schemars(range(min = 1, max = 10_000_000))]
+    pub connections_per_source: usize,
+    /// How long a message may take on TCP from its first byte to its last.
+    #[serde(with = "Timeout")]
+    pub message_timeout: Duration,
+    /// How long a TCP connection may be idle.
+    #[serde(with = "Between::<SECOND, DAY>")]
+    pub idle_timeout: Duration,
+    /// Size of the kernel's receive buffer to request, in bytes.
+    #[schemars(range(min = 1 << 10, max = 1 << 30))]
+    pub receive_buffer_bytes: usize,
+    /// How long an INVITE may wait for its thread; after that it gets 503.
+    #[serde(with = "Between::<{ SECOND / 100 }, { 30 * SECOND }>")]
+    pub queue_delay: Duration,
+}
+
+impl Default for SipLimits {
+    fn default() -> Self {
+        Self {
+            header_bytes: 32 << 10,
+            header_lines: 128,
+            body_bytes: 1 << 20,
+            // Enough for 6,000 calls a second.
+            transactions: 1_000_000,
+            connections: 4_096,
+            connections_per_source: 512,
+            message_timeout: Duration::from_secs(10),
+            idle_timeout: Duration::from_secs(60 * 60),
+            // Holds a burst of calls while the thread stalls.
+            receive_buffer_bytes: 16 << 20,
+            queue_delay: tandem_sip_io::MAX_QUEUE_DELAY,
+        }
+    }
+}
+
+/// Limits for each IPv4 address and IPv6 /64. See `docs/security.md`.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct PerSource {
+    /// Messages a second from a stranger, which may save up those of 10 s.
+    #[schemars(range(min = 2, max = 1_000_000))]
+    pub requests_per_second: u32,
+    /// Calls of a stranger that ring or wait for their ACK.
+    #[schemars(range(min = 1, max = 1_000_000))]
+    pub unconfirmed_calls: usize,
+    /// Calls at once over open trunks; by default, nine tenths of `limits.calls`.
+    #[schemars(range(min = 1, max = 1_000_000))]
+    pub calls: Option<usize>,
+    /// Wrong passwords for one user that begin a lock-out; 0 turns delay and lock-out off.
+    #[schemars(range(min = 0, max = 1_000_000))]
+    pub auth_failures: u32,
+    /// How long failures are counted, and how long a lock-out lasts.
+    #[serde(with = "Between::<SECOND, DAY>")]
+    pub lockout: Duration,
+}
+
+impl Default for PerSource {
+    fn default() -> Self {
+        let edge = EdgeConfig::default();
+        Self {
+            requests_per_second: tandem_sip_io::REQUESTS_PER_STRANGER,
+            unconfirmed_calls: edge.unconfirmed_calls_per_source,
+            calls: edge.calls_per_source,
+            auth_failures: edge.lockout.failures,
+            lockout: edge.lockout.duration,
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! The sections `[[sip.listeners]]` and `[sip.tls]`.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::sections::loopback;
+use crate::config::syntax::{socket_address, socket_addresses};
+
+/// A local address for SIP.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["transport", "address"]))]
+pub struct Listener {
+    /// The protocol.
+    pub transport: Transport,
+    /// Address and port; port 0 picks a free one.
+    #[serde(deserialize_with = "socket_address")]
+    pub address: SocketAddr,
+}
+
+impl Listener {
+    /// The loopback address with SIP's default port.
+    #[must_use]
+    pub fn default_for(transport: Transport) -> Self {
+        Self {
+            transport,
+            address: loopback(5060),
+        }
+    }
+}
+
+/// A placeholder, so that the reader can try each key alone: both are required.
+impl Default for Listener {
+    fn default() -> Self {
+        Self::default_for(Transport::Udp)
+    }
+}
+
+/// Transport of SIP messages; written `udp`, `tcp`, `ws` or `wss`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Transport {
+    /// UDP.
+    Udp,
+    /// TCP.
+    Tcp,
+    /// WebSocket.
+    Ws,
+    /// WebSocket over TLS, with the certificates of `sip.tls`.
+    Wss,
+}
+
+/// SIP over TLS. The files are in PEM; they are reloaded when they change, and on SIGHUP.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["cert", "key"]))]
+pub struct SipTls {
+    /// Address and port to listen on, or a list of them; port 0 picks a free one. Outbound calls use the IP families of
+    /// these addresses.
+    #[serde(deserialize_with = "socket_addresses")]
+    #[schemars(extend("type" = ["string", "array"]))]
+    pub listen: Vec<SocketAddr>,
+    /// This node's certificate chain, leaf first. Servers that it calls also receive it if they request a certificate.
+    #[schemars(length(min = 1))]
+    pub cert: PathBuf,
+    /// Key of this certificate.
+    #[schemars(length(min = 1))]
+    pub key: PathBuf,
+    /// Authority that signs the certificates of callers; without it, callers need none.
+    #[schemars(length(min = 1))]
+    pub client_ca: Option<PathBuf>,
+    /// Authority that signs the certificates of called servers; by default the authorities of the web.
+    #[schemars(length(min = 1))]
+    pub ca: Option<PathBuf>,
+    /// Further certificates, selected by the server name that a caller requests (SNI); other callers receive `cert`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub certificates: Vec<SipCertificate>,
+}
+
+impl Default for SipTls {
+    fn default() -> Self {
+        Self {
+            listen: vec![loopback(5061)],
+            cert: PathBuf::new(),
+            key: PathBuf::new(),
+            client_ca: None,
+            ca: None,
+            certificates: Vec::new(),
+        }
+    }
+}
+
+/// A certificate for further server names.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["cert", "key"]))]
+pub struct SipCertificate {
+    /// Certificate chain, leaf first.
+    #[schemars(length(min = 1))]
+    pub cert: PathBuf,
+    /// Key of this certificate.
+    #[schemars(length(min = 1))]
+    pub key: PathBuf,
+}

@@ -1,0 +1,37 @@
+//! The sections `[storage]` and `[secrets]`.
+
+use std::path::PathBuf;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Data storage.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Storage {
+    /// Directory for this node alone; created if missing.
+    #[schemars(length(min = 1))]
+    pub dir: PathBuf,
+}
+
+impl Default for Storage {
+    fn default() -> Self {
+        Self {
+            dir: PathBuf::from("./tandem-data"),
+        }
+    }
+}
+
+/// The key that encrypts passwords and PINs: 32 bytes, the same on all nodes of a cluster.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Secrets {
+    /// File with the key, created with mode 0600 at the first start; by default `vault.key` in the storage directory.
+    #[schemars(length(min = 1))]
+    pub key_file: Option<PathBuf>,
+    /// Environment variable with the key as 64 hexadecimal digits, instead of a file.
+    #[schemars(length(min = 1))]
+    pub key_env: Option<String>,
+    /// Starts although the key is not the one of the stored data. Stored passwords, PINs and recordings are then lost.
+    pub accept_new_key: bool,
+}

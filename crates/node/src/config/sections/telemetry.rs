@@ -1,0 +1,35 @@
+//! The section `[telemetry]`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Logging.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Telemetry {
+    /// Filter for log lines: a level, or levels by target such as `info,tandem_gateway=debug`.
+    #[schemars(length(min = 1))]
+    pub log: String,
+    /// Format of log lines.
+    pub log_format: LogFormat,
+}
+
+impl Default for Telemetry {
+    fn default() -> Self {
+        Self {
+            log: "info".to_owned(),
+            log_format: LogFormat::Text,
+        }
+    }
+}
+
+/// Format of log lines; written `text` or `json`.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LogFormat {
+    /// Readable text.
+    #[default]
+    Text,
+    /// One JSON object per line.
+    Json,
+}

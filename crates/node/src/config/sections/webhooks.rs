@@ -1,0 +1,192 @@
+//! The section `[webhooks]`.
+
+use std::path::PathBuf;
+use std::str::FromStr;
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use tandem_api::LiveKitWebhooks;
+use tandem_http_client::Networks;
+use tandem_model::WebhookUrl;
+use tandem_webhooks::{CaError, RetryPolicy, WebhooksConfig};
+
+use super::api::Api;
+use crate::config::duration::{Between, MINUTE, SECOND};
+use crate::config::syntax::{distinct, parse_text};
+use crate::config::values::Network;
+
+/// Delivery of events to HTTP endpoints.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Webhooks {
+    /// Endpoints that receive the events of this node in LiveKit's form. They may be in any network.
+    #[serde(deserialize_with = "distinct")]
+    pub urls: Vec<ReceiverUrl>,
+    /// The key of `[api.keys]` that signs the requests to `urls`; needed if there are several.
+    #[schemars(length(min = 1))]
+    pub api_key: Option<String>,
+    /// The events that `urls` receive; all if empty.
+    #[serde(deserialize_with = "distinct")]
+    pub include_events: Vec<EventName>,
+    /// Events that `urls` never receive.
+    #[serde(deserialize_with = "distinct")]
+    pub exclude_events: Vec<EventName>,
+    /// Attempts before an event is set aside. Their delays double from 1 s up to a minute.
+    #[schemars(range(min = 1, max = 10_000))]
+    pub attempts: u32,
+    /// Timeout of one attempt.
+    #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
+    pub timeout: Duration,
+    /// Authority that signs the certificates of the endpoints, in PEM; by default the authorities of the web.
+    #[schemars(length(min = 1))]
+    pub ca: Option<PathBuf>,
+    /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, and buckets in requests,
+    /// tokens and rules. Anyone who may set such a URL can reach these networks through this node.
+    #[serde(deserialize_with = "distinct")]
+    pub allowed_networks: Vec<Network>,
+}
+
+impl Default for Webhooks {
+    fn default() -> Self {
+        let retries = RetryPolicy::default();
+        Self {
+            urls: Vec::new(),
+            api_key: None,
+            include_events: Vec::new(),
+            exclude_events: Vec::new(),
+            attempts: retries.attempts,
+            timeout: retries.timeout,
+            ca: None,
+            allowed_networks: Vec::new(),
+        }
+    }
+}
+
+impl Webhooks {
+    /// Returns the settings for delivery. Events are stored in the file `journal`.
+    ///
+    /// # Errors
+    /// [`CaError`] if the file `webhooks.ca` is unusable.
+    pub fn delivery(&self, journal: PathBuf) -> Result<WebhooksConfig, CaError> {
+        let mut config = WebhooksConfig::new(journal, self.networks(), self.ca.as_deref())?;
+        config.retries.attempts = self.attempts;
+        config.retries.timeout = self.timeout;
+        Ok(config)
+    }
+
+    /// Returns the networks that URLs of API clients may lead to.
+    #[must_use]
+    pub fn networks(&self) -> Networks {
+        let allowed = self.allowed_networks.iter();
+        Networks::public_and(allowed.map(|network| network.0.network()).collect())
+    }
+
+    /// Returns the receivers of webhooks in LiveKit's form.
+    #[must_use]
+    pub fn livekit(&self, api: &Api) -> LiveKitWebhooks {
+        // With `urls` but without `api_key`, the check of the configuration allows only one key.
+        let api_key = self.api_key.as_ref().or(api.keys.keys().next());
+        let events = LiveKitWebhooks::EVENTS.iter().copied();
+        LiveKitWebhooks {
+            urls: self.urls.iter().map(|url| url.0.clone()).collect(),
+            api_key: api_key.cloned().unwrap_or_default(),
+            events: events.filter(|name| self.sends(&EventName(name))).collect(),
+        }
+    }
+
+    fn sends(&self, event: &EventName) -> bool {
+        let is_included = self.include_events.is_empty() || self.include_events.contains(event);
+        is_included && !self.exclude_events.contains(event)
+    }
+}
+
+/// The URL of an endpoint. Its tokens are never shown.
+#[derive(Clone, PartialEq, Eq, Debug, JsonSchema)]
+#[schemars(with = "String")]
+pub struct ReceiverUrl(WebhookUrl);
+
+impl FromStr for ReceiverUrl {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        WebhookUrl::try_new(text)
+            .map(Self)
+            .map_err(|error| format!("a URL {error}"))
+    }
+}
+
+impl Serialize for ReceiverUrl {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.0.without_tokens().as_str())
+    }
+}
+
+impl<'de> Deserialize<'de> for ReceiverUrl {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse_text(deserializer, str::parse)
+    }
+}
+
+/// The name of an event in LiveKit's form.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, JsonSchema)]
+#[schemars(with = "String", extend("enum" = LiveKitWebhooks::EVENTS))]
+pub struct EventName(&'static str);
+
+impl FromStr for EventName {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let all = LiveKitWebhooks::EVENTS;
+        let found = all.iter().copied().find(|name| *name == text).map(Self);
+        found.ok_or_else(|| format!("{text:?} is not an event: write one of {}", all.join(", ")))
+    }
+}
+
+impl<'de> Deserialize<'de> for EventName {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse_text(deserializer, str::parse)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::parse;
+
+    const START: &str = r#"
+        api.keys = { one = "1", two = "2" }
+        [webhooks]
+        urls = ["http://10.0.0.1/?token=private"]
+    "#;
+
+    #[test]
+    fn filters_and_hidden_tokens() {
+        let rest = r#"
+            api_key = "two"
+            include_events = ["call_dtmf", "call_ended"]
+            exclude_events = ["call_dtmf"]
+        "#;
+        let config = parse(&[START, rest].concat()).expect("no mistakes");
+        let livekit = config.webhooks.livekit(&config.api);
+        assert_eq!(
+            (&*livekit.api_key, livekit.events),
+            ("two", vec!["call_ended"])
+        );
+        assert!(config.show().contains("?token=***"));
+    }
+
+    #[test]
+    fn unknown_keys_and_events() {
+        for (rest, expected) in [
+            ("", "has 2 keys"),
+            ("api_key = 'three'", "name a key of"),
+            ("exclude_events = ['dtmf']", "is not an event"),
+        ] {
+            let mistakes = parse(&[START, rest].concat()).expect_err("a mistake");
+            assert!(
+                mistakes.iter().any(|one| one.text.contains(expected)),
+                "{mistakes:?}"
+            );
+        }
+    }
+}
