@@ -25,11 +25,13 @@ impl CpuMeter {
 
     /// Returns the CPU usage since the last call, in thousandths of all cores that the process may use.
     pub(crate) fn permille(&mut self) -> u32 {
-        let (now, used) = (Instant::now(), used());
-        let had = now.duration_since(self.measured_at) * self.cores;
+        let now = Instant::now();
+        let used = used();
+        let available = now.duration_since(self.measured_at) * self.cores;
         let took = used.saturating_sub(self.used);
-        (self.measured_at, self.used) = (now, used);
-        let permille = took.as_nanos() * 1_000 / had.as_nanos().max(1);
+        self.measured_at = now;
+        self.used = used;
+        let permille = took.as_nanos() * 1_000 / available.as_nanos().max(1);
         u32::try_from(permille).unwrap_or(u32::MAX).min(1_000)
     }
 }

@@ -4,9 +4,11 @@ use std::net::{SocketAddr, ToSocketAddrs as _};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use tandem_api::Running;
 use tandem_consensus::rpc::{Channels, KEEP_ALIVE_INTERVAL, MAX_UNSENT_BYTES};
 use tandem_consensus::{NodeId, Timing};
 use tandem_control_plane::ClusterConfig;
+use tandem_coordination::Coordination;
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
@@ -16,10 +18,13 @@ use tandem_tcp_io::{Connection, FairListener, PortLimits};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tonic::metadata::MetadataMap;
+use tonic::service::interceptor::InterceptedService;
 use tonic::service::{InterceptorLayer, Routes};
 use tonic::transport::server::TlsConnectInfo;
 use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity, Server, ServerTlsConfig};
 use tonic::{Request, Status};
+
+use crate::node_polling::poll_nodes;
 
 /// Metadata key with the name of the client's cluster.
 const CLUSTER: &str = "tandem-cluster";
@@ -37,17 +42,71 @@ const CONNECTION_WINDOW: u32 = 16 << 20;
 /// How long a client may hold a connection without showing a certificate.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// The server for other nodes, and the task that polls them.
+pub(crate) struct Peers {
+    listener: PeerListener,
+    polling: JoinHandle<()>,
+}
+
+impl Peers {
+    /// Starts both; `None` without a cluster.
+    pub(crate) async fn start(
+        config: &Config,
+        credentials: &Credentials,
+        coordination: &Coordination,
+        rooms: &tandem_rooms::Cluster,
+        api: &Running,
+    ) -> Result<Option<Self>> {
+        let Some(cluster) = &config.cluster else {
+            return Ok(None);
+        };
+        let services = services(&cluster.name, coordination, rooms, api);
+        let listener = PeerListener::start(cluster.listen, credentials, services).await?;
+        let polling = tokio::spawn(poll_nodes(coordination.clone(), rooms.clone()));
+        Ok(Some(Self { listener, polling }))
+    }
+
+    pub(crate) fn address(&self) -> SocketAddr {
+        self.listener.address
+    }
+
+    pub(crate) async fn shutdown(self) {
+        self.polling.abort();
+        self.listener.shutdown().await;
+    }
+}
+
+/// Returns the gRPC services that nodes offer each other.
+fn services(
+    cluster_name: &str,
+    coordination: &Coordination,
+    rooms: &tandem_rooms::Cluster,
+    api: &Running,
+) -> Routes {
+    let require_cluster = require_cluster(cluster_name);
+    let usage = InterceptedService::new(coordination.usage().server(), require_cluster.clone());
+    let nodes = InterceptedService::new(coordination.nodes().server(), require_cluster.clone());
+    let phones = InterceptedService::new(coordination.phones().server(), require_cluster.clone());
+    let calls = InterceptedService::new(coordination.gateway().server(), require_cluster.clone());
+    let standby =
+        InterceptedService::new(coordination.replication().server(), require_cluster.clone());
+    let mut services = Routes::new(coordination.plane().raft_server())
+        .add_service(api.forward.clone())
+        .add_service(phones)
+        .add_service(usage)
+        .add_service(standby)
+        .add_service(nodes)
+        .add_service(calls);
+    if let Some(rooms) = rooms.service() {
+        services = services.add_service(InterceptedService::new(rooms, require_cluster));
+    }
+    services
+}
+
 /// TLS settings for connections between nodes; empty without `[cluster.tls]`.
 pub(crate) struct Credentials {
     client: Option<ClientTlsConfig>,
     server: Option<ServerTlsConfig>,
-}
-
-/// The server for other nodes.
-pub(crate) struct PeerListener {
-    pub(crate) address: SocketAddr,
-    stop: watch::Sender<bool>,
-    task: JoinHandle<()>,
 }
 
 impl Credentials {
@@ -115,12 +174,12 @@ pub(crate) struct RoomDial {
 impl Dial for RoomDial {
     fn endpoint(&self, node: &RoomNode) -> Result<Endpoint, String> {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
-        let endpoint = Endpoint::from_shared(format!("{scheme}://{}", node.address));
-        let endpoint = endpoint.and_then(|endpoint| match &self.tls {
-            Some(tls) => endpoint.tls_config(tls.clone()),
-            None => Ok(endpoint),
-        });
-        endpoint.map_err(|error| error.to_string())
+        Endpoint::from_shared(format!("{scheme}://{}", node.address))
+            .and_then(|endpoint| match &self.tls {
+                Some(tls) => endpoint.tls_config(tls.clone()),
+                None => Ok(endpoint),
+            })
+            .map_err(|error| error.to_string())
     }
 
     fn introduce(&self, _: NodeId, metadata: &mut MetadataMap) {
@@ -132,7 +191,7 @@ impl Dial for RoomDial {
 }
 
 /// Accepts only requests that name this cluster.
-pub(crate) fn require_cluster(
+fn require_cluster(
     name: &str,
 ) -> impl Fn(Request<()>) -> Result<Request<()>, Status> + Clone + use<> {
     let name = name.to_owned();
@@ -165,15 +224,23 @@ pub(crate) fn relay_config(cluster: &Cluster) -> Result<RelayConfig> {
     })
 }
 
+/// The server for other nodes.
+struct PeerListener {
+    address: SocketAddr,
+    stop: watch::Sender<bool>,
+    task: JoinHandle<()>,
+}
+
 impl PeerListener {
     /// Serves other nodes. With TLS, clients need a certificate of the cluster's authority.
-    pub(crate) async fn start(
+    async fn start(
         listen: SocketAddr,
         credentials: &Credentials,
         services: Routes,
     ) -> Result<Self> {
-        let listener = FairListener::bind(listen, "cluster", PortLimits::default()).await;
-        let listener = listener.with_context(|| format!("cluster.listen {listen}"))?;
+        let listener = FairListener::bind(listen, "cluster", PortLimits::default())
+            .await
+            .with_context(|| format!("cluster.listen {listen}"))?;
         listener
             .limit_unsent(MAX_UNSENT_BYTES)
             .context("cluster.listen")?;
@@ -204,7 +271,7 @@ impl PeerListener {
     }
 
     /// Stops the server. Requests in progress are aborted, and other nodes retry them.
-    pub(crate) async fn shutdown(self) {
+    async fn shutdown(self) {
         self.stop.send_replace(true);
         self.task.abort();
         // The result of an aborted task says nothing.

@@ -10,6 +10,7 @@ use tandem_coordination::nodes::DiskUsage;
 use tandem_node::certificates::Reloader;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
+use tandem_sip_io::Snapshot;
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_turn::{Refusal, Turn};
@@ -34,16 +35,13 @@ pub(crate) struct NodeParts {
 }
 
 /// Does the periodic work, and keeps the state of phones current, until aborted.
-pub(crate) async fn run_periodic_tasks(
-    parts: NodeParts,
-    sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync,
-) {
+pub(crate) async fn run_periodic_tasks(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync) {
     let coordination = parts.coordination.clone();
     tokio::join!(each_second(parts, sip), coordination.phones().maintain());
 }
 
 /// Updates metrics, removes expired rooms and call records, and reloads changed certificates.
-async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot + Send + Sync) {
+async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync) {
     let NodeParts {
         metrics,
         rooms,
@@ -73,35 +71,12 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> tandem_sip_io::Snapshot
             .expire(tandem_telemetry::now(), call_retention);
         let (count, people) = rooms.counts();
         instruments::rooms(count, people);
-        let counters = media.counters();
-        instruments::rtp_packets("received", counters.packets_in.load(Ordering::Relaxed));
-        instruments::rtp_packets("sent", counters.packets_out.load(Ordering::Relaxed));
-        instruments::rtp_packets("lost", counters.lost.load(Ordering::Relaxed));
-        instruments::rtp_packets("concealed", counters.concealed.load(Ordering::Relaxed));
-        instruments::rtp_packets("foreign", counters.foreign.load(Ordering::Relaxed));
-        instruments::rtp_packets("after-end", counters.after_end.load(Ordering::Relaxed));
-        for reason in DropReason::ALL {
-            instruments::rtp_dropped(reason.label(), counters.dropped.count(reason));
-        }
-        instruments::rtp_engine(
-            counters.legs.load(Ordering::Relaxed),
-            counters.stalls.load(Ordering::Relaxed),
-        );
+        update_rtp_metrics(&media);
         let kept = capture.counters();
         instruments::capture(kept.messages, kept.hep_dropped, kept.octets);
         update_trunk_metrics(coordination.trunk_states());
         turn.iter().for_each(update_turn_metrics);
-        let sip = sip();
-        instruments::sip_transactions(sip.servers, sip.clients);
-        instruments::sip_messages("request", sip.counters.server_transactions);
-        instruments::sip_messages("retransmission-in", sip.counters.retransmissions_in);
-        instruments::sip_messages("retransmission-out", sip.counters.retransmissions_out);
-        instruments::sip_messages("merged", sip.counters.merged);
-        instruments::sip_messages("malformed", sip.counters.malformed);
-        instruments::sip_messages("overloaded", sip.counters.overloaded);
-        instruments::sip_messages("unconfirmed", sip.counters.unconfirmed);
-        instruments::sip_messages("limited", sip.limited_datagrams);
-        instruments::sip_messages("connection-limited", sip.limited_connections);
+        update_sip_metrics(&sip());
     }
 }
 
@@ -114,6 +89,36 @@ fn measure_disk(dir: &Path, coordination: &Coordination) {
         instruments::disk_free(usage.free_bytes);
         coordination.nodes().set_disk(usage);
     }
+}
+
+fn update_rtp_metrics(media: &Media) {
+    let counters = media.counters();
+    instruments::rtp_packets("received", counters.packets_in.load(Ordering::Relaxed));
+    instruments::rtp_packets("sent", counters.packets_out.load(Ordering::Relaxed));
+    instruments::rtp_packets("lost", counters.lost.load(Ordering::Relaxed));
+    instruments::rtp_packets("concealed", counters.concealed.load(Ordering::Relaxed));
+    instruments::rtp_packets("foreign", counters.foreign.load(Ordering::Relaxed));
+    instruments::rtp_packets("after-end", counters.after_end.load(Ordering::Relaxed));
+    for reason in DropReason::ALL {
+        instruments::rtp_dropped(reason.label(), counters.dropped.count(reason));
+    }
+    instruments::rtp_engine(
+        counters.legs.load(Ordering::Relaxed),
+        counters.stalls.load(Ordering::Relaxed),
+    );
+}
+
+fn update_sip_metrics(sip: &Snapshot) {
+    instruments::sip_transactions(sip.servers, sip.clients);
+    instruments::sip_messages("request", sip.counters.server_transactions);
+    instruments::sip_messages("retransmission-in", sip.counters.retransmissions_in);
+    instruments::sip_messages("retransmission-out", sip.counters.retransmissions_out);
+    instruments::sip_messages("merged", sip.counters.merged);
+    instruments::sip_messages("malformed", sip.counters.malformed);
+    instruments::sip_messages("overloaded", sip.counters.overloaded);
+    instruments::sip_messages("unconfirmed", sip.counters.unconfirmed);
+    instruments::sip_messages("limited", sip.limited_datagrams);
+    instruments::sip_messages("connection-limited", sip.limited_connections);
 }
 
 fn update_trunk_metrics(states: &TrunkStates) {

@@ -60,8 +60,9 @@ pub fn check_key(config: &Config, plane: &ControlPlane) -> Result<()> {
         fits || config.secrets.accept_new_key,
         "the vault key in {source} is not the one of the data in storage.dir: use the key of the other nodes, or the former one. {IF_LOST}"
     );
-    let written = fs::write(&path, own).and_then(|()| fs::File::open(&path)?.sync_all());
-    written.with_context(|| path.display().to_string())
+    fs::write(&path, own)
+        .and_then(|()| fs::File::open(&path)?.sync_all())
+        .with_context(|| path.display().to_string())
 }
 
 /// As [`vault`], but a missing file is an error.

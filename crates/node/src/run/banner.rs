@@ -1,3 +1,5 @@
+//! The text that a node prints when it is ready.
+
 use std::io::Write as _;
 
 use tandem_node::config::Config;
@@ -12,20 +14,20 @@ pub(super) fn print(config: &Config, node: &Node) {
     let mut text = format!(
         "Tandem {} is ready at revision {}.\n  HTTP   {url}\n  gRPC   {}\n",
         env!("CARGO_PKG_VERSION"),
-        node.plane.revision(),
+        node.state.plane().revision(),
         node.api.grpc
     );
-    for listener in node.sip.listeners() {
+    for listener in node.signalling.io().listeners() {
         text.push_str(&format!(
             "  SIP    {} {}\n",
             listener.transport.as_str(),
             listener.address
         ));
     }
-    if let Some((peers, _)) = &node.peers {
-        text.push_str(&format!("  nodes  {}\n", peers.address));
+    if let Some(peers) = &node.peers {
+        text.push_str(&format!("  nodes  {}\n", peers.address()));
     }
-    if let Some(backend) = node.rooms.backend() {
+    if let Some(backend) = node.rooms.all().backend() {
         text.push_str(&format!("  rooms  {}\n", backend.url()));
     }
     if let Some(address) = node.api.metrics {
@@ -71,7 +73,8 @@ pub(super) fn print(config: &Config, node: &Node) {
 
 fn websocket_hint(node: &Node) -> Option<String> {
     let listener = node
-        .sip
+        .signalling
+        .io()
         .listeners()
         .iter()
         .find(|listener| listener.transport.is_websocket())?;

@@ -1,11 +1,11 @@
 //! Carries out an operator's Drain and Undrain.
 
+use tandem_consensus::Role as RaftRole;
 use tandem_coordination::Coordination;
+use tandem_coordination::nodes::HEARTBEAT_EXPIRY;
 use tandem_gateway::GatewayCommand;
 use tandem_rooms::Cluster;
 use tandem_sip_io::CommandSender;
-
-use super::shut_down::transfer_leadership;
 
 /// Passes each change on to the gateway and the rooms, until it is dropped. Other nodes, and the registrations of
 /// trunks, follow the node's heartbeat.
@@ -33,5 +33,27 @@ pub(super) async fn follow_admission(
             tracing::info!("drained: new calls and rooms are refused");
             transfer_leadership(coordination).await;
         }
+    }
+}
+
+/// Transfers leadership to the ready voter with the most log entries, which saves the cluster an election.
+pub(super) async fn transfer_leadership(coordination: &Coordination) {
+    let plane = coordination.plane();
+    let status = plane.status();
+    if status.state != RaftRole::Leader {
+        return;
+    }
+    let others = status.members.iter();
+    let voters = others.filter(|(id, member)| member.is_voter && **id != status.node_id);
+    let is_ready = |id: u64| {
+        let heard = coordination.nodes().pulse_of(id);
+        heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
+    };
+    let Some((next, _)) = voters.max_by_key(|(id, member)| (is_ready(**id), member.matched_index))
+    else {
+        return;
+    };
+    if let Err(error) = plane.transfer_leader(*next).await {
+        tracing::warn!(%error, "the leadership was not transferred: the other nodes will elect a leader");
     }
 }

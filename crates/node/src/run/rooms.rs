@@ -6,24 +6,113 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_api::IceServers;
-use tandem_node::config::Config;
-use tandem_node::config::DEV_KEY;
+use tandem_control_plane::ControlPlane;
 use tandem_node::config::sections::Role;
-use tandem_rooms::{Bridge, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
-use tandem_rtp_io::Media;
+use tandem_node::config::{Config, DEV_KEY};
+use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
+use tandem_rtp_io::{Media, Relay, RelayOwner};
 use tandem_sip_io::Tls;
 use tandem_turn::{Turn, TurnConfig, TurnOwner};
 
+use super::{SHUTDOWN_TIMEOUT, livekit};
+use crate::peers::{Credentials, relay_config};
+
+/// The rooms of this node, the way to those of all nodes, and the servers that carry their media.
+pub(super) struct RoomHost {
+    here: Rooms,
+    all: Cluster,
+    threads: RoomThreads,
+}
+
+/// The parts of a [`RoomHost`] that have threads of their own.
+pub(super) struct RoomThreads {
+    /// Relays audio between nodes; `None` without a cluster.
+    relay_owner: Option<RelayOwner>,
+    /// `None` without the role `rooms`.
+    webrtc: Option<WebRtc>,
+}
+
+impl RoomHost {
+    pub(super) async fn start(
+        config: &Config,
+        credentials: &Credentials,
+        plane: &ControlPlane,
+        media: &Media,
+        tls: Option<&Tls>,
+    ) -> Result<Self> {
+        let webrtc = WebRtc::start(config, tls).await?;
+        let here = open_rooms(config, media, webrtc.as_ref());
+        let mut relay_owner = None;
+        let all = if let Some(backend) = livekit::start(config, plane, media)? {
+            Cluster::external(here.clone(), backend)
+        } else if let Some(cluster) = &config.cluster {
+            let (relay, owner) = Relay::start(relay_config(cluster)?, media.clone())
+                .with_context(|| format!("cluster.listen {} over UDP", cluster.listen))?;
+            relay_owner = Some(owner);
+            let dial = Box::new(credentials.dial(cluster));
+            Cluster::new(config.node.id, here.clone(), media.clone(), relay, dial)
+        } else {
+            Cluster::alone(here.clone())
+        };
+        let threads = RoomThreads {
+            relay_owner,
+            webrtc,
+        };
+        Ok(Self { here, all, threads })
+    }
+
+    /// Returns the rooms of this node.
+    pub(super) fn here(&self) -> &Rooms {
+        &self.here
+    }
+
+    /// Returns the rooms of all nodes, or of the external server.
+    pub(super) fn all(&self) -> &Cluster {
+        &self.all
+    }
+
+    pub(super) fn webrtc(&self) -> Option<&WebRtc> {
+        self.threads.webrtc.as_ref()
+    }
+
+    /// Stops the parts that run as tasks, and returns the others.
+    pub(super) async fn close(mut self) -> RoomThreads {
+        if let Some(backend) = self.all.backend() {
+            backend.shutdown(SHUTDOWN_TIMEOUT).await;
+        }
+        drop(self.all);
+        drop(self.here);
+        if let Some(webrtc) = &mut self.threads.webrtc
+            && let Some((_, owner)) = webrtc.turn.take()
+        {
+            owner.shutdown().await;
+        }
+        self.threads
+    }
+}
+
+impl RoomThreads {
+    /// Blocks until the threads have ended.
+    pub(super) fn shutdown(self) {
+        if let Some(relay) = self.relay_owner {
+            relay.shutdown();
+        }
+        if let Some(webrtc) = self.webrtc {
+            webrtc.owner.shutdown();
+        }
+    }
+}
+
 /// The servers for WebRTC clients.
 pub(super) struct WebRtc {
-    pub(super) rtc: Rtc,
-    pub(super) owner: RtcOwner,
-    pub(super) turn: Option<(Turn, TurnOwner)>,
+    rtc: Rtc,
+    owner: RtcOwner,
+    turn: Option<(Turn, TurnOwner)>,
 }
 
 impl WebRtc {
     /// Binds the ports; `None` without the role `rooms`, or if an external server has them.
-    pub(super) async fn start(config: &Config, tls: Option<&Tls>) -> Result<Option<Self>> {
+    async fn start(config: &Config, tls: Option<&Tls>) -> Result<Option<Self>> {
         if !config.node.has_role(Role::Rooms) || config.rooms.livekit.is_some() {
             return Ok(None);
         }
@@ -41,13 +130,21 @@ impl WebRtc {
         Ok(Some(Self { rtc, owner, turn }))
     }
 
-    pub(super) fn turn(&self) -> Option<Turn> {
-        self.turn.as_ref().map(|(turn, _)| turn.clone())
+    pub(super) fn rtc(&self) -> &Rtc {
+        &self.rtc
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.owner.is_running()
+    }
+
+    pub(super) fn turn(&self) -> Option<&Turn> {
+        self.turn.as_ref().map(|(turn, _)| turn)
     }
 
     pub(super) fn ice_servers(&self, config: &Config) -> Option<IceServers> {
         Some(IceServers {
-            turn: self.turn()?,
+            turn: self.turn()?.clone(),
             host: config.webrtc.turn.host.clone(),
         })
     }
@@ -91,7 +188,7 @@ async fn start_turn(
 }
 
 /// Opens the rooms of this node.
-pub(super) fn open_rooms(config: &Config, media: &Media, webrtc: Option<&WebRtc>) -> Rooms {
+fn open_rooms(config: &Config, media: &Media, webrtc: Option<&WebRtc>) -> Rooms {
     let defaults = RoomDefaults {
         empty_timeout: config.rooms.empty_timeout,
         departure_timeout: config.rooms.departure_timeout,

@@ -1,3 +1,5 @@
+//! The addresses of this node for the phones of accounts.
+
 use std::net::IpAddr;
 
 use tandem_node::config::sections::Sip;
@@ -13,9 +15,14 @@ pub(super) fn publish(config: &Sip, node: &Node) {
         host: host(config, listener.address.ip()),
         port: listener.address.port().into(),
     };
-    node.api
-        .sip_servers()
-        .set(node.sip.listeners().iter().map(server).collect());
+    node.api.sip_servers().set(
+        node.signalling
+            .io()
+            .listeners()
+            .iter()
+            .map(server)
+            .collect(),
+    );
 }
 
 fn host(config: &Sip, bound: IpAddr) -> String {

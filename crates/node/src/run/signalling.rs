@@ -1,0 +1,272 @@
+//! The SIP threads with their gateway, and the tasks that place and move calls.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use tandem_coordination::Coordination;
+use tandem_coordination::failover::{Failover, FailoverConfig};
+use tandem_gateway::{
+    Gateway, GatewayCommand, GatewayConfig, Originator, RedirectPolicy, Resumer, Services,
+    TrunkPlanner,
+};
+use tandem_node::config::Config;
+use tandem_node::config::sections::{Answer, Role};
+use tandem_node::sounds::{load_recording_announcement, load_sounds};
+use tandem_rooms::Cluster;
+use tandem_sip_io::{
+    Advertised, CommandSender, Resolver, ResolverConfig, ResolverOwner, SipIo, Tls,
+};
+use tandem_sip_proto::{EndpointConfig, HostName, Limits, RefusedNetworks};
+use tandem_sip_trace::Capture;
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+use super::SHUTDOWN_TIMEOUT;
+use super::media::MediaEngine;
+use super::own_ports::sip_listeners;
+
+/// How often the node checks for remaining calls and registrations while draining.
+const DRAIN_POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// The SIP side of a node. Without the role `gateway`, it has no listeners.
+pub(super) struct Signalling {
+    io: SipIo<GatewayCommand>,
+    resolver_owner: ResolverOwner,
+    /// Monitors outbound trunks; `None` unless this node is a gateway.
+    trunk_monitor: Option<TrunkPlanner>,
+    /// `None` if calls are not copied.
+    failover: Option<Failover>,
+}
+
+impl Signalling {
+    /// Binds the SIP ports. Calls arrive from now on.
+    pub(super) fn start(
+        config: &Config,
+        gateway: GatewayConfig,
+        services: Services,
+        rooms: &Cluster,
+        media: &MediaEngine,
+        tls: Option<Tls>,
+        mut failover: Option<Failover>,
+    ) -> Result<Self> {
+        let coordination = services.coordination.clone();
+        let nonce_key = services.plane.vault().digest_nonce_key();
+        let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
+        let resolver_config = resolver_config(config, services.refused.clone());
+
+        let gateway = Gateway::for_threads(gateway, services, rooms.clone(), nonce_key);
+        let io = tandem_sip_io::start_threads(sip_config, config.sip.threads, gateway)?;
+        media.deliver_events_to(&io.command_sender());
+        let (resolver, resolver_owner) =
+            Resolver::start(resolver_config, io.locals()).context("the resolver of SIP servers")?;
+        let trunk_monitor =
+            start_calling(config, &coordination, rooms, resolver, io.command_sender());
+        // The gateway must have its resolver before it takes over calls.
+        if let Some(failover) = &mut failover {
+            failover.start(Arc::new(Resumer::new(
+                coordination,
+                io.command_sender(),
+                io.locals(),
+            )));
+        }
+        Ok(Self {
+            io,
+            resolver_owner,
+            trunk_monitor,
+            failover,
+        })
+    }
+
+    pub(super) fn io(&self) -> &SipIo<GatewayCommand> {
+        &self.io
+    }
+
+    /// Refuses new calls, lets current ones continue for `grace`, and hangs up the rest.
+    pub(super) async fn end_calls(&mut self, coordination: &Coordination, grace: Duration) {
+        if !self.post_to_each(|| GatewayCommand::Drain) {
+            tracing::warn!("the gateway did not receive the request to drain");
+        }
+        if let Some(trunk_monitor) = self.trunk_monitor.take() {
+            trunk_monitor.shutdown().await;
+        }
+        let has_no_calls = || coordination.plane().calls().live() == 0;
+        let has_no_registrations = || coordination.trunk_states().list().is_empty();
+        wait_until(grace, has_no_calls).await;
+        wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
+        if !has_no_calls() && self.post_to_each(|| GatewayCommand::HangUpAll) {
+            tracing::debug!("hanging up the remaining calls");
+            wait_until(SHUTDOWN_TIMEOUT, has_no_calls).await;
+        }
+        self.wait_for_byes().await;
+        if let Some(failover) = self.failover.take() {
+            failover.shutdown().await;
+        }
+    }
+
+    /// Blocks until the threads have ended.
+    pub(super) fn shutdown(self) {
+        self.io.shutdown();
+        self.resolver_owner.shutdown();
+    }
+
+    /// Sends a command to each SIP thread. Returns whether any has received it.
+    fn post_to_each(&self, command: fn() -> GatewayCommand) -> bool {
+        let mut is_received = false;
+        for thread in self.io.command_sender().to_each() {
+            is_received |= thread.post(command()).is_ok();
+        }
+        is_received
+    }
+
+    /// Waits until the peers have answered every BYE. A challenged one must be sent again, or the peer keeps the call.
+    async fn wait_for_byes(&self) {
+        let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
+        for thread in self.io.command_sender().to_each() {
+            let (done, is_done) = oneshot::channel();
+            if thread.post(GatewayCommand::AwaitByes(done)).is_ok() {
+                // Unreachable peers do not delay the shutdown.
+                let _ = tokio::time::timeout_at(deadline, is_done).await;
+            }
+        }
+    }
+}
+
+/// Polls a condition until it holds, at most for `timeout`.
+async fn wait_until(timeout: Duration, is_done: impl Fn() -> bool) {
+    let deadline = Instant::now() + timeout;
+    while !is_done() && Instant::now() < deadline {
+        tokio::time::sleep(DRAIN_POLL_INTERVAL).await;
+    }
+}
+
+/// Opens the journal of calls; `None` if this node takes no part in failover.
+pub(super) async fn open_failover(
+    config: &Config,
+    coordination: &Coordination,
+) -> Option<Failover> {
+    if !config.failover.enabled || !config.node.has_role(Role::Gateway) {
+        return None;
+    }
+    let settings = FailoverConfig {
+        journal: config.call_journal(),
+        silence_timeout: config.failover.silence_timeout,
+        max_outage: config.failover.max_outage,
+    };
+    Some(Failover::open(Arc::clone(coordination.replication()), settings).await)
+}
+
+/// Enables outbound calls and monitors outbound trunks, if this node is a gateway.
+fn start_calling(
+    config: &Config,
+    coordination: &Coordination,
+    rooms: &Cluster,
+    resolver: Resolver,
+    command_sender: CommandSender<GatewayCommand>,
+) -> Option<TrunkPlanner> {
+    if !config.node.has_role(Role::Gateway) {
+        return None;
+    }
+    let originator = Originator::new(
+        coordination,
+        command_sender.clone(),
+        rooms.clone(),
+        resolver.clone(),
+    );
+    coordination.gateway().register(Arc::new(originator));
+    for sender in command_sender.to_each() {
+        if sender
+            .post(GatewayCommand::Resolver(resolver.clone()))
+            .is_err()
+        {
+            tracing::error!("the gateway has no resolver: transfers by REFER fail");
+        }
+    }
+    Some(TrunkPlanner::start(
+        coordination.clone(),
+        resolver,
+        command_sender,
+    ))
+}
+
+/// Returns the settings of the gateway, with its sounds read from their files.
+pub(super) fn gateway_config(config: &Config) -> Result<GatewayConfig> {
+    let sip = &config.sip;
+    Ok(GatewayConfig {
+        answer: match sip.answer {
+            Answer::WhenHeard => tandem_gateway::AnswerPolicy::WhenHeard,
+            Answer::AtOnce => tandem_gateway::AnswerPolicy::AtOnce,
+        },
+        ringing_timeout: sip.ringing_timeout,
+        max_duration: sip.max_call_duration,
+        digit_timeout: sip.digit_timeout,
+        max_calls: config.limits.calls,
+        hide_unmatched: sip.hide_unmatched,
+        edge: sip.edge(),
+        retry_after_s: u32::try_from(sip.retry_after.as_secs()).unwrap_or(u32::MAX),
+        redirects: RedirectPolicy {
+            most: sip.outbound.redirects,
+            hosts: sip.outbound.host_names(),
+        },
+        registrar: (&sip.registrar).into(),
+        failover: sip.outbound.failover.clone(),
+        advertised_media: advertised(config, config.rtp.advertised_ip.or(sip.advertised_ip)),
+        advertised_host: HostName::new(sip.advertised_host.as_deref().unwrap_or_default()),
+        sounds: load_sounds(config)?,
+        recording_announcement: load_recording_announcement(config)?,
+        siprec: config.siprec.as_ref().map(Into::into),
+        ..GatewayConfig::default()
+    })
+}
+
+fn sip_config(
+    config: &Config,
+    tls: Option<Tls>,
+    capture: &Capture,
+    refused: RefusedNetworks,
+) -> tandem_sip_io::Config {
+    let sip = &config.sip;
+    let limits = &sip.limits;
+    tandem_sip_io::Config {
+        advertised: advertised(config, sip.advertised_ip),
+        endpoint: EndpointConfig {
+            limits: Limits {
+                header_octets: limits.header_bytes,
+                body_octets: limits.body_bytes,
+                header_lines: limits.header_lines,
+            },
+            max_transactions: limits.transactions,
+            seed: rand::random(),
+            refused,
+            ..EndpointConfig::default()
+        },
+        capture: Some(capture.clone()),
+        receive_buffer: limits.receive_buffer_bytes,
+        max_queue_delay: limits.queue_delay,
+        requests_per_stranger: sip.per_source.requests_per_second,
+        max_connections: limits.connections,
+        max_connections_per_source: limits.connections_per_source,
+        message_timeout: limits.message_timeout,
+        idle_timeout: limits.idle_timeout,
+        websocket_origins: config.sip.websocket_origins.clone().into(),
+        local_sites: config.http.local_sites.clone().map(Arc::new),
+        tls,
+        ..tandem_sip_io::Config::new(sip_listeners(config))
+    }
+}
+
+fn resolver_config(config: &Config, refused: RefusedNetworks) -> ResolverConfig {
+    ResolverConfig {
+        name_servers: config.sip.name_servers.clone(),
+        refused,
+        ..ResolverConfig::default()
+    }
+}
+
+/// Returns the addresses that peers receive: `default_ip`, unless `sip.networks` has another one for them.
+fn advertised(config: &Config, default_ip: Option<IpAddr>) -> Advertised {
+    let networks = config.sip.networks.iter();
+    let by_network = networks.map(|one| (one.network.0.network(), one.advertised_ip));
+    Advertised::new(default_ip, by_network)
+}

@@ -1,0 +1,68 @@
+//! The signals to which a node reacts.
+
+use std::io;
+
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+/// The request that a signal stands for.
+pub(super) enum Request {
+    /// SIGHUP: reload the certificates.
+    Reload,
+    /// SIGTERM: stop after the calls have ended.
+    Drain,
+    /// SIGINT: stop at once.
+    StopNow,
+}
+
+/// The handlers that a node needs while it starts. SIGTERM and SIGINT still end the process at once.
+pub(super) struct StartSignals {
+    /// Without a handler, SIGHUP ends the process.
+    hangup: Option<Signal>,
+    /// With a handler, a file size limit fails the write like a full disk, and does not end the process.
+    _file_too_large: Signal,
+}
+
+impl StartSignals {
+    pub(super) fn install(handles_hangup: bool) -> io::Result<Self> {
+        Ok(Self {
+            hangup: handles_hangup
+                .then(|| signal(SignalKind::hangup()))
+                .transpose()?,
+            _file_too_large: signal(SignalKind::from_raw(nix::libc::SIGXFSZ))?,
+        })
+    }
+
+    /// Adds the handlers of SIGTERM and SIGINT, once there is a node to shut down.
+    pub(super) fn handle_stop(self) -> io::Result<Signals> {
+        Ok(Signals {
+            terminate: signal(SignalKind::terminate())?,
+            interrupt: signal(SignalKind::interrupt())?,
+            start: self,
+        })
+    }
+
+    async fn hangup(&mut self) {
+        match &mut self.hangup {
+            Some(signal) => drop(signal.recv().await),
+            None => std::future::pending().await,
+        }
+    }
+}
+
+/// The handlers of a running node.
+pub(super) struct Signals {
+    terminate: Signal,
+    interrupt: Signal,
+    start: StartSignals,
+}
+
+impl Signals {
+    /// Waits for the next signal. Cancelling the wait loses none.
+    pub(super) async fn next(&mut self) -> Request {
+        tokio::select! {
+            () = self.start.hangup() => Request::Reload,
+            _ = self.terminate.recv() => Request::Drain,
+            _ = self.interrupt.recv() => Request::StopNow,
+        }
+    }
+}
