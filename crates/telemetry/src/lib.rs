@@ -5,6 +5,7 @@
 //! appear in logs: wrap them in [`Private`]. Read [`instruments`] first.
 
 mod clock;
+mod filter;
 pub mod instruments;
 mod line;
 mod logs;
@@ -12,5 +13,6 @@ mod private;
 pub mod spans;
 
 pub use clock::now;
+pub use filter::InvalidDirective;
 pub use logs::{LogConfig, LogError, LogFormat, Logs, init};
 pub use private::Private;

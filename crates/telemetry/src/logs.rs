@@ -8,17 +8,21 @@ use opentelemetry_sdk::resource::EnvResourceDetector;
 use opentelemetry_sdk::trace::SdkTracerProvider;
 use tracing::Metadata;
 use tracing_subscriber::Layer as _;
-use tracing_subscriber::filter::{LevelFilter, ParseError, Targets, filter_fn};
+use tracing_subscriber::filter::{LevelFilter, Targets, filter_fn};
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::{SubscriberInitExt as _, TryInitError};
 
+use crate::filter::{InvalidDirective, targets};
 use crate::line::OneLine;
 use crate::spans;
+
+/// The variable that replaces the configured filter, as in most Rust programs.
+const FILTER_VARIABLE: &str = "RUST_LOG";
 
 /// Settings for logs and traces.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogConfig {
-    /// Log filter, such as `info` or `info,tandem_gateway=debug`.
+    /// Log filter, such as `info` or `info,tandem_gateway=debug`. The variable `RUST_LOG` replaces it, unless that is empty.
     pub filter: String,
     /// Text or JSON.
     pub format: LogFormat,
@@ -42,8 +46,13 @@ pub enum LogFormat {
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
     /// The filter is invalid.
-    #[error("the log filter is invalid: {0}")]
-    Filter(#[from] ParseError),
+    #[error("the log filter in {origin} is invalid: {directive}")]
+    Filter {
+        /// The variable or the setting that has the filter.
+        origin: &'static str,
+        /// The first mistake.
+        directive: InvalidDirective,
+    },
     /// The exporter cannot be created.
     #[error("spans cannot be exported: {0}")]
     Exporter(#[from] opentelemetry_otlp::ExporterBuildError),
@@ -64,6 +73,8 @@ pub struct Logs {
 /// # Errors
 /// [`LogError`].
 pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
+    let variable = std::env::var_os(FILTER_VARIABLE).unwrap_or_default();
+    let filter = choose_filter(&variable.to_string_lossy(), &config.filter)?;
     let lines = tracing_subscriber::fmt::layer().with_ansi(false);
     let lines = match config.format {
         LogFormat::Text => lines
@@ -73,7 +84,7 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
         LogFormat::Json => lines.with_writer(io::stderr).json().boxed(),
     };
     // If the lines took spans too, every call would pay for them without an exporter.
-    let filter = targets(&config.filter)?.with_target(spans::TARGET, LevelFilter::OFF);
+    let filter = filter.with_target(spans::TARGET, LevelFilter::OFF);
     let registry = tracing_subscriber::registry().with(lines.with_filter(filter));
     let Some(endpoint) = &config.otlp_endpoint else {
         // An absent layer would keep `tracing` from caching that no one wants a span or a debug line.
@@ -95,23 +106,14 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
     })
 }
 
-/// Parses a log filter. An empty one passes errors only.
-///
-/// openraft is silent unless the filter names it. It logs each message to a far or absent member as a warning or an
-/// error, whereas Tandem logs one line when a link changes its state.
-fn targets(filter: &str) -> Result<Targets, ParseError> {
-    let directives = filter.split(',').map(str::trim);
-    // `Targets` would read an empty directive as one that passes everything.
-    let directives: Vec<&str> = directives.filter(|one| !one.is_empty()).collect();
-    let targets = if directives.is_empty() {
-        Targets::new().with_default(LevelFilter::ERROR)
+/// The filter of [`FILTER_VARIABLE`], or else the configured one.
+fn choose_filter(variable: &str, configured: &str) -> Result<Targets, LogError> {
+    let (origin, filter) = if variable.trim().is_empty() {
+        ("telemetry.log", configured)
     } else {
-        directives.join(",").parse()?
+        (FILTER_VARIABLE, variable)
     };
-    if targets.iter().any(|(target, _)| target == "openraft") {
-        return Ok(targets);
-    }
-    Ok(targets.with_target("openraft", LevelFilter::OFF))
+    targets(filter).map_err(|directive| LogError::Filter { origin, directive })
 }
 
 /// Whether this is a span of [`spans`]. Those of libraries may contain anything, so they are not exported.
@@ -157,33 +159,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn log_filters() {
-        let table = [
-            ("info", true, false),
-            ("info,tandem_gateway=debug", true, true),
-            (" warn , tandem_gateway=debug,", false, true),
-            ("info,", true, false),
-            ("", false, false),
-            ("off", false, false),
-        ];
-        for (filter, api_info, gateway_debug) in table {
-            let targets = targets(filter).expect(filter);
-            let api = targets.would_enable("tandem_api::http", &Level::INFO);
-            let gateway = targets.would_enable("tandem_gateway", &Level::DEBUG);
-            assert_eq!((api, gateway), (api_info, gateway_debug), "{filter}");
-        }
-        assert!(targets("info=loud").is_err());
+    fn variable_replaces_the_setting() {
+        let logs_debug = |variable, configured| {
+            choose_filter(variable, configured)
+                .expect("valid")
+                .would_enable("tandem_gateway", &Level::DEBUG)
+        };
+        assert!(logs_debug("info,tandem_gateway=debug", "info"));
+        assert!(!logs_debug("info", "debug"));
+        assert!(logs_debug("", "debug"));
     }
 
     #[test]
-    fn openraft_logs_only_if_named() {
-        for (filter, is_enabled) in [("debug", false), ("", false), ("info,openraft=warn", true)] {
-            let targets = targets(filter).expect(filter);
-            assert_eq!(
-                targets.would_enable("openraft::core", &Level::ERROR),
-                is_enabled,
-                "{filter}"
-            );
-        }
+    fn error_names_the_origin_of_the_filter() {
+        let error = |variable, configured| {
+            choose_filter(variable, configured)
+                .expect_err("invalid")
+                .to_string()
+        };
+        assert!(
+            error("loud", "info")
+                .starts_with("the log filter in RUST_LOG is invalid: `loud` is not a level")
+        );
+        assert!(
+            error("", "loud")
+                .starts_with("the log filter in telemetry.log is invalid: `loud` is not a level")
+        );
     }
 }
