@@ -181,7 +181,9 @@ fn relayed([gateway, host]: &[Node; 2], leg: LegId, number: u16) -> LegId {
 /// Lets all phones talk for [`TIME`]. Returns the number of packets received and the CPU seconds of the process.
 fn talk(phones: &[UdpSocket]) -> (u64, f64) {
     let began = cpu_s();
-    let (start, mut next, mut packets) = (Instant::now(), Instant::now(), 0);
+    let start = Instant::now();
+    let mut next = Instant::now();
+    let mut packets = 0;
     let mut sequence = 0_u16;
     while start.elapsed() < TIME {
         let packet = packet(sequence);

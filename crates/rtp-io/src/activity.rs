@@ -37,7 +37,8 @@ impl Activity {
     /// Called for each command, including relayed audio.
     pub(crate) fn note_command(&mut self, legs: usize, now: Instant) {
         if now >= self.counted_since + BUSY_TIME {
-            (self.counted_since, self.commands) = (now, 0);
+            self.counted_since = now;
+            self.commands = 0;
         }
         self.commands += 1;
         if legs > FEW_LEGS || self.commands > FEW_COMMANDS {

@@ -31,9 +31,10 @@ struct Group {
 impl Audience {
     /// Counts a phone for the next frame. `voice` is its part of the mix.
     pub(crate) fn add(&mut self, phone: &mut Transcoder, voice: Option<&[i16; ROOM_FRAME]>) {
-        phone.quiet_frames = match voice.is_none_or(|voice| level_below(voice) >= QUIET_BELOW) {
-            true => phone.quiet_frames.saturating_add(1),
-            false => 0,
+        phone.quiet_frames = if voice.is_none_or(|voice| level_below(voice) >= QUIET_BELOW) {
+            phone.quiet_frames.saturating_add(1)
+        } else {
+            0
         };
         let index = self.group_of(phone).unwrap_or_else(|| {
             self.groups.push(Group {
@@ -54,6 +55,7 @@ impl Audience {
         self.groups.retain(|group| group.phones > 0);
         for group in &mut self.groups {
             group.payload = None;
+            // The encoder skips this frame, so it has to warm up again before phones return to it.
             if group.phones < MIN_PHONES || !group.has_listener {
                 group.frames = 0;
             } else if mix.voices() > 0 {
@@ -63,7 +65,8 @@ impl Audience {
                 group.frames = group.frames.saturating_add(1);
                 group.payload = (group.frames > WARM_UP_FRAMES).then_some(payload);
             }
-            (group.phones, group.has_listener) = (0, false);
+            group.phones = 0;
+            group.has_listener = false;
         }
     }
 
@@ -100,8 +103,10 @@ mod tests {
         for codec in [Codec::Opus, Codec::G722, Codec::Pcmu] {
             let mut phones =
                 [(); MIN_PHONES].map(|()| Transcoder::new(codec, OpusPreferences::default()));
-            let (mut audience, mut decoder) = (Audience::default(), Decoder::new(codec));
-            let (mut sine, mut voice) = (Sine::new(440.0, ROOM_RATE, 8000), [0; ROOM_FRAME]);
+            let mut audience = Audience::default();
+            let mut decoder = Decoder::new(codec);
+            let mut sine = Sine::new(440.0, ROOM_RATE, 8000);
+            let mut voice = [0; ROOM_FRAME];
             for frame in 1..140 {
                 let mut mix = Mix::default();
                 sine.fill(&mut voice);

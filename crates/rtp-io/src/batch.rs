@@ -10,8 +10,7 @@ use nix::sys::socket::{
     MsgFlags, MultiHeaders, SockaddrIn, SockaddrIn6, SockaddrLike, recvmmsg, sendmmsg,
 };
 
-use crate::leg::LONGEST_PACKET;
-use crate::rtp_socket::RtpSocket;
+use crate::rtp_socket::{MAX_PACKET_LEN, RtpSocket};
 
 /// Packets in a batch at most.
 pub(crate) const BATCH: usize = 128;
@@ -33,7 +32,8 @@ impl SendBatch {
     /// Adds a packet, and sends the batch if it is full.
     pub(crate) fn push(&self, socket: &Arc<RtpSocket>, packet: &[u8], to: SocketAddr) {
         let mut unsent = self.locked();
-        let (start, number) = (unsent.octets.len(), unsent.packets.len());
+        let start = unsent.octets.len();
+        let number = unsent.packets.len();
         unsent.octets.extend_from_slice(packet);
         unsent.packets.push((start..start + packet.len(), to));
         match unsent.runs.last_mut() {
@@ -99,7 +99,7 @@ fn send_many<A: Address>(
 /// Packets from one socket. The buffers are allocated on first use.
 #[derive(Default)]
 pub(crate) struct ReceiveBatch {
-    buffers: Vec<[u8; LONGEST_PACKET]>,
+    buffers: Vec<[u8; MAX_PACKET_LEN]>,
     /// The length and source of each packet.
     received: Vec<(usize, Option<SocketAddr>)>,
 }
@@ -107,14 +107,15 @@ pub(crate) struct ReceiveBatch {
 impl ReceiveBatch {
     /// Replaces the packets by up to [`BATCH`] new ones. Returns their number.
     pub(crate) fn receive(&mut self, socket: &UdpSocket, is_ipv4: bool) -> usize {
-        match is_ipv4 {
-            true => self.receive_from::<SockaddrIn>(socket),
-            false => self.receive_from::<SockaddrIn6>(socket),
+        if is_ipv4 {
+            self.receive_from::<SockaddrIn>(socket)
+        } else {
+            self.receive_from::<SockaddrIn6>(socket)
         }
     }
 
     fn receive_from<A: Address>(&mut self, socket: &UdpSocket) -> usize {
-        self.buffers.resize(BATCH, [0; LONGEST_PACKET]);
+        self.buffers.resize(BATCH, [0; MAX_PACKET_LEN]);
         let buffers = self.buffers.iter_mut();
         let mut slices: Vec<_> = buffers.map(|buffer| [IoSliceMut::new(buffer)]).collect();
         let mut headers = MultiHeaders::preallocate(BATCH, None);
@@ -175,7 +176,8 @@ mod tests {
         let peer = UdpSocket::bind(no_port).expect("a socket");
         peer.set_read_timeout(Some(Duration::from_secs(60)))
             .expect("a socket");
-        let (batch, address) = (SendBatch::default(), peer.local_addr().expect("bound"));
+        let batch = SendBatch::default();
+        let address = peer.local_addr().expect("bound");
         for (number, to) in (0..).zip([no_port, address, no_port, address]) {
             batch.push(&socket, &[number], to);
         }

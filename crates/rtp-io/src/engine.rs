@@ -21,14 +21,18 @@ use crate::activity::Activity;
 use crate::audience::MIN_PHONES;
 use crate::batch::{ReceiveBatch, SendBatch};
 use crate::command::Command;
+use crate::config::MediaConfig;
+use crate::counters::Counters;
 use crate::dropped::DropReason;
+use crate::event::{MediaEvent, MediaEvents};
 use crate::handover::Handover;
+use crate::id::{LegId, MixId};
 use crate::input::InputFrame;
 use crate::leg::{Leg, Place, Work};
-use crate::media::{Counters, LegId, MediaConfig, MediaEvent, MediaEvents, MixId};
 use crate::mixer::Mixer;
 use crate::port_table::{LatePackets, PortTable};
 use crate::ports::{KEEP_TIME, Ports};
+use crate::priority::raise_priority;
 use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
 use crate::shared_port::SharedPort;
@@ -49,8 +53,6 @@ const PREFETCHED_MIXES: usize = 16;
 const COMMAND_BUDGET: usize = 4096;
 /// How long a stopping engine waits for legs that move between shards. A move takes one or two slots.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
-/// The thread's nice value.
-const NICE: i32 = -15;
 /// Seconds from 1900, where NTP begins, to 1970.
 const NTP_OFFSET_S: u64 = 2_208_988_800;
 
@@ -103,7 +105,8 @@ impl Slot {
 impl Engine {
     pub(crate) fn new(
         config: Arc<MediaConfig>,
-        (shard, commands): (usize, Receiver<Command>),
+        shard: usize,
+        commands: Receiver<Command>,
         shards: Vec<Sender<Command>>,
         ports: Ports,
         events: Arc<dyn MediaEvents>,
@@ -143,6 +146,7 @@ impl Engine {
         loop {
             slot = self.skip_empty_slots(slot, &mut clock, &mut ready);
             std::thread::sleep(clock.wait(Instant::now()));
+            // The delay is read before the tick, which moves the schedule on.
             let began = Instant::now();
             let behind = clock.behind(began);
             let tick = clock.tick(began);
@@ -152,6 +156,7 @@ impl Engine {
                 return self.close_all();
             }
             self.read(&mut ready, tick.is_punctual);
+            // With the scheduled time, not the real one: a late thread then takes the same frames as a punctual one.
             self.run_slot(slot, tick.due);
             self.unsent.flush();
             self.sweep(began);
@@ -174,7 +179,7 @@ impl Engine {
                 .and_then(|index| self.legs[*index].as_ref())
             {
                 self.events
-                    .media_event(leg.cookie, MediaEvent::Report(leg.summary()));
+                    .media_event(leg.cookie(), MediaEvent::Report(leg.summary()));
             }
         }
         for LatePackets {
@@ -245,26 +250,30 @@ impl Engine {
             Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
             Command::Leave(leg) => self.place(leg, Place::Alone),
             Command::Echo(leg) => self.place(leg, Place::Echo),
-            Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder.queue(clip)),
-            Command::Music(leg, music) => self.with(leg, |leg| leg.transcoder.set_music(music)),
-            Command::Fork(leg, targets) => self.with(leg, |leg| leg.forks.set(*targets)),
+            Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder_mut().queue(clip)),
+            Command::Music(leg, music) => {
+                self.with(leg, |leg| leg.transcoder_mut().set_music(music))
+            }
+            Command::Fork(leg, targets) => self.with(leg, |leg| leg.forks_mut().set(*targets)),
             Command::Dial(leg, digits) => self.with(leg, |leg| leg.queue_keys(&digits)),
             Command::Signal(leg, toward, signal) => {
-                self.with(leg, |leg| leg.transcoder.signal(toward, signal));
+                self.with(leg, |leg| leg.transcoder_mut().signal(toward, signal));
             }
-            Command::SuppressNoise(leg) => self.with(leg, |leg| leg.transcoder.suppress_noise()),
-            Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.is_muted = is_muted),
-            Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.is_deaf = is_deaf),
+            Command::SuppressNoise(leg) => {
+                self.with(leg, |leg| leg.transcoder_mut().suppress_noise())
+            }
+            Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.set_muted(is_muted)),
+            Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.set_deaf(is_deaf)),
             Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
             Command::SetTrack(leg, sink) => self.with(leg, |leg| leg.set_track(sink)),
             Command::Record(leg, sink) => {
-                self.with(leg, |leg| leg.transcoder.recorder = Some(sink))
+                self.with(leg, |leg| leg.transcoder_mut().recorder = Some(sink))
             }
             Command::Close(leg) => self.close(leg, now),
             Command::Await(leg) => self.handover.awaits(leg),
             Command::Move(id, to) => {
                 let leg = self.take(id);
-                if let Some(sockets) = leg.as_ref().and_then(|leg| leg.sockets.as_ref()) {
+                if let Some(sockets) = leg.as_ref().and_then(|leg| leg.sockets()) {
                     self.table.remove(sockets);
                 }
                 self.handover.hand_over(id, leg, to);
@@ -295,7 +304,7 @@ impl Engine {
         let mut is_at_gateway = false;
         self.with(id, |leg| {
             leg.attach(end, now);
-            is_at_gateway = leg.sockets.is_some();
+            is_at_gateway = leg.sockets().is_some();
         });
         // On the room's node, the leg has a new gateway and stays in its mix.
         if is_at_gateway {
@@ -319,8 +328,10 @@ impl Engine {
         self.counters.legs.fetch_sub(1, Ordering::Relaxed);
         self.counters.lost.fetch_add(report.lost, Ordering::Relaxed);
         self.counters.dropped.add(DropReason::Late, report.late);
-        let (cookie, events) = (leg.cookie, self.events_of(&leg));
-        if let Some(sockets) = &leg.sockets
+        let cookie = leg.cookie();
+        let events = self.events_of(&leg);
+        // A port of its own outlives the call. It remembers the peer, whose late packets must not reach the next call.
+        if let Some(sockets) = leg.sockets()
             && sockets.claim().is_none()
         {
             let rtp = sockets.rtp();
@@ -334,9 +345,7 @@ impl Engine {
 
     /// The receiver of a leg's events.
     fn events_of(&self, leg: &Leg) -> Arc<dyn MediaEvents> {
-        let relay = leg.relay.as_ref();
-        let relay_events = relay.and_then(|relay| relay.events.as_ref());
-        Arc::clone(relay_events.unwrap_or(&self.events))
+        Arc::clone(leg.own_events().unwrap_or(&self.events))
     }
 
     /// Adds a leg, outside any mix.
@@ -345,12 +354,16 @@ impl Engine {
             self.legs.push(None);
             self.legs.len() - 1
         });
-        if let Some(sockets) = &mut leg.sockets {
-            sockets.batch = Some(self.unsent.clone());
+        leg.set_batch(&self.unsent);
+        if let Some(sockets) = leg.sockets() {
             self.table.insert(sockets, index);
         }
-        leg.has_backlog &= self.backlog_until.is_some();
-        self.index_by_leg.insert(leg.id, index);
+        // The leg may come from a shard that was still dropping its backlog. Nothing else would end that here.
+        if self.backlog_until.is_none() {
+            leg.end_backlog();
+        }
+        self.index_by_leg.insert(leg.id(), index);
+        // The index spreads the legs over the slots, so that their packets do not leave in one burst.
         self.slots[index % SLOTS].solos.push(index);
         self.legs[index] = Some(leg);
     }
@@ -380,7 +393,7 @@ impl Engine {
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
-        let old = std::mem::replace(&mut leg.place, place);
+        let old = leg.replace_place(place);
         if old == place {
             return;
         }
@@ -421,7 +434,7 @@ impl Engine {
     fn open_rtcp(&mut self, index: usize, now: Instant) {
         if let Some(leg) = &mut self.legs[index]
             && leg.open_rtcp(&self.config, now)
-            && let Some(sockets) = &leg.sockets
+            && let Some(sockets) = leg.sockets()
         {
             self.table.poll_rtcp(sockets);
         }
@@ -430,6 +443,7 @@ impl Engine {
     /// Processes 20 ms of every leg in a slot.
     fn run_slot(&mut self, slot: usize, now: Instant) {
         let ntp = ntp_now();
+        // Taken out for the duration, because the methods below borrow the whole engine.
         let Slot { solos, mixes } = std::mem::take(&mut self.slots[slot]);
         for index in &solos {
             self.tick(*index, ntp, now);
@@ -437,6 +451,8 @@ impl Engine {
                 self.mixer.solo(leg, now);
             }
         }
+        // The state of a leg leaves the cache between two frames. It is requested for several mixes at once, so that
+        // the waits overlap.
         let mut waiting = mixes.values();
         while waiting.len() > 0 {
             self.prefetch(
@@ -462,9 +478,10 @@ impl Engine {
     }
 
     fn run_mix(&mut self, members: &[usize], now: Instant) {
+        // A track is encoded from decoded audio, so a leg with one needs the mixer even when it is alone.
         if let [only] = *members
             && let Some(leg) = self.legs[only].as_mut()
-            && leg.track.is_none()
+            && !leg.has_track()
         {
             return self.mixer.solo(leg, now);
         }
@@ -473,6 +490,7 @@ impl Engine {
         {
             return self.mixer.pair([one, other], now);
         }
+        // `get_disjoint_mut` needs a constant number of indexes. Sorted ones can be split off the slice one by one.
         let mut members = members.to_vec();
         members.sort_unstable();
         let mut legs: Vec<&mut Leg> = Vec::with_capacity(members.len());
@@ -501,37 +519,36 @@ impl Engine {
         };
         if let Some(silence) = leg.silence(&self.config, now) {
             let event = MediaEvent::Silent(silence);
-            self.events.media_event(leg.cookie, event);
+            self.events.media_event(leg.cookie(), event);
         }
         if leg.tick_relay(now) {
-            let relay_events = leg.relay.as_ref().and_then(|relay| relay.events.as_ref());
-            relay_events
+            leg.own_events()
                 .unwrap_or(&self.events)
-                .media_event(leg.cookie, MediaEvent::RelayLost);
+                .media_event(leg.cookie(), MediaEvent::RelayLost);
         }
         if leg.tick_webrtc(now) {
             self.events
-                .media_event(leg.cookie, MediaEvent::WebRtcFailed);
+                .media_event(leg.cookie(), MediaEvent::WebRtcFailed);
         }
         if leg.report(ntp, now) {
-            self.reporting.push(leg.id);
+            self.reporting.push(leg.id());
         }
-        leg.forks.tick(now);
+        leg.forks_mut().tick(now);
         self.unreported += leg.take_stats_delta();
         if leg.dial() {
-            self.events.media_event(leg.cookie, MediaEvent::Dialled);
+            self.events.media_event(leg.cookie(), MediaEvent::Dialled);
         }
         if let Some(digit) = leg.take_detected_key() {
             self.events
-                .media_event(leg.cookie, MediaEvent::DtmfDetected(digit));
+                .media_event(leg.cookie(), MediaEvent::DtmfDetected(digit));
         }
         if leg.may_play()
-            && let Some((payload, ended)) = leg.transcoder.prompt()
+            && let Some((payload, ended)) = leg.transcoder_mut().prompt()
         {
             leg.send_prompt(&payload);
             if let Some(prompt) = ended {
                 self.events
-                    .media_event(leg.cookie, MediaEvent::PromptDone(prompt));
+                    .media_event(leg.cookie(), MediaEvent::PromptDone(prompt));
             }
         }
     }
@@ -546,13 +563,6 @@ fn remove(solos: &mut Vec<usize>, index: usize) {
 
 fn slot_of(mix: MixId) -> usize {
     usize::try_from(mix.0 % SLOTS as u64).expect("a remainder below 4 fits")
-}
-
-/// Raises the thread's priority, because peers hear every delay. Without the privilege it keeps the normal one.
-pub(crate) fn raise_priority() {
-    if let Err(error) = rustix::process::setpriority_process(None, NICE) {
-        tracing::debug!(%error, "the priority of the media thread could not be raised");
-    }
 }
 
 /// The wall-clock time in NTP format, for sender reports.

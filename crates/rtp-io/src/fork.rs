@@ -8,7 +8,7 @@ use tandem_rtp_proto::{Codec, RtpPacket};
 use crate::Reservation;
 use crate::input::Payload;
 use crate::reception::Reception;
-use crate::sender::{Destination, RtpSender};
+use crate::sender::{Destination, PacketTap, RtpSender};
 use crate::srtp_context::SrtpContext;
 use crate::transcoder::Transcoder;
 
@@ -44,8 +44,9 @@ impl Forks {
             // A changed stream begins anew, with another SSRC.
             let running = fork.take();
             *fork = target.map(|target| {
-                let unchanged = running.filter(|fork| fork.target.stream == target.stream);
-                unchanged.unwrap_or_else(|| Box::new(Fork::new(target)))
+                running
+                    .filter(|fork| fork.target.stream == target.stream)
+                    .unwrap_or_else(|| Box::new(Fork::new(target)))
             });
         }
     }
@@ -71,21 +72,6 @@ impl Fork {
         }
     }
 
-    /// Takes an audio packet of the call.
-    pub(crate) fn push(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
-        if codec != self.decoder.codec() {
-            self.decoder.change(codec, OpusPreferences::default());
-            self.reception = None;
-        }
-        let reception = self
-            .reception
-            .get_or_insert_with(|| Reception::new(codec, packet, now));
-        reception.count(packet, now);
-        reception
-            .jitter
-            .push(packet.header.timestamp, packet.payload, now);
-    }
-
     fn send_frame(&mut self, now: Instant) {
         let payload = self.next_payload(now);
         let to = Destination::Peer {
@@ -93,7 +79,7 @@ impl Fork {
             batch: None,
             peer: self.target.stream.remote,
             protector: self.secure.as_mut().map(|secure| &mut secure.protector),
-            fork: None,
+            tap: None,
         };
         self.sender.send(to, payload.as_deref());
     }
@@ -106,5 +92,21 @@ impl Fork {
         let mut samples = [0; ROOM_FRAME];
         let has_audio = self.decoder.decode_for_room(&input, &mut samples);
         has_audio.then(|| self.encoder.encode_for_peer(&samples))
+    }
+}
+
+impl PacketTap for Fork {
+    fn push(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
+        if codec != self.decoder.codec() {
+            self.decoder.change(codec, OpusPreferences::default());
+            self.reception = None;
+        }
+        let reception = self
+            .reception
+            .get_or_insert_with(|| Reception::new(codec, packet, now));
+        reception.count(packet, now);
+        reception
+            .jitter
+            .push(packet.header.timestamp, packet.payload, now);
     }
 }

@@ -7,9 +7,9 @@ use std::collections::{HashMap, VecDeque};
 use ahash::RandomState;
 
 use crate::command::Command;
+use crate::id::LegId;
 use crate::leg::Leg;
-use crate::media::{LegId, Toward};
-use crate::player::PROMPT_BOUND;
+use crate::player::{PROMPT_BOUND, Toward};
 use crate::queue::Sender;
 
 /// Legs that are moving between this shard and others.
@@ -203,7 +203,7 @@ mod tests {
     use tandem_audio::Prompt;
 
     use super::*;
-    use crate::media::MixId;
+    use crate::MixId;
     use crate::player::Clip;
 
     const LEG: LegId = LegId(7);

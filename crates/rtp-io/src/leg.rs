@@ -1,5 +1,6 @@
 mod clock;
 mod forwarding;
+mod mixing;
 mod prefetch;
 mod receiving;
 mod relaying;
@@ -7,32 +8,32 @@ mod reports;
 mod webrtc;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadTypes};
 use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
-pub(crate) use self::prefetch::Work;
-use crate::TrackSink;
+use self::mixing::Unheard;
+use crate::batch::SendBatch;
+use crate::config::{LegConfig, MediaConfig};
 use crate::dropped::DropReason;
+use crate::event::LegReport;
 use crate::fork::Forks;
-use crate::media::{LegConfig, LegId, LegReport, MediaConfig, MixId};
+use crate::id::{LegId, MixId};
 use crate::ports::Reservation;
 use crate::reception::{InbandDtmf, Reception};
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::security::Security;
-use crate::sender::{Destination, RtpSender};
+use crate::sender::{Destination, PacketTap, RtpSender};
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
 use crate::track::TrackEncoder;
 use crate::transcoder::Transcoder;
 
-/// The longest packet that is read. 60 ms of G.711 take 492 octets.
-pub(crate) const LONGEST_PACKET: usize = 1500;
+pub(crate) use self::prefetch::Work;
 
 /// A placeholder for an unknown address; nothing is sent to it.
 const NOWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
@@ -67,18 +68,18 @@ const NOT_AGREED: AudioStream = {
 
 /// The audio of one call.
 pub(crate) struct Leg {
-    pub(crate) id: LegId,
+    id: LegId,
     /// Chosen by the opener of the leg, and returned with every event.
-    pub(crate) cookie: u64,
-    pub(crate) place: Place,
-    pub(crate) transcoder: Transcoder,
+    cookie: u64,
+    place: Place,
+    transcoder: Transcoder,
     /// The RTP and RTCP ports. `None` if the caller is connected to another node.
-    pub(crate) sockets: Option<LegSockets>,
+    sockets: Option<LegSockets>,
     /// The connection to another node, if the leg is relayed.
-    pub(crate) relay: Option<Box<RelayLink>>,
+    relay: Option<Box<RelayLink>>,
     /// Encodes the peer's audio for WebRTC participants, if there are any.
-    pub(crate) track: Option<Box<TrackEncoder>>,
-    pub(crate) forks: Forks,
+    track: Option<Box<TrackEncoder>>,
+    forks: Forks,
     stream: AudioStream,
     /// SRTP state, if the call is encrypted.
     secure: Option<Box<Security>>,
@@ -102,26 +103,17 @@ pub(crate) struct Leg {
     /// The leg may send and receive audio.
     is_open: bool,
     /// Nobody hears the peer.
-    pub(crate) is_muted: bool,
+    is_muted: bool,
     /// The peer hears silence instead of the mix.
-    pub(crate) is_deaf: bool,
+    is_deaf: bool,
     /// `None` if the peer hears all other legs of its mix, as nearly all do.
-    pub(crate) unheard: Option<Box<Unheard>>,
+    unheard: Option<Box<Unheard>>,
     /// The audio that arrives now has waited during a pause of this node, and is dropped.
-    pub(crate) has_backlog: bool,
+    has_backlog: bool,
     clock: Clock,
     stats: LegStats,
     /// The last payload type reported as not negotiated.
     other_payload_type: Option<u8>,
-}
-
-/// The legs of a mix that one peer does not hear.
-pub(crate) struct Unheard(Box<[LegId]>);
-
-impl Unheard {
-    pub(crate) fn contains(&self, leg: LegId) -> bool {
-        self.0.contains(&leg)
-    }
 }
 
 /// Where the audio of a leg goes.
@@ -236,18 +228,49 @@ impl Leg {
         }
     }
 
-    /// Also sends the peer's audio to `sink`; `None` stops that.
-    pub(crate) fn set_track(&mut self, sink: Option<Arc<dyn TrackSink>>) {
-        self.track = sink.map(|sink| Box::new(TrackEncoder::new(sink, self.stream.codec)));
+    pub(crate) fn id(&self) -> LegId {
+        self.id
     }
 
-    pub(crate) fn set_unheard(&mut self, others: Box<[LegId]>) {
-        self.unheard = (!others.is_empty()).then(|| Box::new(Unheard(others)));
+    pub(crate) fn cookie(&self) -> u64 {
+        self.cookie
     }
 
-    /// Whether the room's mix must be encoded for this leg.
-    pub(crate) fn hears_mix(&self) -> bool {
-        self.relay.as_ref().is_none_or(|relay| relay.plays_mix())
+    pub(crate) fn place(&self) -> Place {
+        self.place
+    }
+
+    /// Returns the former place.
+    pub(crate) fn replace_place(&mut self, place: Place) -> Place {
+        std::mem::replace(&mut self.place, place)
+    }
+
+    pub(crate) fn transcoder(&self) -> &Transcoder {
+        &self.transcoder
+    }
+
+    pub(crate) fn transcoder_mut(&mut self) -> &mut Transcoder {
+        &mut self.transcoder
+    }
+
+    pub(crate) fn forks_mut(&mut self) -> &mut Forks {
+        &mut self.forks
+    }
+
+    /// `None` if the caller is connected to another node.
+    pub(crate) fn sockets(&self) -> Option<&LegSockets> {
+        self.sockets.as_ref()
+    }
+
+    /// Sends further packets with the batch of a shard.
+    pub(crate) fn set_batch(&mut self, batch: &SendBatch) {
+        if let Some(sockets) = &mut self.sockets {
+            sockets.batch = Some(batch.clone());
+        }
+    }
+
+    pub(crate) fn set_muted(&mut self, is_muted: bool) {
+        self.is_muted = is_muted;
     }
 
     /// Starts sending and receiving before the answer. No timeout runs yet.
@@ -283,6 +306,7 @@ impl Leg {
                     self.has_prompted = true;
                 }
             }
+            // Without telephone events, or on the room's node, the key is sent as a tone in the audio.
             (Some(event), _, _) if tick.is_sounding => {
                 let payload = self.transcoder.key(event.key(), event.is_first);
                 self.send_prompt(&payload);
@@ -364,6 +388,8 @@ impl Leg {
             }
         }
         self.sender.change(&stream);
+        // An existing context is changed and not replaced, so that an unchanged key keeps its packet indexes and its
+        // replay window.
         match (self.secure.as_deref_mut(), stream.srtp) {
             (Some(Security::Sdes(srtp)), Some(keys)) => srtp.change(keys),
             (_, keys) => self.secure = keys.map(Security::sdes),
@@ -412,7 +438,11 @@ impl Leg {
                 .as_deref_mut()
                 .and_then(Security::srtp)
                 .map(|srtp| &mut srtp.protector),
-            fork: self.forks.sent.as_deref_mut(),
+            tap: self
+                .forks
+                .sent
+                .as_deref_mut()
+                .map(|fork| fork as &mut dyn PacketTap),
         };
         packet(&mut self.sender, to);
         self.latch.count_sent(self.sender.packets - before);
@@ -432,6 +462,7 @@ impl Leg {
 
     /// Returns the length of the peer's silence each time it reaches its timeout.
     pub(crate) fn silence(&mut self, config: &MediaConfig, now: Instant) -> Option<Duration> {
+        // The silence of a relayed caller is measured by its gateway.
         self.sockets.as_ref()?;
         self.clock.silence(self.stream.direction, config, now)
     }

@@ -8,10 +8,16 @@ mod activity;
 mod audience;
 mod batch;
 mod command;
+mod config;
+mod counters;
 mod dropped;
 mod engine;
+mod event;
 mod fork;
-mod forward;
+mod id;
+mod priority;
+mod relay_port;
+
 mod handover;
 mod input;
 mod leg;
@@ -38,18 +44,20 @@ mod transcoder;
 mod voice_sink;
 mod webrtc;
 
+pub use config::{LegConfig, MediaConfig};
+pub use counters::Counters;
 pub use dropped::{DropReason, Dropped};
+pub use event::{LegReport, MediaEvent, MediaEvents};
 pub use fork::ForkTarget;
-pub use media::{
-    COMMAND_BOUND, Counters, LegConfig, LegId, LegReport, Media, MediaConfig, MediaEvent,
-    MediaEvents, MediaOwner, MixId, Toward, start,
-};
-pub use player::Music;
+pub use id::{LegId, MixId};
+pub use media::{COMMAND_BOUND, Media, MediaOwner, TrackInput, start};
+pub use player::{Music, Toward};
 pub use ports::{NoPort, PortRange, Reservation};
 pub use relay::{
-    DatagramSession, DatagramSink, NoSession, RELAY_TIMEOUT, Relay, RelayConfig, RelayCounters,
-    RelayKeys, RelayOwner, RelaySession, RelaySide, SESSION_BOUND,
+    DatagramSession, DatagramSink, NoSession, RELAY_TIMEOUT, RelayConfig, RelayCounters, RelayKeys,
+    RelaySession, RelaySide, SESSION_BOUND,
 };
-pub use track::{MAX_PLAYOUT_DELAY, TrackInput, TrackPacket, TrackSink};
+pub use relay_port::{Relay, RelayOwner};
+pub use track::{MAX_PLAYOUT_DELAY, TrackPacket, TrackSink};
 pub use voice_sink::VoiceSink;
 pub use webrtc::{Dtls, IceCheck, MediaRoute, dtls_fingerprint};

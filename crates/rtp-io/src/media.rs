@@ -1,232 +1,35 @@
+mod shared_ports;
+mod track_input;
+
 use std::io;
 use std::iter::repeat_n;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
-use std::time::Duration;
 
 use tandem_audio::{Prompt, Signal, Sound};
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
+use self::shared_ports::SharedPorts;
+pub use self::track_input::TrackInput;
 use crate::command::Command;
-use crate::dropped::{DropReason, Dropped};
+use crate::config::{LegConfig, MediaConfig};
+use crate::counters::Counters;
 use crate::engine::Engine;
-use crate::player::{Clip, Music};
+use crate::event::MediaEvents;
+use crate::id::{LegId, MixId};
+use crate::player::{Clip, Music, Toward};
 use crate::ports::Ports;
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
-use crate::shared_port::SharedPorts;
-use crate::stats::StatsDelta;
-use crate::{ForkTarget, NoPort, PortRange, Reservation, TrackSink, VoiceSink};
+use crate::{ForkTarget, NoPort, Reservation, TrackSink, VoiceSink};
 
 /// Commands that may wait for a media thread, which takes them every 5 ms. From half of that on, new calls get no
 /// port, so that the commands of existing calls find room. Only a full queue blocks the sender.
 pub const COMMAND_BOUND: usize = 65_536;
-
-/// Settings of the media engine.
-#[derive(Clone, Debug)]
-pub struct MediaConfig {
-    /// Ports for RTP and RTCP. Default: 10000 to 20000.
-    pub ports: PortRange,
-    /// A port for the calls that [`Media::reserve_for`] can tell apart. RTCP uses the next one. Default: none.
-    pub shared_port: Option<u16>,
-    /// The number of media threads. Default: 1. One thread can handle several thousand calls. All legs of a mix are on
-    /// the same thread.
-    pub shards: usize,
-    /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
-    /// port that has received nothing.
-    pub quarantine: Duration,
-    /// Silence after the answer, before the first packet, until [`MediaEvent::Silent`]. Default: 30 s.
-    pub initial_timeout: Duration,
-    /// Later silence until [`MediaEvent::Silent`], unless the call's trunk or rule sets another timeout. Default: 15 s.
-    pub media_timeout: Duration,
-    /// Silence until [`MediaEvent::Silent`] while the call is on hold. Default: 10 min.
-    pub hold_timeout: Duration,
-}
-
-impl Default for MediaConfig {
-    fn default() -> Self {
-        Self {
-            ports: PortRange(10_000..=20_000),
-            shared_port: None,
-            shards: 1,
-            quarantine: Duration::from_secs(2),
-            initial_timeout: Duration::from_secs(30),
-            media_timeout: Duration::from_secs(15),
-            hold_timeout: Duration::from_secs(600),
-        }
-    }
-}
-
-/// Identifies a leg.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct LegId(pub u64);
-
-/// Identifies a mix: the audio of one room.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct MixId(pub u64);
-
-/// The initial settings of a leg.
-#[derive(Clone, Copy, Debug)]
-pub struct LegConfig {
-    /// The negotiated stream. `None` while our offer has no answer yet; [`Media::update`] then sets it.
-    pub stream: Option<AudioStream>,
-    /// Evidence from signalling for the peer's address; [`Media::trust`] updates it.
-    pub signalling: Signalling,
-    /// Replaces [`MediaConfig::media_timeout`].
-    pub media_timeout: Option<Duration>,
-    /// Whether to detect DTMF tones in the peer's audio, for peers without telephone events.
-    pub detects_dtmf: bool,
-    /// Whether audio also pauses for the two packets that repeat the end of a telephone event.
-    pub drops_audio_during_dtmf: bool,
-    /// Returned with every event of the leg.
-    pub cookie: u64,
-}
-
-/// The listener of a signal.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Toward {
-    /// The peer, instead of the room's audio.
-    Peer,
-    /// The room, while the peer sends no audio. A room on another node does not hear it.
-    Room,
-}
-
-/// Receives the events of legs. Called on a media thread; it must not block.
-pub trait MediaEvents: Send + Sync + 'static {
-    /// `cookie` is the one that the leg was opened with.
-    fn media_event(&self, cookie: u64, event: MediaEvent);
-}
-
-/// An event of a leg.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum MediaEvent {
-    /// The verified source of the peer's packets. Reported initially and after each change.
-    Latched(SocketAddr),
-    /// The source of the first packet that does not belong to the peer. Such packets are dropped.
-    Foreign(SocketAddr),
-    /// The peer pressed a key, reported as an RFC 4733 event.
-    Digit(char),
-    /// A DTMF tone was detected in the peer's audio; see [`LegConfig::detects_dtmf`]. The same key may also arrive as
-    /// [`Self::Digit`].
-    DtmfDetected(char),
-    /// A prompt has ended.
-    PromptDone(Prompt),
-    /// All keys of [`Media::dial`] have been sent.
-    Dialled,
-    /// The peer sends a payload type that was not negotiated. Reported once until the number changes.
-    OtherPayloadType(u8),
-    /// The peer has sent no RTP, RTCP or keep-alive for this long. Repeated while the silence lasts.
-    Silent(Duration),
-    /// The peer has sent something after [`Self::Silent`].
-    Returned,
-    /// The other node of a relayed leg no longer sends anything. Reported once.
-    RelayLost,
-    /// ICE and DTLS took more than 30 s, or the peer's certificate does not match its fingerprint. Reported once.
-    WebRtcFailed,
-    /// The statistics so far, about every 5 s.
-    Report(LegReport),
-    /// The leg is closed.
-    Closed(LegReport),
-    /// Packets arrived at the port of a closed leg, more than half a second after [`Self::Closed`].
-    AfterEnd {
-        /// The source of the last packet.
-        source: SocketAddr,
-        /// The number of packets within one second.
-        packets: u64,
-    },
-}
-
-/// Statistics of a leg.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct LegReport {
-    /// RTP packets received.
-    pub packets_in: u64,
-    /// RTP packets sent.
-    pub packets_out: u64,
-    /// RTP packets that were expected and did not arrive.
-    pub lost: u64,
-    /// Frames generated within the stream in place of frames that were lost or too late.
-    pub concealed: u64,
-    /// Packets that arrived too late, or twice.
-    pub late: u64,
-    /// Packets from a source that does not belong to the peer.
-    pub foreign: u64,
-    /// Packets that failed SRTP authentication, or were replayed.
-    pub refused: u64,
-    /// Packets with a payload type that was not negotiated.
-    pub unplayable: u64,
-    /// DTMF keys received.
-    pub digits: u64,
-    /// The last interarrival jitter, in microseconds.
-    pub jitter_us: u64,
-    /// The level of the peer's speech in dB below full scale, 0 to 60: as stated by the peer (RFC 6464), otherwise as
-    /// measured. `None` if there was no speech, or if the room is on another node.
-    pub level_below: Option<u8>,
-    /// Octets of RTP payloads received.
-    pub octets_in: u64,
-    /// Octets of RTP payloads sent.
-    pub octets_out: u64,
-    /// The estimated mean opinion score in hundredths, 100 to 450; 0 if nothing was received.
-    pub mos_hundredths: u16,
-}
-
-impl LegReport {
-    /// The estimated mean opinion score, 1 to 4.5; `None` if nothing was received.
-    #[must_use]
-    pub fn mos(&self) -> Option<f32> {
-        (self.mos_hundredths > 0).then(|| f32::from(self.mos_hundredths) / 100.0)
-    }
-}
-
-/// Counters of the engine since its start.
-#[derive(Default, Debug)]
-pub struct Counters {
-    /// RTP packets received.
-    pub packets_in: AtomicU64,
-    /// RTP packets sent.
-    pub packets_out: AtomicU64,
-    /// Frames generated in place of frames that were lost or too late.
-    pub concealed: AtomicU64,
-    /// Packets from sources that do not belong to the peer.
-    pub foreign: AtomicU64,
-    /// Packets that were not played, by reason.
-    pub dropped: Dropped,
-    /// Packets that arrived more than half a second after their leg was closed.
-    pub after_end: AtomicU64,
-    /// RTP packets of closed legs that did not arrive.
-    pub lost: AtomicU64,
-    /// Open legs.
-    pub legs: AtomicU64,
-    /// How often a media thread was more than 20 ms late.
-    pub stalls: AtomicU64,
-    /// Microseconds that the media threads have worked.
-    pub busy_us: AtomicU64,
-}
-
-impl Counters {
-    /// Counts a packet that is not played.
-    pub(crate) fn drop_one(&self, reason: DropReason) {
-        self.dropped.add(reason, 1);
-        if matches!(
-            reason,
-            DropReason::ForeignSource | DropReason::Unauthenticated
-        ) {
-            self.foreign.fetch_add(1, Ordering::Relaxed);
-        }
-    }
-
-    pub(crate) fn add(&self, delta: StatsDelta) {
-        self.packets_in
-            .fetch_add(delta.packets_in, Ordering::Relaxed);
-        self.packets_out
-            .fetch_add(delta.packets_out, Ordering::Relaxed);
-        self.concealed.fetch_add(delta.concealed, Ordering::Relaxed);
-    }
-}
 
 /// A handle to the media engine. A clone is another handle to the same engine.
 #[derive(Clone)]
@@ -272,7 +75,8 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     for (shard, (inbox, events)) in each.enumerate() {
         let engine = Engine::new(
             Arc::clone(&config),
-            (shard, inbox),
+            shard,
+            inbox,
             senders.clone(),
             ports.clone(),
             events,
@@ -285,6 +89,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
         match thread {
             Ok(thread) => owner.threads.push(thread),
             Err(error) => {
+                // The threads that have started would otherwise run on without an owner.
                 owner.shutdown();
                 return Err(error);
             }
@@ -311,6 +116,7 @@ impl Media {
     /// # Errors
     /// [`NoPort`], also while a media thread is far behind its commands.
     pub fn reserve(&self, bind: IpAddr, announced: IpAddr) -> Result<Reservation, NoPort> {
+        // New calls are refused early, so that the commands of existing ones still find room.
         if self.shared.router.is_congested() {
             return Err(NoPort);
         }
@@ -328,6 +134,8 @@ impl Media {
         offer: Option<&AudioStream>,
         sip_host: IpAddr,
     ) -> Result<Reservation, NoPort> {
+        // A wrong guess would connect strangers, so the port is shared only if the source of the peer's packets is
+        // known in advance.
         if let (Some(ports), Some(offer)) = (&self.shared.shared_ports, offer)
             && offer.has_address
             && offer.remote.is_ipv4() == bind.is_ipv4()
@@ -344,6 +152,7 @@ impl Media {
     /// leg is opened.
     #[must_use]
     pub fn open(&self, reservation: Reservation, config: LegConfig) -> LegId {
+        // The directory of a shared port already knows the leg by an id.
         let leg = reservation
             .claim()
             .map_or_else(|| self.next_leg(), |claim| claim.leg);
@@ -439,7 +248,7 @@ impl Media {
     }
 
     /// Sends DTMF keys after those already queued: as telephone events if the peer accepts them, otherwise as tones.
-    /// [`MediaEvent::Dialled`] follows.
+    /// [`MediaEvent::Dialled`](crate::MediaEvent::Dialled) follows.
     pub fn dial(&self, leg: LegId, digits: DialString) {
         self.send(leg, Command::Dial(leg, Box::new(digits)));
     }
@@ -475,7 +284,7 @@ impl Media {
         self.send(leg, Command::Record(leg, sink));
     }
 
-    /// Closes the leg; [`MediaEvent::Closed`] follows.
+    /// Closes the leg; [`MediaEvent::Closed`](crate::MediaEvent::Closed) follows.
     pub fn close(&self, leg: LegId) {
         self.shared.router.close(leg);
     }

@@ -1,16 +1,12 @@
 use std::collections::HashMap;
-use std::sync::Weak;
 use std::time::Instant;
 
 use tandem_audio::{Mix, ROOM_FRAME};
-use tandem_rtp_proto::Codec;
 
 use crate::MixId;
 use crate::audience::{Audience, MIN_PHONES};
-use crate::forward::{echo, forward};
 use crate::input::InputFrame;
 use crate::leg::{Leg, Place};
-use crate::transcoder::Transcoder;
 
 /// Mixes the audio of legs. Its buffers are shared by all mixes of a thread.
 #[derive(Default)]
@@ -23,47 +19,36 @@ pub(crate) struct Mixer {
 impl Mixer {
     /// Processes a leg without partners: it hears its own echo or silence.
     pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
-        if leg.place == Place::Relayed {
+        if leg.place() == Place::Relayed {
             leg.relay_signal(now);
             leg.end_frame();
             return;
         }
-        if leg.place != Place::Alone && leg.transcoder.is_recorded() {
+        if leg.place() != Place::Alone && leg.transcoder().is_recorded() {
             let input = leg.next_frame(now);
             return self.room(&mut [leg], &[input], now);
         }
-        if leg.place == Place::Echo && !leg.transcoder.is_prompting() {
-            return echo(leg, now);
+        if leg.place() == Place::Echo && !leg.transcoder().is_prompting() {
+            return leg.echo(now);
         }
+        // Nobody hears the frame, but taking it drains the jitter buffer and detects DTMF tones.
         leg.next_frame(now);
-        if !leg.transcoder.is_prompting() {
+        if !leg.transcoder().is_prompting() {
             leg.send_frame(None);
         }
     }
 
     /// Connects two legs.
     ///
-    /// Payloads of the same codec are forwarded without decoding, which keeps their quality. Opus is always mixed,
-    /// because each peer negotiates its own parameters, and losses are repaired here.
+    /// Payloads of the same codec are forwarded without decoding, which keeps their quality.
     pub(crate) fn pair(&mut self, legs: [&mut Leg; 2], now: Instant) {
         let [one, other] = legs;
-        let codec = one.transcoder.codec();
-        let is_plain = codec == other.transcoder.codec()
-            && codec != Codec::Opus
-            && one.track.is_none()
-            && other.track.is_none()
-            && one.unheard.is_none()
-            && other.unheard.is_none()
-            && !(one.is_deaf || other.is_deaf);
-        let is_busy = |transcoder: &Transcoder| {
-            transcoder.is_prompting() || transcoder.is_altered() || transcoder.is_recorded()
-        };
-        if !is_plain || is_busy(&one.transcoder) || is_busy(&other.transcoder) {
+        if !one.can_forward_with(other) {
             let inputs = [one.next_frame(now), other.next_frame(now)];
             return self.room(&mut [one, other], &inputs, now);
         }
-        forward(one, other, now);
-        forward(other, one, now);
+        one.forward_to(other, now);
+        other.forward_to(one, now);
     }
 
     /// Sends each leg the audio of all others, and its own if it hears its echo.
@@ -72,20 +57,14 @@ impl Mixer {
         self.voices.clear();
         for (leg, input) in legs.iter_mut().zip(inputs) {
             let mut voice = [0; ROOM_FRAME];
-            let speaks = leg.transcoder.decode_for_room(input, &mut voice);
+            let speaks = leg.decode_voice(input, &mut voice, now);
             if speaks {
                 self.mix.add(&voice);
-                if let Some(sink) = leg.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
-                    sink.voice(now, &voice);
-                }
             }
-            let voice = speaks.then_some(voice);
-            if let Some(track) = &mut leg.track {
-                track.send(voice.as_ref());
-            }
-            self.voices.push(voice);
+            self.voices.push(speaks.then_some(voice));
         }
         self.send_mix(legs);
+        // These come last, because each of them overwrites the common mix.
         for index in 0..legs.len() {
             self.send_own_mix(legs, index);
         }
@@ -94,28 +73,28 @@ impl Mixer {
     /// Mixes anew for a peer that does not hear all other legs.
     fn send_own_mix(&mut self, legs: &mut [&mut Leg], index: usize) {
         let listener = &legs[index];
-        let Some(unheard) = &listener.unheard else {
+        let Some(unheard) = listener.unheard() else {
             return;
         };
-        if listener.transcoder.is_prompting() {
+        if listener.transcoder().is_prompting() {
             return;
         }
         self.mix.clear();
         for (other, voice) in legs.iter().zip(&self.voices) {
             if let Some(voice) = voice
-                && other.id != listener.id
-                && !unheard.contains(other.id)
+                && other.id() != listener.id()
+                && !unheard.contains(&other.id())
             {
                 self.mix.add(voice);
             }
         }
         let listener = &mut legs[index];
-        if self.mix.voices() == 0 || listener.is_deaf {
+        if self.mix.voices() == 0 || listener.is_deaf() {
             return listener.send_frame(None);
         }
         let mut hears = [0; ROOM_FRAME];
         self.mix.minus(None, &mut hears);
-        let payload = listener.transcoder.encode_for_peer(&hears);
+        let payload = listener.transcoder_mut().encode_for_peer(&hears);
         listener.send_frame(Some(&payload));
     }
 
@@ -127,33 +106,34 @@ impl Mixer {
     fn send_mix(&mut self, legs: &mut [&mut Leg]) {
         let mut audience = &mut Audience::default();
         if legs.len() >= MIN_PHONES
-            && let Place::Mix(mix) = legs[0].place
+            && let Place::Mix(mix) = legs[0].place()
         {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
-                if leg.hears_mix() && leg.unheard.is_none() {
-                    audience.add(&mut leg.transcoder, own.as_ref());
+                if leg.hears_mix() && leg.unheard().is_none() {
+                    audience.add(leg.transcoder_mut(), own.as_ref());
                 }
             }
             audience.encode(&self.mix);
         }
         for (leg, own) in legs.iter_mut().zip(&self.voices) {
             // The peer hears the prompt instead of the room.
-            if leg.transcoder.is_prompting() || !leg.hears_mix() || leg.unheard.is_some() {
+            if leg.transcoder().is_prompting() || !leg.hears_mix() || leg.unheard().is_some() {
                 continue;
             }
-            let own = own.as_ref().filter(|_| leg.place != Place::Echo);
+            // In the echo room, the peer's own voice stays in its mix.
+            let own = own.as_ref().filter(|_| leg.place() != Place::Echo);
             let others = self.mix.voices() - usize::from(own.is_some());
-            if others == 0 || leg.is_deaf {
+            if others == 0 || leg.is_deaf() {
                 leg.send_frame(None);
                 continue;
             }
             let payload = audience
-                .payload_for(&mut leg.transcoder)
+                .payload_for(leg.transcoder_mut())
                 .unwrap_or_else(|| {
                     let mut hears = [0; ROOM_FRAME];
                     self.mix.minus(own, &mut hears);
-                    leg.transcoder.encode_for_peer(&hears)
+                    leg.transcoder_mut().encode_for_peer(&hears)
                 });
             leg.send_frame(Some(&payload));
         }

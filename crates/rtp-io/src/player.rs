@@ -51,7 +51,8 @@ impl Player {
     }
 
     pub(crate) fn set_music(&mut self, music: Option<Music>) {
-        (self.music, self.music_position) = (music, 0);
+        self.music = music;
+        self.music_position = 0;
     }
 
     pub(crate) fn is_idle(&self) -> bool {
@@ -90,6 +91,15 @@ fn read_frame(samples: &[i16], position: &mut usize, frame: &mut [i16; SOUND_FRA
     let is_last = count == rest.len();
     *position = if is_last { 0 } else { *position + count };
     is_last
+}
+
+/// The listener of a signal.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Toward {
+    /// The peer, instead of the room's audio.
+    Peer,
+    /// The room, while the peer sends no audio. A room on another node does not hear it.
+    Room,
 }
 
 #[cfg(test)]

@@ -92,6 +92,7 @@ impl PortTable {
         }
         let rtp = sockets.rtp();
         let port = rtp.address.port();
+        // A socket that has served an earlier call is still registered with epoll.
         if rtp.last_use().shard.replace(self.shard).is_none() {
             self.poll(
                 &rtp.udp,
@@ -102,7 +103,8 @@ impl PortTable {
             );
         }
         self.poll_rtcp(sockets);
-        let (socket, user) = (Arc::downgrade(rtp), User::Leg(index));
+        let socket = Arc::downgrade(rtp);
+        let user = User::Leg(index);
         self.ports.insert(port, Entry { socket, user });
     }
 

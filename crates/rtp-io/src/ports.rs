@@ -48,6 +48,7 @@ enum Lease {
 
 impl Ports {
     pub(crate) fn new(range: &PortRange, quarantine: Duration) -> Self {
+        // The last port is left out, because its RTCP port would be outside the range.
         let even = range
             .0
             .clone()
@@ -216,10 +217,8 @@ mod tests {
 
     #[test]
     fn only_a_port_without_packets_leaves_quarantine_early() {
-        let (ports, start) = (
-            Ports::new(&PortRange(22_420..=22_423), HOUR),
-            Instant::now(),
-        );
+        let ports = Ports::new(&PortRange(22_420..=22_423), HOUR);
+        let start = Instant::now();
         let both = [(); 2].map(|()| polled(&ports, start).expect("a port"));
         both[0].socket.has_received.store(true, Ordering::Relaxed);
         let [noisy, silent] = both.map(|port| port.address());

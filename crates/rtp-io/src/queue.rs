@@ -116,6 +116,7 @@ impl<T> Receiver<T> {
     pub fn try_recv(&mut self) -> Option<T> {
         if self.taken.is_empty() {
             std::mem::swap(&mut self.taken, &mut self.queue.locked().commands);
+            // Senders wait only at a full queue, so the notification is saved otherwise.
             if self.taken.len() >= self.queue.bound {
                 self.queue.has_room.notify_all();
             }
@@ -154,6 +155,7 @@ impl<T> Receiver<T> {
         if !state.commands.is_empty() || !self.taken.is_empty() {
             return None;
         }
+        // Set under the same lock as the check above, or a command could arrive in between without waking this thread.
         state.needs_waking = true;
         drop(state);
         let result = wait();

@@ -98,7 +98,8 @@ impl Reception {
     pub(crate) fn change(&mut self, codec: Codec) {
         self.codec = codec;
         self.jitter = JitterBuffer::new(codec);
-        (self.silence, self.last) = (None, None);
+        self.silence = None;
+        self.last = None;
     }
 
     /// Handles a comfort noise packet.
@@ -171,7 +172,8 @@ impl Reception {
             lost_before = u64::from(self.stats.lost());
             self.stats = self.new_stats(header, now);
             self.jitter.reset();
-            (self.silence, self.last) = (None, None);
+            self.silence = None;
+            self.last = None;
         }
         self.stats.receive(header.sequence, header.timestamp, now);
         lost_before
@@ -186,13 +188,12 @@ mod tests {
 
     #[test]
     fn tones_in_relayed_packets_of_10_ms() {
-        let (mut tone, mut encoder) = (
-            SignalTone::new(Signal::Key('5'), 8_000),
-            Encoder::new(Codec::Pcmu),
-        );
+        let mut tone = SignalTone::new(Signal::Key('5'), 8_000);
+        let mut encoder = Encoder::new(Codec::Pcmu);
         let mut inband = InbandDtmf::new(Codec::Pcmu);
         for number in 0..10 {
-            let (mut samples, mut payload) = ([0; 160], [0; Codec::FRAME_OCTETS]);
+            let mut samples = [0; 160];
+            let mut payload = [0; Codec::FRAME_OCTETS];
             if number < 5 {
                 tone.fill(&mut samples);
             }

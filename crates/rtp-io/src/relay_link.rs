@@ -48,7 +48,8 @@ impl RelayLink {
     /// Relays a packet of the caller unchanged: the jitter buffer is on the room's node.
     pub(crate) fn relay_packet(
         &mut self,
-        (format, kind): (MediaFormat, Kind),
+        format: MediaFormat,
+        kind: Kind,
         packet: &RtpPacket<'_>,
         now: Instant,
     ) {

@@ -4,7 +4,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use ahash::RandomState;
 
 use crate::command::Command;
-use crate::media::{LegId, MixId};
+use crate::id::{LegId, MixId};
 use crate::queue::Sender;
 
 /// Sends commands to the shard that has the leg.

@@ -9,6 +9,9 @@ use nix::sys::socket::{
     AddressFamily, SockFlag, SockType, SockaddrStorage, bind, setsockopt, socket, sockopt,
 };
 
+/// The longest packet that is read. 60 ms of G.711 take 492 octets.
+pub(crate) const MAX_PACKET_LEN: usize = 1500;
+
 /// A bound RTP port, which may serve one call after another.
 pub(crate) struct RtpSocket {
     pub(crate) udp: UdpSocket,
@@ -58,8 +61,9 @@ impl RtpSocket {
 
     /// Whether `source` was the peer of the previous call, whose quarantine has been cut short.
     pub(crate) fn is_former_peer(&self, source: SocketAddr, now: Instant) -> bool {
-        let former = self.last_use().peer;
-        former.is_some_and(|(peer, until)| peer == source && now < until)
+        self.last_use()
+            .peer
+            .is_some_and(|(peer, until)| peer == source && now < until)
     }
 }
 

@@ -7,15 +7,14 @@ use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector};
 use tandem_rtp_proto::{Codec, DtmfEvent, OpusFrames, RtpHeader, RtpPacket, opus_ms};
 
 use crate::batch::SendBatch;
-use crate::fork::Fork;
 use crate::relay::MediaFormat;
 use crate::relay_link::RelayLink;
 use crate::rtp_socket::RtpSocket;
 
 /// Octets of the longest payload, 60 ms.
-const LONGEST_PAYLOAD: usize = OpusFrames::longest(3 * Codec::FRAME_OCTETS);
+const MAX_PAYLOAD_LEN: usize = OpusFrames::longest(3 * Codec::FRAME_OCTETS);
 /// Octets of the longest packet, including SRTP.
-const LONGEST_PACKET: usize = RtpHeader::OCTETS + LONGEST_PAYLOAD + MAX_OVERHEAD;
+const MAX_SENT_LEN: usize = RtpHeader::OCTETS + MAX_PAYLOAD_LEN + MAX_OVERHEAD;
 /// Octets, and timestamp units, in a millisecond for all codecs except Opus.
 const UNITS_PER_MS: usize = Codec::FRAME_OCTETS / 20;
 
@@ -29,10 +28,15 @@ pub(crate) enum Destination<'a> {
         peer: SocketAddr,
         protector: Option<&'a mut Protector>,
         /// Receives a copy of the audio.
-        fork: Option<&'a mut Fork>,
+        tap: Option<&'a mut dyn PacketTap>,
     },
     /// The node that the peer is connected to.
     Node(&'a mut RelayLink),
+}
+
+/// Receives a copy of each audio packet of a stream, before it is encrypted.
+pub(crate) trait PacketTap {
+    fn push(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant);
 }
 
 /// The RTP stream to one peer.
@@ -117,7 +121,8 @@ impl RtpSender {
             self.drop_pending();
             self.pending = Pending::of(stream.codec);
         }
-        (self.codec, self.header.payload_type) = (stream.codec, stream.sends.audio);
+        self.codec = stream.codec;
+        self.header.payload_type = stream.sends.audio;
         self.ms = stream.ptime_ms;
         self.event_ticks = stream.events_clock / 50;
     }
@@ -129,6 +134,7 @@ impl RtpSender {
         self.header.marker |= self.is_silent && payload.is_some();
         self.is_silent = payload.is_none();
         let frame = payload.unwrap_or(silence(self.codec, self.ms));
+        // The usual case: a frame is a packet, and nothing has to be collected.
         if self.ms == 20 && self.pending.ticks() == 0 {
             let has_payload = payload.is_some() || matches!(to, Destination::Peer { .. });
             // Between nodes, an empty payload represents silence.
@@ -184,7 +190,7 @@ impl RtpSender {
 
     /// Sends packets until less than `least_ms` is left.
     fn send_frames(&mut self, to: &mut Destination<'_>, pending: &mut OpusFrames, least_ms: u16) {
-        let mut payload = [0; LONGEST_PAYLOAD];
+        let mut payload = [0; MAX_PAYLOAD_LEN];
         while pending.ms() >= least_ms.max(1) {
             let Some((length, ms)) = pending.take(self.ms.into(), &mut payload) else {
                 return;
@@ -198,7 +204,8 @@ impl RtpSender {
     pub(crate) fn forward(
         &mut self,
         mut to: Destination<'_>,
-        (sequence, timestamp): (u16, u32),
+        sequence: u16,
+        timestamp: u32,
         payload: &[u8],
     ) {
         let audio = self.ticks(payload).map(|ticks| (payload, ticks));
@@ -206,19 +213,21 @@ impl RtpSender {
         let silence = (silence(self.codec, 20), self.codec.frame_ticks().into());
         let (payload, ticks) = audio.unwrap_or(silence);
         self.drop_pending();
-        let next = (self.header.sequence, self.header.timestamp);
+        let next_sequence = self.header.sequence;
+        let next_timestamp = self.header.timestamp;
         let (sequence_offset, timestamp_offset) = *self.offsets.get_or_insert((
-            next.0.wrapping_sub(sequence),
-            next.1.wrapping_sub(timestamp),
+            next_sequence.wrapping_sub(sequence),
+            next_timestamp.wrapping_sub(timestamp),
         ));
         self.header.sequence = sequence.wrapping_add(sequence_offset);
         self.header.timestamp = timestamp.wrapping_add(timestamp_offset);
         self.header.marker = self.is_silent && !is_silent;
         self.is_silent = is_silent;
         self.write(&mut to, payload, ticks);
-        if self.header.sequence.wrapping_sub(next.0) > u16::MAX / 2 {
+        if self.header.sequence.wrapping_sub(next_sequence) > u16::MAX / 2 {
             // The packet arrived out of order, so the next one follows the newest instead.
-            (self.header.sequence, self.header.timestamp) = next;
+            self.header.sequence = next_sequence;
+            self.header.timestamp = next_timestamp;
         }
     }
 
@@ -228,7 +237,7 @@ impl RtpSender {
         match self.codec {
             Codec::Opus => {
                 let ms = opus_ms(payload)?;
-                (ms <= 60 && octets <= LONGEST_PAYLOAD).then(|| ticks_of(ms))
+                (ms <= 60 && octets <= MAX_PAYLOAD_LEN).then(|| ticks_of(ms))
             }
             Codec::G722 | Codec::Pcmu | Codec::Pcma => {
                 let tens = octets.is_multiple_of(10 * UNITS_PER_MS);
@@ -245,6 +254,8 @@ impl RtpSender {
             self.pressed_at = self.header.timestamp;
         }
         self.offsets = None;
+        // Events and audio share the SSRC and the sequence numbers (RFC 4733 §2.1), so only the sequence number is
+        // carried over.
         let audio = self.header;
         self.header = RtpHeader {
             marker: event.is_first,
@@ -275,12 +286,12 @@ impl RtpSender {
                 batch,
                 peer,
                 protector,
-                fork,
+                tap,
             } => {
                 // Only telephone events take no time.
-                if let Some(fork) = fork.as_mut().filter(|_| ticks > 0) {
+                if let Some(tap) = tap.as_mut().filter(|_| ticks > 0) {
                     let header = self.header;
-                    fork.push(self.codec, &RtpPacket { header, payload }, Instant::now());
+                    tap.push(self.codec, &RtpPacket { header, payload }, Instant::now());
                 }
                 self.write_to_peer(socket, *batch, *peer, protector.as_deref_mut(), payload)
             }
@@ -302,7 +313,7 @@ impl RtpSender {
         protector: Option<&mut Protector>,
         payload: &[u8],
     ) -> bool {
-        let mut packet = [0; LONGEST_PACKET];
+        let mut packet = [0; MAX_SENT_LEN];
         let (head, body) = packet.split_at_mut(RtpHeader::OCTETS);
         self.header
             .write(head.first_chunk_mut().expect("the header's part"));

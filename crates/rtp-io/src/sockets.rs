@@ -57,9 +57,10 @@ impl LegSockets {
 
     /// Reads one packet, and returns its length and source.
     pub(crate) fn receive(&self, is_rtcp: bool, buffer: &mut [u8]) -> Option<(usize, SocketAddr)> {
-        match is_rtcp {
-            true => self.rtcp()?.recv_from(buffer).ok(),
-            false => self.rtp().receive(buffer),
+        if is_rtcp {
+            self.rtcp()?.recv_from(buffer).ok()
+        } else {
+            self.rtp().receive(buffer)
         }
     }
 

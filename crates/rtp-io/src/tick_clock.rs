@@ -70,6 +70,7 @@ impl TickClock {
     /// Takes the next slot, which may be overdue.
     pub(crate) fn tick(&mut self, now: Instant) -> Tick {
         let behind = self.behind(now);
+        // The missed slots are given up, and the schedule begins anew.
         if behind > MAX_CATCH_UP {
             self.due = now;
         }

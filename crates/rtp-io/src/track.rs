@@ -1,17 +1,13 @@
-//! Single audio tracks, exchanged with the WebRTC participants of this node.
+//! The audio of a leg as a single track, for the WebRTC participants of this node.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tandem_audio::{
     Downsampler, EDGE_FRAME, Encoder, ROOM_FRAME, ROOM_RATE, encoder_rate, level_below,
 };
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::OpusPreferences;
-
-use crate::command::Command;
-use crate::relay::{Frame, Kind, MediaFormat, RelayedFrame, RelayedLeg};
-use crate::{LegId, Media, MediaEvent, MediaEvents};
 
 /// Timestamp units in 20 ms of Opus.
 const FRAME_TICKS: u32 = 960;
@@ -39,70 +35,6 @@ pub struct TrackPacket {
 pub trait TrackSink: Send + Sync + 'static {
     /// Called for every 20 ms in which the peer is heard.
     fn track_packet(&self, packet: TrackPacket);
-}
-
-/// A leg with the track of a WebRTC participant. In a mix it is heard, but hears nothing. Dropping it closes the leg.
-pub struct TrackInput {
-    media: Media,
-    leg: LegId,
-}
-
-impl Media {
-    /// Opens a leg for a track.
-    #[must_use]
-    pub fn open_track(&self) -> TrackInput {
-        let leg = self.next_leg();
-        let opened = RelayedLeg {
-            end: None,
-            codec: Codec::Opus,
-            cookie: 0,
-            events: Arc::new(Ignored),
-        };
-        self.open_relayed(leg, Box::new(opened));
-        TrackInput {
-            media: self.clone(),
-            leg,
-        }
-    }
-}
-
-impl TrackInput {
-    /// The leg, to be added to a mix.
-    #[must_use]
-    pub fn leg(&self) -> LegId {
-        self.leg
-    }
-
-    /// Queues a packet for the mix. It is dropped if the media thread is overloaded.
-    pub fn push(&self, packet: &TrackPacket) {
-        let frame = Frame {
-            format: MediaFormat {
-                codec: Codec::Opus,
-                packet_ms: 20,
-            },
-            kind: Kind::Audio,
-            sequence: packet.sequence,
-            timestamp: packet.timestamp,
-            ssrc: 0,
-            payload: packet.payload.clone(),
-        };
-        let at = Instant::now();
-        let command = Command::Relayed(self.leg, Box::new(RelayedFrame { frame, at }));
-        self.media.deliver_lazily(self.leg, command);
-    }
-}
-
-impl Drop for TrackInput {
-    fn drop(&mut self) {
-        self.media.close(self.leg);
-    }
-}
-
-/// The events of a track's leg concern nobody: signalling follows the WebRTC connection.
-struct Ignored;
-
-impl MediaEvents for Ignored {
-    fn media_event(&self, _cookie: u64, _event: MediaEvent) {}
 }
 
 /// Encodes the audio of a leg as a track, once for all its subscribers.
@@ -202,11 +134,13 @@ mod tests {
     fn track(codec: Codec, frames: &[[i16; ROOM_FRAME]]) -> Vec<Option<TrackPacket>> {
         let recorder = Arc::new(Recorder::default());
         let mut track = TrackEncoder::new(recorder.clone(), codec);
-        let (mut encoder, mut decoder) = (Encoder::new(codec), Decoder::new(codec));
+        let mut encoder = Encoder::new(codec);
+        let mut decoder = Decoder::new(codec);
         let mut down = Downsampler::new(codec.sample_rate());
         let mut up = Upsampler::new(codec.sample_rate());
         let send = |frame| {
-            let (mut samples, mut voice) = ([0; EDGE_FRAME], SILENCE);
+            let mut samples = [0; EDGE_FRAME];
+            let mut voice = SILENCE;
             let mut payload = [0; Codec::FRAME_OCTETS];
             encoder.encode(down.process(frame, &mut samples), &mut payload);
             up.process(decoder.decode(&payload, &mut samples), &mut voice);
@@ -235,7 +169,8 @@ mod tests {
         let frames = [vec![SILENCE; 50], speech(), vec![SILENCE; 70]].concat();
         for codec in CODECS {
             let packets = track(codec, &frames);
-            let (before, after) = (&packets[..50], &packets[packets.len() - 50..]);
+            let before = &packets[..50];
+            let after = &packets[packets.len() - 50..];
             assert_eq!(before.iter().chain(after).flatten().count(), 0, "{codec:?}");
         }
     }
@@ -265,7 +200,8 @@ mod tests {
         let has_fec = |packet: &&TrackPacket| matches!(packet.payload[..], [toc, first, ..] if toc & 0x83 == 0 && first & 0x40 != 0);
         for codec in CODECS {
             let packets: Vec<_> = track(codec, &speech()).into_iter().flatten().collect();
-            let (protected, all) = (packets.iter().filter(has_fec).count(), packets.len());
+            let protected = packets.iter().filter(has_fec).count();
+            let all = packets.len();
             assert!(protected > all / 2, "{codec:?}: {protected} of {all}");
         }
     }

@@ -23,7 +23,9 @@ fn keys_are_sent_as_telephone_events() {
     media.dial(leg, DialString::parse("1w#").expect("keys"));
     media.start(leg);
     let mut receiver = DtmfReceiver::default();
-    let (mut keys, mut packets, mut audio_after) = (String::new(), Vec::new(), 0);
+    let mut keys = String::new();
+    let mut packets = Vec::new();
+    let mut audio_after = 0;
     let mut expected = None;
     while audio_after < 5 {
         let (header, payload) = peer.receive();
@@ -98,7 +100,8 @@ fn peer_without_telephone_events_hears_tones() {
         let leg = opened(&media, reservation, Some(plain), cookie);
         media.dial(leg, DialString::parse("19*d").expect("keys"));
         media.start(leg);
-        let (mut decoder, mut detector) = (Decoder::new(codec), DtmfDetector::default());
+        let mut decoder = Decoder::new(codec);
+        let mut detector = DtmfDetector::default();
         let mut keys = String::new();
         while keys.len() < 4 {
             let (_, payload) = peer.receive();

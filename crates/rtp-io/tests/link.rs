@@ -108,7 +108,8 @@ fn converse(network: Network, codecs: [Codec; 2]) -> Run {
         socket.set_nonblocking(true).expect("a socket");
         let at_phone = socket.local_addr().expect("bound");
         let remote = connection.for_engine();
-        let (tone, cookie) = (TONES[index], index as u64);
+        let tone = TONES[index];
+        let cookie = index as u64;
         let mut phone = Phone::call_from(&media, codecs[index], tone, cookie, socket, remote);
         let at_engine = std::mem::replace(&mut phone.engine, connection.for_phone());
         media.join(phone.leg, MixId(1));
@@ -116,7 +117,8 @@ fn converse(network: Network, codecs: [Codec; 2]) -> Run {
         phone
     });
     let link = Link::start(network, connections);
-    let (mut sent, mut receivers) = ([HashMap::new(), HashMap::new()], codecs.map(Receiver::new));
+    let mut sent = [HashMap::new(), HashMap::new()];
+    let mut receivers = codecs.map(Receiver::new);
     let mut stalls = Vec::new();
     let start = Instant::now();
     for frame in 0..FRAMES + 10 {
@@ -158,10 +160,12 @@ fn converse(network: Network, codecs: [Codec; 2]) -> Run {
 impl Run {
     /// The measurements for a phone.
     fn figures(&self, phone: usize) -> Figures {
-        let (own, others) = (&self.sent[phone], &self.sent[phone ^ 1]);
+        let own = &self.sent[phone];
+        let others = &self.sent[phone ^ 1];
         let mut figures = self.listened(phone);
         let mut delays = Vec::new();
-        let (mut gap, mut has_begun) = (0, false);
+        let mut gap = 0;
+        let mut has_begun = false;
         for (to, at, packet) in &self.log.from_engine {
             let payload: Option<&Payload> = packet[RtpHeader::OCTETS..].first_chunk();
             let Some(payload) = payload.filter(|_| *to == phone) else {
@@ -196,7 +200,8 @@ impl Run {
         let quiet = blocks[first..=last].split(|is_loud| *is_loud);
         let voice = &heard[first * HUNDREDTH..(last + 1) * HUNDREDTH];
         let rate = Codec::Pcmu.sample_rate();
-        let (wanted, unwanted) = (TONES[phone ^ 1], TONES[phone]);
+        let wanted = TONES[phone ^ 1];
+        let unwanted = TONES[phone];
         let median = |over: &dyn Fn(&[i16]) -> f32| {
             let mut levels: Vec<f32> = voice.chunks_exact(TENTH).map(over).collect();
             levels.sort_unstable_by(f32::total_cmp);

@@ -154,7 +154,8 @@ fn initial_silence_is_reported() {
 #[test]
 fn silence_on_hold_is_not_reported() {
     let (media, owner, events) = engine(|config| {
-        (config.initial_timeout, config.media_timeout) = (SILENCE, SILENCE);
+        config.initial_timeout = SILENCE;
+        config.media_timeout = SILENCE;
     });
     let mut phones = [
         Phone::call(&media, Codec::Pcmu, 440.0, 1),
@@ -197,7 +198,8 @@ fn silence_on_hold_is_not_reported() {
 #[test]
 fn rtcp_and_keep_alives_end_silence() {
     let (media, owner, events) = engine(|config| {
-        (config.initial_timeout, config.media_timeout) = (SILENCE, SILENCE);
+        config.initial_timeout = SILENCE;
+        config.media_timeout = SILENCE;
     });
     let listeners = [1, 2].map(|cookie| Phone::call(&media, Codec::Pcmu, 440.0, cookie));
     let reports = SocketAddr::new(listeners[0].engine.ip(), listeners[0].engine.port() + 1);
@@ -386,7 +388,8 @@ fn shared_port_follows_a_nat_and_sends_reports() {
     let shared = *media_ports(2).start();
     let (media, owner, events) = engine(|config| config.shared_port = Some(shared));
     let socket = || UdpSocket::bind((*HOST, 0)).expect("a socket");
-    let (signalled, rtcp) = (SocketAddr::new(*HOST, 8), socket());
+    let signalled = SocketAddr::new(*HOST, 8);
+    let rtcp = socket();
     let mut phone = Phone::call_from(&media, Codec::Pcmu, 440.0, 1, socket(), signalled);
     let remote_rtcp = rtcp.local_addr().expect("bound");
     media.update(

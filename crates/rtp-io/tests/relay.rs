@@ -85,7 +85,8 @@ fn attach(id: u64, (codec, leg): (Codec, LegId), gateway: &Node, host: &Node, mi
 #[test]
 fn callers_on_different_nodes_hear_each_other() {
     for codecs in [[Codec::Pcmu, Codec::Pcmu], [Codec::Pcma, Codec::G722]] {
-        let (host, gateway) = (Node::start(1), Node::start(1));
+        let host = Node::start(1);
+        let gateway = Node::start(1);
         let mut phones = [
             Phone::call(&host.media, codecs[0], 440.0, 1),
             Phone::call(&gateway.media, codecs[1], 1000.0, 2),
@@ -185,7 +186,8 @@ impl Caller {
 
 #[test]
 fn relayed_packets_of_10_to_60_ms() {
-    let (host, gateway) = (Node::start(1), Node::start(1));
+    let host = Node::start(1);
+    let gateway = Node::start(1);
     let opus = [10, 20, 30, 40, 50, 60].map(|ms| (Codec::Opus, ms));
     let others = [(Codec::Pcmu, 60), (Codec::G722, 30)];
     for (id, (codec, ms)) in (100..).zip(opus.into_iter().chain(others)) {
@@ -206,7 +208,8 @@ fn relayed_packets_of_10_to_60_ms() {
         gateway.media.start(leg);
         attach(id, (codec, leg), &gateway, &host, MixId(id));
         let mut caller = Caller::new(codec, ms, wanted.opus);
-        let (mut next, mut sent) = (Instant::now(), Duration::ZERO);
+        let mut next = Instant::now();
+        let mut sent = Duration::ZERO;
         wait_until(&format!("{what} are heard"), || {
             while Instant::now() >= next {
                 let ticks = u32::from(codec.frame_ticks()) * u32::from(ms) / 20;
@@ -248,7 +251,8 @@ fn relayed_packets_of_10_to_60_ms() {
 #[test]
 fn relayed_comfort_noise_is_not_counted_as_loss() {
     for codecs in [[Codec::Pcmu, Codec::Pcma], [Codec::Pcma, Codec::G722]] {
-        let (host, gateway) = (Node::start(1), Node::start(1));
+        let host = Node::start(1);
+        let gateway = Node::start(1);
         let mut phones = [
             Phone::call(&gateway.media, codecs[0], 440.0, 1),
             Phone::call(&host.media, codecs[1], 1000.0, 2),
@@ -278,7 +282,8 @@ fn relayed_comfort_noise_is_not_counted_as_loss() {
 
 #[test]
 fn noise_suppression_of_a_relayed_caller() {
-    let (host, gateway) = (Node::start(1), Node::start(1));
+    let host = Node::start(1);
+    let gateway = Node::start(1);
     let mut phones = [
         Phone::call(&gateway.media, Codec::G722, 440.0, 11),
         Phone::call(&host.media, Codec::G722, 1000.0, 21),
@@ -342,7 +347,8 @@ fn gateway_detects_dtmf_of_a_relayed_caller() {
 
 #[test]
 fn relayed_rooms_on_several_threads_are_separate() {
-    let (host, gateway) = (Node::start(3), Node::start(2));
+    let host = Node::start(3);
+    let gateway = Node::start(2);
     let tones = [440.0, 1000.0, 1700.0, 2500.0];
     let mut phones: Vec<Phone> = (0..)
         .zip(tones)
@@ -364,7 +370,8 @@ fn relayed_rooms_on_several_threads_are_separate() {
 
 #[test]
 fn forged_replayed_and_foreign_packets_are_dropped() {
-    let (host, gateway) = (Node::start(1), Node::start(1));
+    let host = Node::start(1);
+    let gateway = Node::start(1);
     // The gateway sends to a socket that replays and modifies the packets.
     let attacker = UdpSocket::bind((*HOST, 0)).expect("a socket");
     attacker.set_nonblocking(true).expect("a socket");
@@ -398,7 +405,8 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
         .relay
         .attach(phones[1].leg, &session(wire))
         .expect("a session");
-    let (mut invalid, mut valid) = (0_u64, 0_u64);
+    let mut invalid = 0_u64;
+    let mut valid = 0_u64;
     // Runs for two seconds, and then until the caller is heard.
     for turn in 1.. {
         if turn > 100 && turn % 30 == 0 {
@@ -420,7 +428,8 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
             }
             let twice = attacker.send_to(&packet[..count], host.relay.address());
             twice.expect("loopback takes it");
-            (invalid, valid) = (invalid + 3, valid + 1);
+            invalid += 3;
+            valid += 1;
         }
     }
     let counters = host.relay.counters();
@@ -448,7 +457,8 @@ fn forged_replayed_and_foreign_packets_are_dropped() {
 
 #[test]
 fn loss_of_the_other_node_is_reported_once() {
-    let (host, gateway) = (Node::start(1), Node::start(1));
+    let host = Node::start(1);
+    let gateway = Node::start(1);
     let mut phones = [Phone::call(&gateway.media, Codec::Pcmu, 440.0, 2)];
     let leg = relay(5, &phones[0], &gateway, &host, MixId(1));
     talk(&mut phones, Duration::from_millis(200));

@@ -30,10 +30,11 @@ impl Engine {
             for _ in 0..BACKLOG_READS * self.legs.len().div_ceil(MAX_READY) {
                 self.read(ready, false);
             }
+            // The clock is read again, because emptying the sockets has taken time.
             self.backlog_until = Some(Instant::now() + OTHER_THREADS_TIME);
         } else if self.backlog_until.take_if(|until| now >= *until).is_some() {
             for leg in self.legs.iter_mut().flatten() {
-                leg.has_backlog = false;
+                leg.end_backlog();
             }
         }
     }

@@ -7,9 +7,10 @@ use tandem_rtp_proto::RtpPacket;
 use super::Engine;
 use crate::batch::BATCH;
 use crate::dropped::DropReason;
-use crate::leg::{LONGEST_PACKET, Received, Work};
-use crate::media::MediaEvent;
+use crate::event::MediaEvent;
+use crate::leg::{Received, Work};
 use crate::port_table::Token;
+use crate::rtp_socket::MAX_PACKET_LEN;
 
 /// Calls of `epoll_wait` in one slot at most.
 const MAX_POLLS: usize = 4;
@@ -20,7 +21,7 @@ const MAX_DISCARDED: usize = 512;
 impl Engine {
     /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
     pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
-        let mut buffer = [0; LONGEST_PACKET];
+        let mut buffer = [0; MAX_PACKET_LEN];
         let now = Instant::now();
         for _ in 0..MAX_POLLS {
             let Ok(count @ 1..) = self.table.epoll.wait(ready, EpollTimeout::ZERO) else {
@@ -39,24 +40,22 @@ impl Engine {
                     has_more |= self.read_shared(token.is_rtcp, now, is_punctual);
                     continue;
                 }
+                // Only one packet is read from this socket, so it may have another.
                 has_more = true;
                 let Some(index) = self.table.leg(token.port) else {
                     self.discard(token.port, &mut buffer, now);
                     continue;
                 };
-                let sockets = self.legs[index]
-                    .as_ref()
-                    .and_then(|leg| leg.sockets.as_ref());
+                let sockets = self.legs[index].as_ref().and_then(|leg| leg.sockets());
                 let Some((count, source)) =
                     sockets.and_then(|sockets| sockets.receive(token.is_rtcp, &mut buffer))
                 else {
                     continue;
                 };
-                match token.is_rtcp {
-                    true => self.receive_rtcp(index, &mut buffer[..count], source, now),
-                    false => {
-                        self.receive_rtp(index, &mut buffer[..count], source, now, is_punctual)
-                    }
+                if token.is_rtcp {
+                    self.receive_rtcp(index, &mut buffer[..count], source, now)
+                } else {
+                    self.receive_rtp(index, &mut buffer[..count], source, now, is_punctual)
                 }
             }
             if !has_more {
@@ -74,6 +73,7 @@ impl Engine {
             let Some((count, source)) = socket.receive(buffer) else {
                 return;
             };
+            // Keep-alives do not count as late media.
             if RtpPacket::parse(&buffer[..count]).is_ok() {
                 self.table.count_late(port, source, now);
             }
@@ -92,7 +92,7 @@ impl Engine {
         };
         leg.receive_rtcp(octets, source, now);
         if leg.take_return() {
-            self.events.media_event(leg.cookie, MediaEvent::Returned);
+            self.events.media_event(leg.cookie(), MediaEvent::Returned);
         }
     }
 
@@ -110,30 +110,30 @@ impl Engine {
         let received = leg.receive(octets, source, now, is_punctual);
         if leg.take_return() {
             let back = MediaEvent::Returned;
-            self.events.media_event(leg.cookie, back);
+            self.events.media_event(leg.cookie(), back);
         }
         match received {
             Received::KeepAlive => return,
             Received::Dropped(reason) => return self.counters.drop_one(reason),
             Received::OtherPayloadType(number) => {
                 let event = MediaEvent::OtherPayloadType(number);
-                self.events.media_event(leg.cookie, event);
+                self.events.media_event(leg.cookie(), event);
                 return self.counters.drop_one(DropReason::PayloadType);
             }
             Received::FirstForeign => {
                 let event = MediaEvent::Foreign(source);
-                self.events.media_event(leg.cookie, event);
+                self.events.media_event(leg.cookie(), event);
                 return self.counters.drop_one(DropReason::ForeignSource);
             }
             Received::Audio => {}
             Received::NotReceiving => self.counters.dropped.add(DropReason::NotReceiving, 1),
             Received::Digit(digit) => self
                 .events
-                .media_event(leg.cookie, MediaEvent::Digit(digit)),
+                .media_event(leg.cookie(), MediaEvent::Digit(digit)),
         }
         if let Some(source) = leg.take_new_source() {
             let latched = MediaEvent::Latched(source);
-            self.events.media_event(leg.cookie, latched);
+            self.events.media_event(leg.cookie(), latched);
         }
         self.unreported.packets_in += 1;
         self.open_rtcp(index, now);

@@ -47,14 +47,17 @@ impl Engine {
         );
         // A packet must not overtake the command that announces its source.
         self.take_commands(now);
+        // All legs are looked up first: that takes one lock for the batch, and a leg locks the directory itself when it
+        // verifies a source.
         let mut legs = [Err(DropReason::ForeignSource); BATCH];
         let mut directory = port.directory();
         for (leg, (packet, source)) in legs.iter_mut().zip(batch.packets()) {
-            *leg = match is_rtcp {
-                true => directory
+            *leg = if is_rtcp {
+                directory
                     .find_rtcp(packet, source)
-                    .ok_or(DropReason::ForeignSource),
-                false => directory.find_rtp(packet, source, now),
+                    .ok_or(DropReason::ForeignSource)
+            } else {
+                directory.find_rtp(packet, source, now)
             };
         }
         drop(directory);

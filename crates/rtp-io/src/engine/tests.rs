@@ -51,12 +51,14 @@ impl Shards {
             .map(|_| bounded(QUEUE).expect("a queue"))
             .unzip();
         let ports = Ports::new(&PortRange(media_ports(100)), Duration::ZERO);
-        let (closed, counters) = (Arc::new(Closed::default()), Arc::new(Counters::default()));
-        let engine = |inbox| {
+        let closed = Arc::new(Closed::default());
+        let counters = Arc::new(Counters::default());
+        let engine = |(shard, inbox)| {
             let events: Arc<dyn MediaEvents> = closed.clone();
             let config = Arc::new(MediaConfig::default());
             Engine::new(
                 config,
+                shard,
                 inbox,
                 senders.clone(),
                 ports.clone(),
@@ -187,7 +189,8 @@ fn moving_legs_lose_no_command() {
         let mut random = StdRng::seed_from_u64(seed);
         let mut world = Shards::new();
         let mut expected: BTreeMap<LegId, Expected> = BTreeMap::new();
-        let (mut next, mut closed) = (0, Vec::new());
+        let mut next = 0;
+        let mut closed = Vec::new();
         for _ in 0..400 {
             world.make_room();
             match random.random_range(0..40) {
@@ -223,12 +226,12 @@ fn moving_legs_lose_no_command() {
         for (id, expected) in &expected {
             let (shard, leg) = world.leg(*id).expect("an open leg is on one shard");
             let found = Expected {
-                place: leg.place,
+                place: leg.place(),
                 is_started: leg.may_play(),
-                is_prompting: leg.transcoder.is_prompting(),
+                is_prompting: leg.transcoder().is_prompting(),
             };
             assert_eq!(found, *expected, "seed {seed}, {id:?}");
-            if let Place::Mix(mix) = leg.place {
+            if let Place::Mix(mix) = leg.place() {
                 assert_eq!(shard as u64, mix.0 % SHARDS as u64, "seed {seed}, {id:?}");
             }
         }
@@ -248,7 +251,7 @@ fn last_of_several_moves_wins() {
     while world.step(1) {}
     world.settle();
     let (shard, leg) = world.leg(leg).expect("the leg is open");
-    assert_eq!((shard, leg.place), (1, Place::Mix(MixId(1))));
+    assert_eq!((shard, leg.place()), (1, Place::Mix(MixId(1))));
 }
 
 #[test]

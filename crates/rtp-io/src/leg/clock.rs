@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::Direction;
 
-use crate::media::MediaConfig;
+use crate::config::MediaConfig;
 
 /// Measures the peer's silence and schedules RTCP reports.
 pub(super) struct Clock {
@@ -108,7 +108,8 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn started() -> (Clock, MediaConfig, Instant) {
-        let (config, now) = (MediaConfig::default(), Instant::now());
+        let config = MediaConfig::default();
+        let now = Instant::now();
         let mut clock = Clock::new(None, &config, now);
         clock.start(now);
         (clock, config, now)

@@ -1,12 +1,80 @@
+//! Forwarding without mixing. A frame that is due but has not arrived is *late* on the receiving leg and *awaited* on
+//! the sending leg. Waiting is only possible while both legs count the same number of such frames.
+
+#[cfg(test)]
+mod tests;
+
 use std::time::Instant;
+
+use tandem_rtp_proto::Codec;
 
 use super::Leg;
 use crate::input::{InputFrame, Payload};
 
-/// Audio from the peer, and forwarding of other legs' audio to it.
-///
-/// A frame is *late* on the leg that should have received it, and *awaited* on the leg that will send it on.
 impl Leg {
+    /// Whether the payloads of two legs can pass between them without decoding.
+    pub(crate) fn can_forward_with(&self, other: &Self) -> bool {
+        let codec = self.transcoder.codec();
+        // Each Opus peer negotiates its own parameters, and its losses are repaired here.
+        codec == other.transcoder.codec()
+            && codec != Codec::Opus
+            && !self.needs_mixer()
+            && !other.needs_mixer()
+    }
+
+    /// Whether the audio of either direction is decoded, replaced or withheld.
+    fn needs_mixer(&self) -> bool {
+        self.track.is_some()
+            || self.unheard.is_some()
+            || self.is_deaf
+            || self.transcoder.is_prompting()
+            || self.transcoder.is_altered()
+            || self.transcoder.is_recorded()
+    }
+
+    /// Forwards the payloads of this leg to another without mixing.
+    ///
+    /// Nothing requires a packet every 20 ms, so a late frame is waited for. When it arrives, all frames that are due are
+    /// sent at once, in order and with the numbers and timestamps of a punctual stream. The peer's jitter buffer evens that
+    /// out.
+    pub(crate) fn forward_to(&mut self, to: &mut Self, now: Instant) {
+        let may_wait = self
+            .late_frames()
+            .is_some_and(|late| to.awaited_frames() == Some(late));
+        if !may_wait {
+            let input = self.next_frame(now);
+            let payload = self.transcoder.forward(&input);
+            to.transcoder.record_sent(payload.as_ref());
+            return to.send_frame(payload.as_deref());
+        }
+        self.advance(now);
+        while let Some(input) = self.next_due_frame(now) {
+            let payload = self.transcoder.forward(&input);
+            to.transcoder.record_sent(payload.as_ref());
+            to.forward_frame(&input, payload.as_ref());
+        }
+        to.set_awaited(self.late_frames().unwrap_or(0));
+    }
+
+    /// Returns the peer's own payloads to it, in the same way.
+    pub(crate) fn echo(&mut self, now: Instant) {
+        let may_wait = !self.transcoder.is_altered()
+            && self
+                .late_frames()
+                .is_some_and(|late| self.awaited_frames() == Some(late));
+        if !may_wait {
+            let input = self.next_frame(now);
+            let payload = self.transcoder.echo(&input);
+            return self.send_frame(payload.as_deref());
+        }
+        self.advance(now);
+        while let Some(input) = self.next_due_frame(now) {
+            let payload = self.transcoder.echo(&input);
+            self.forward_frame(&input, payload.as_ref());
+        }
+        self.set_awaited(self.late_frames().unwrap_or(0));
+    }
+
     /// The peer's next 20 ms, for mixing.
     pub(crate) fn next_frame(&mut self, now: Instant) -> InputFrame {
         let reception = self.reception.as_mut();
@@ -19,14 +87,14 @@ impl Leg {
     }
 
     /// Advances the peer's stream by 20 ms that are to be forwarded without mixing.
-    pub(crate) fn advance(&mut self, now: Instant) {
+    fn advance(&mut self, now: Instant) {
         if let Some(reception) = &mut self.reception {
             reception.jitter.expect_frame(now);
         }
     }
 
     /// The next frame to forward; `None` if there is none, or if it is late and may still arrive.
-    pub(crate) fn next_due_frame(&mut self, now: Instant) -> Option<InputFrame> {
+    fn next_due_frame(&mut self, now: Instant) -> Option<InputFrame> {
         let input = self.reception.as_mut()?.jitter.pop_expected(now)?.into();
         self.count_frame(&input);
         Some(input)
@@ -34,18 +102,18 @@ impl Leg {
 
     /// The number of late frames. `None` if waiting makes no sense, because the peer has sent no audio yet or has
     /// switched to comfort noise.
-    pub(crate) fn late_frames(&self) -> Option<u8> {
+    fn late_frames(&self) -> Option<u8> {
         let reception = self.reception.as_ref()?;
         (!reception.is_silent()).then(|| reception.jitter.expected_frames())
     }
 
     /// The number of late frames that the peer is waiting for. `None` if a prompt or DTMF has used the current 20 ms.
-    pub(crate) fn awaited_frames(&self) -> Option<u8> {
+    fn awaited_frames(&self) -> Option<u8> {
         (!self.has_prompted).then_some(self.awaited)
     }
 
     /// Forwards 20 ms to the peer, which may have been waiting for them.
-    pub(crate) fn forward_frame(&mut self, input: &InputFrame, payload: Option<&Payload>) {
+    fn forward_frame(&mut self, input: &InputFrame, payload: Option<&Payload>) {
         match input {
             // The frames that the peer waited for will not arrive.
             InputFrame::Nothing => self.send_frame(None),
@@ -58,7 +126,7 @@ impl Leg {
     }
 
     /// Sets the number of late frames that the peer has to wait for.
-    pub(crate) fn set_awaited(&mut self, frames: u8) {
+    fn set_awaited(&mut self, frames: u8) {
         self.awaited = frames;
     }
 

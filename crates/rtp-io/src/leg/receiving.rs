@@ -10,6 +10,7 @@ use super::{Leg, NOT_AGREED, Place, Received};
 use crate::dropped::DropReason;
 use crate::reception::Reception;
 use crate::relay;
+use crate::sender::PacketTap as _;
 
 /// The kind of a packet, by its payload type.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,6 +39,8 @@ impl Leg {
         if self.stream == NOT_AGREED {
             return Received::Dropped(DropReason::NotAgreed);
         }
+        // When ports are scarce, a port is used again before its quarantine is over. The peer of the former call may
+        // still be sending.
         if source != self.peer()
             && let Some(sockets) = &self.sockets
             && sockets.rtp().is_former_peer(source, now)
@@ -67,9 +70,11 @@ impl Leg {
             self.notice(source, now);
             self.stats.unplayable += 1;
             let number = header.payload_type;
-            return match is_peer && self.other_payload_type.replace(number) != Some(number) {
-                true => Received::OtherPayloadType(number),
-                false => Received::Dropped(DropReason::PayloadType),
+            // Each number is reported once, and only for the peer, so that strangers cannot flood the call with events.
+            return if is_peer && self.other_payload_type.replace(number) != Some(number) {
+                Received::OtherPayloadType(number)
+            } else {
+                Received::Dropped(DropReason::PayloadType)
             };
         };
         match self.judge(source, header, now) {
@@ -86,7 +91,7 @@ impl Leg {
         self.clock.mark_received(now);
         let extension = self.stream.level_extension;
         let level = extension.and_then(|number| audio_level(&octets[..length], number));
-        self.take(&packet, (kind, level), now, is_punctual)
+        self.take(&packet, kind, level, now, is_punctual)
     }
 
     /// Verifies the source of a packet. A shared port learns each new source and SSRC.
@@ -103,7 +108,7 @@ impl Leg {
             claim
                 .port
                 .directory()
-                .verify(self.id, (source, header.ssrc), now);
+                .verify(self.id, source, header.ssrc, now);
         }
         judged
     }
@@ -113,7 +118,8 @@ impl Leg {
     /// A peer must use the numbers of our offer (RFC 3264 §6.1). Some use those of their answer instead, which are
     /// accepted unless they conflict with ours.
     fn kind(&self, payload_type: u8) -> Option<Kind> {
-        let (receives, sends) = (self.stream.receives, self.stream.sends);
+        let receives = self.stream.receives;
+        let sends = self.stream.sends;
         match payload_type {
             number if number == receives.audio => Some(Kind::Audio),
             number if Some(number) == receives.dtmf => Some(Kind::Event),
@@ -128,11 +134,13 @@ impl Leg {
     fn take(
         &mut self,
         packet: &RtpPacket<'_>,
-        (kind, level): (Kind, Option<AudioLevel>),
+        kind: Kind,
+        level: Option<AudioLevel>,
         now: Instant,
         is_punctual: bool,
     ) -> Received {
-        let (header, format) = (packet.header, self.format());
+        let header = packet.header;
+        let format = self.format();
         self.stats.packets_in += 1;
         self.stats.octets_in += packet.payload.len() as u64;
         let reception = self
@@ -149,13 +157,14 @@ impl Leg {
         if !self.is_open || self.is_muted || !self.stream.direction.receives() {
             return Received::NotReceiving;
         }
+        // After a pause of this node the packet has been counted, but playing it would only add delay.
         if self.has_backlog {
             return Received::Audio;
         }
         let relay = self.relay.as_mut().filter(|_| self.place == Place::Relayed);
         if kind == Kind::Noise {
             match relay {
-                Some(relay) => relay.relay_packet((format, relay::Kind::Noise), packet, now),
+                Some(relay) => relay.relay_packet(format, relay::Kind::Noise, packet, now),
                 None => reception.receive_noise(header, packet.payload),
             }
             return Received::Audio;
@@ -173,9 +182,11 @@ impl Leg {
             if let Some(inband_dtmf) = &mut self.inband_dtmf {
                 inband_dtmf.detect_in_packet(packet.payload);
             }
-            relay.relay_packet((format, relay::Kind::Audio), packet, now);
+            relay.relay_packet(format, relay::Kind::Audio, packet, now);
         } else {
             let jitter = &mut reception.jitter;
+            // A packet that has waited for this thread says nothing about the network, and must not change the delay of
+            // the buffer.
             if is_punctual {
                 jitter.push(header.timestamp, packet.payload, now);
             } else {

@@ -1,14 +1,16 @@
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 
 use super::{Leg, Place};
 use crate::reception::Reception;
-use crate::relay::{self, Frame, MediaFormat, RelayEnd, RelayedFrame};
+use crate::relay::{Frame, MediaFormat, RelayEnd, RelayedFrame};
 use crate::relay_link::RelayLink;
+use crate::{MediaEvents, relay};
 
 /// A longer time without a packet of the room is a gap in the caller's audio.
-const LONGEST_PACKET_INTERVAL: Duration = Duration::from_millis(200);
+const MAX_PACKET_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Relaying between the caller's gateway and the room's node.
 impl Leg {
@@ -22,7 +24,9 @@ impl Leg {
     /// On the caller's gateway: ends the session with the room's node.
     pub(crate) fn detach(&mut self, now: Instant) {
         let silence = self.relay.take().map(|relay| relay.silence(now));
-        if let Some(gap) = silence.filter(|silence| *silence > LONGEST_PACKET_INTERVAL) {
+        // The timestamps have stood still with the room's node. Without a gap, the peer would take all later packets
+        // for late.
+        if let Some(gap) = silence.filter(|silence| *silence > MAX_PACKET_INTERVAL) {
             self.sender.skip_time(gap);
         }
     }
@@ -36,6 +40,16 @@ impl Leg {
         }
     }
 
+    /// Plays received audio again, after [`Self::skip_pause`].
+    pub(crate) fn end_backlog(&mut self) {
+        self.has_backlog = false;
+    }
+
+    /// The receiver of this leg's events, if that is not the engine's.
+    pub(crate) fn own_events(&self) -> Option<&Arc<dyn MediaEvents>> {
+        self.relay.as_ref()?.events.as_ref()
+    }
+
     /// The codec and packet time that the caller accepts.
     pub(super) fn format(&self) -> MediaFormat {
         MediaFormat {
@@ -46,6 +60,7 @@ impl Leg {
 
     /// On the room's node: applies a change of the caller's codec or packet time.
     fn apply_format(&mut self, format: MediaFormat) {
+        // Packets of 10, 30 or 50 ms cannot be made of frames of 20 ms.
         let opus = OpusPreferences {
             has_short_frames: !format.packet_ms.is_multiple_of(20),
             ..self.stream.opus
@@ -126,8 +141,8 @@ impl Leg {
         if self.transcoder.is_prompting() || self.is_sounding {
             return;
         }
-        let number = (frame.sequence, frame.timestamp);
-        self.send(|sender, to| sender.forward(to, number, &frame.payload));
+
+        self.send(|sender, to| sender.forward(to, frame.sequence, frame.timestamp, &frame.payload));
     }
 
     /// Sends a keep-alive with the caller's current codec if one is due. Returns `true` once, when the other node has

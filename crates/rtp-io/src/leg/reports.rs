@@ -4,7 +4,7 @@ use std::time::Instant;
 use tandem_rtp_proto::{SenderReport, bye, parse_reports, report, rtcp};
 
 use super::Leg;
-use crate::media::MediaConfig;
+use crate::config::MediaConfig;
 use crate::security::Security;
 use crate::sockets::LegSockets;
 
@@ -12,6 +12,7 @@ use crate::sockets::LegSockets;
 impl Leg {
     /// Handles a datagram from the RTCP port.
     pub(crate) fn receive_rtcp(&mut self, octets: &mut [u8], source: SocketAddr, now: Instant) {
+        // Only the host is compared, because a NAT maps the RTCP port independently of the RTP port.
         if self.latch.target().ip() != source.ip() {
             return;
         }
@@ -40,6 +41,7 @@ impl Leg {
     /// whether the port is new.
     pub(crate) fn open_rtcp(&mut self, config: &MediaConfig, now: Instant) -> bool {
         let is_needed = self.latch.locked().is_some() || self.clock.awaits_reports(config, now);
+        // WebRTC has its RTCP on the RTP port (RFC 5761).
         is_needed
             && self.webrtc().is_none()
             && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
@@ -50,7 +52,9 @@ impl Leg {
         if now < self.clock.report_at || self.sockets.is_none() {
             return false;
         }
+        // The interval is random, so that the reports of many calls do not fall into step (RFC 3550 §6.2).
         self.clock.report_at = now + rtcp::interval(rand::random());
+        // The counts of a sender report have 32 bits, and wrap around.
         let sender = (self.sender.packets > 0).then(|| SenderReport {
             ntp,
             timestamp: self.sender.timestamp(),

@@ -1,10 +1,9 @@
 //! Sessions of the relay port whose contents it does not interpret.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
 
-use super::seal::LONGEST_DATAGRAM;
-use super::{Destination, NoSession, Relay, RelayEnd, RelaySession, RelaySide};
+use super::RelayEnd;
+use super::seal::MAX_DATAGRAM_LEN;
 
 /// Receives the datagrams of a session. Called on the thread of the relay port; it must not block.
 pub trait DatagramSink: Send + Sync + 'static {
@@ -15,26 +14,14 @@ pub trait DatagramSink: Send + Sync + 'static {
 /// This node's end of a session for datagrams. Dropping it ends the session.
 pub struct DatagramSession(RelayEnd);
 
-impl Relay {
-    /// Opens one end of a session for datagrams. Its user has to notice if the other node falls silent.
-    ///
-    /// # Errors
-    /// [`NoSession`].
-    pub fn open_datagrams(
-        &self,
-        session: &RelaySession,
-        side: RelaySide,
-        sink: Arc<dyn DatagramSink>,
-    ) -> Result<DatagramSession, NoSession> {
-        let end = self.shared.begin(Destination::Sink(sink), session, side)?;
-        Ok(DatagramSession(end))
-    }
-}
-
 impl DatagramSession {
+    pub(crate) fn new(end: RelayEnd) -> Self {
+        Self(end)
+    }
+
     /// Encrypts and sends a datagram, without waiting. One of more than 2,100 octets is dropped.
     pub fn send(&mut self, contents: &[u8]) {
-        let mut space = [0; LONGEST_DATAGRAM];
+        let mut space = [0; MAX_DATAGRAM_LEN];
         if let Some(packet) = self.0.sealer.seal_parts(&[contents], &mut space) {
             self.0.transmit(packet);
         }

@@ -1,4 +1,5 @@
-//! Relays the audio of calls and the tracks of WebRTC clients between nodes, encrypted, over one UDP port on each node.
+//! The sessions that carry the audio of calls and the tracks of WebRTC clients between nodes, encrypted, over one UDP port
+//! on each node. [`Relay`](crate::Relay) opens them.
 
 mod datagrams;
 mod seal;
@@ -9,19 +10,18 @@ use std::net::{SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd as _;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto, setsockopt, sockopt};
+use seal::{MAX_AUDIO_PACKET_LEN, MAX_DATAGRAM_LEN, Opener, Sealer, session_of};
 use tandem_rtp_proto::Codec;
 
-use crate::command::Command;
-use crate::engine::raise_priority;
-use crate::{LegId, Media, MediaEvents};
+use crate::priority::raise_priority;
+use crate::{LegId, MediaEvents};
+
 pub use datagrams::{DatagramSession, DatagramSink};
 pub(crate) use seal::{Frame, Kind, MediaFormat};
-use seal::{LONGEST, LONGEST_DATAGRAM, Opener, Sealer, session_of};
 
 /// Silence of the other node until a relayed leg is lost. A working node sends every 20 ms, or every 500 ms if
 /// there is no audio.
@@ -95,21 +95,9 @@ pub struct RelayCounters {
     pub dropped: AtomicU64,
 }
 
-/// A handle to the relay port of this node. A clone is another handle to the same port.
-#[derive(Clone)]
-pub struct Relay {
-    shared: Arc<Shared>,
-    media: Media,
-}
-
-/// Owns the thread that reads the port.
-pub struct RelayOwner {
-    shared: Arc<Shared>,
-    thread: JoinHandle<()>,
-}
-
-struct Shared {
-    socket: UdpSocket,
+/// The UDP socket of the relay port, and its sessions.
+pub(crate) struct RelaySocket {
+    udp: UdpSocket,
     announced: SocketAddr,
     sessions: Mutex<HashMap<u64, Session, RandomState>>,
     counters: RelayCounters,
@@ -131,14 +119,14 @@ struct Session {
 }
 
 /// The receiver of a session's packets on this node.
-enum Destination {
+pub(crate) enum Destination {
     Leg(LegId),
     Sink(Arc<dyn DatagramSink>),
 }
 
 /// This node's end of a session. The leg owns it; dropping it ends the session.
 pub(crate) struct RelayEnd {
-    shared: Arc<Shared>,
+    socket: Arc<RelaySocket>,
     id: u64,
     peer: SocketAddr,
     sealer: Sealer,
@@ -160,129 +148,54 @@ pub(crate) struct RelayedLeg {
     pub(crate) events: Arc<dyn MediaEvents>,
 }
 
-impl Relay {
-    /// Binds the port and starts the thread that reads it.
-    ///
-    /// # Errors
-    /// The port is in use, the system cannot start a thread, or the address to announce has no specific IP address or
-    /// port.
-    pub fn start(config: RelayConfig, media: Media) -> io::Result<(Self, RelayOwner)> {
-        let socket = UdpSocket::bind(config.listen)?;
-        socket.set_read_timeout(Some(SHUTDOWN_CHECK))?;
-        setsockopt(&socket, sockopt::RcvBuf, &SOCKET_BUFFER)?;
-        setsockopt(&socket, sockopt::SndBuf, &SOCKET_BUFFER)?;
+impl RelaySocket {
+    pub(crate) fn bind(config: RelayConfig) -> io::Result<Self> {
+        let udp = UdpSocket::bind(config.listen)?;
+        udp.set_read_timeout(Some(SHUTDOWN_CHECK))?;
+        setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
+        setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
         let announced = match config.announced {
             Some(announced) => announced,
-            None => socket.local_addr()?,
+            None => udp.local_addr()?,
         };
+        // Other nodes send to exactly this address, wherever our packets come from.
         if announced.ip().is_unspecified() || announced.port() == 0 {
             let text = "the relay listens on all addresses: set cluster.advertised to the address for other nodes";
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
-        let shared = Arc::new(Shared {
-            socket,
+        Ok(Self {
+            udp,
             announced,
             sessions: Mutex::default(),
             counters: RelayCounters::default(),
             is_over: AtomicBool::new(false),
-        });
-        let reader = (Arc::clone(&shared), media.clone());
-        let builder = std::thread::Builder::new().name("rtp-relay".to_owned());
-        let thread = builder.spawn(move || reader.0.run(&reader.1))?;
-        let owner = RelayOwner {
-            shared: Arc::clone(&shared),
-            thread,
-        };
-        Ok((Self { shared, media }, owner))
+        })
     }
 
-    /// The address that other nodes send to.
-    #[must_use]
-    pub fn address(&self) -> SocketAddr {
-        self.shared.announced
+    pub(crate) fn announced(&self) -> SocketAddr {
+        self.announced
     }
 
-    /// Counters since the start.
-    #[must_use]
-    pub fn counters(&self) -> &RelayCounters {
-        &self.shared.counters
+    pub(crate) fn counters(&self) -> &RelayCounters {
+        &self.counters
     }
 
-    /// The number of open sessions.
-    #[must_use]
-    pub fn sessions(&self) -> usize {
-        self.shared.locked().len()
+    pub(crate) fn sessions(&self) -> usize {
+        self.locked().len()
     }
 
-    /// The time since the last packet of a session; `None` before the first one, and for an unknown session.
-    #[must_use]
-    pub fn silence(&self, session: u64) -> Option<Duration> {
-        Some(self.shared.locked().get(&session)?.received_at?.elapsed())
+    /// The time since the last packet of a session.
+    pub(crate) fn silence(&self, session: u64) -> Option<Duration> {
+        Some(self.locked().get(&session)?.received_at?.elapsed())
     }
 
-    /// On the caller's gateway: relays the leg's audio to and from the room's node. Has no effect on a closed leg.
-    ///
-    /// # Errors
-    /// [`NoSession`].
-    pub fn attach(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
-        let end = self
-            .shared
-            .begin(Destination::Leg(leg), session, RelaySide::Gateway)?;
-        self.media.attach(leg, Box::new(end));
-        Ok(())
+    /// Makes [`Self::run`] return within [`SHUTDOWN_CHECK`].
+    pub(crate) fn stop(&self) {
+        self.is_over.store(true, Ordering::Relaxed);
     }
 
-    /// On the room's node: opens a leg for a caller on another node. It sends and receives immediately. `events`
-    /// receives its events, including [`crate::MediaEvent::RelayLost`] when the gateway no longer sends anything.
-    ///
-    /// # Errors
-    /// [`NoSession`].
-    pub fn open(
-        &self,
-        session: &RelaySession,
-        codec: Codec,
-        cookie: u64,
-        events: Arc<dyn MediaEvents>,
-    ) -> Result<LegId, NoSession> {
-        let leg = self.media.next_leg();
-        let end = self
-            .shared
-            .begin(Destination::Leg(leg), session, RelaySide::Room)?;
-        let relayed = RelayedLeg {
-            end: Some(end),
-            codec,
-            cookie,
-            events,
-        };
-        self.media.open_relayed(leg, Box::new(relayed));
-        Ok(leg)
-    }
-
-    /// On the room's node: continues a leg of [`Self::open`] with another session, and ends its former one.
-    ///
-    /// # Errors
-    /// [`NoSession`].
-    pub fn reopen(&self, leg: LegId, session: &RelaySession) -> Result<(), NoSession> {
-        let end = self
-            .shared
-            .begin(Destination::Leg(leg), session, RelaySide::Room)?;
-        self.media.attach(leg, Box::new(end));
-        Ok(())
-    }
-}
-
-impl RelayOwner {
-    /// Ends the thread and joins it. Open sessions receive nothing afterwards.
-    pub fn shutdown(self) {
-        self.shared.is_over.store(true, Ordering::Relaxed);
-        if self.thread.join().is_err() {
-            tracing::error!("the relay thread panicked");
-        }
-    }
-}
-
-impl Shared {
-    fn begin(
+    /// Opens this node's end of a session.
+    pub(crate) fn begin(
         self: &Arc<Self>,
         destination: Destination,
         session: &RelaySession,
@@ -294,10 +207,8 @@ impl Shared {
         } else {
             session.id
         };
-        let (up, down) = (
-            (session.id, &session.keys.up),
-            (down_id, &session.keys.down),
-        );
+        let up = (session.id, &session.keys.up);
+        let down = (down_id, &session.keys.down);
         let ((send_id, send_key), (id, receive_key)) = match side {
             RelaySide::Gateway => (up, down),
             RelaySide::Room => (down, up),
@@ -316,36 +227,38 @@ impl Shared {
             },
         );
         Ok(RelayEnd {
-            shared: Arc::clone(self),
+            socket: Arc::clone(self),
             id,
             peer: session.peer,
             sealer: Sealer::new(send_key, send_id),
         })
     }
 
-    fn run(&self, media: &Media) {
+    /// Reads the socket until [`Self::stop`]. `deliver` takes the audio for a leg, and returns `false` if it had to drop it.
+    pub(crate) fn run(&self, deliver: impl Fn(LegId, RelayedFrame) -> bool) {
         raise_priority();
         // One octet longer than any valid packet, so that longer packets can be detected.
-        let mut space = [0; LONGEST_DATAGRAM + 1];
+        let mut space = [0; MAX_DATAGRAM_LEN + 1];
         while !self.is_over.load(Ordering::Relaxed) {
             // Errors are ignored: they are the read timeout, or ICMP errors of a node that is gone, whose session times
             // out.
-            let mut received = self.socket.recv(&mut space);
+            let mut received = self.udp.recv(&mut space);
             while let Ok(count) = received {
-                self.take(&mut space[..count], media);
-                let waiting = recv(self.socket.as_raw_fd(), &mut space, MsgFlags::MSG_DONTWAIT);
+                self.take(&mut space[..count], &deliver);
+                let waiting = recv(self.udp.as_raw_fd(), &mut space, MsgFlags::MSG_DONTWAIT);
                 received = waiting.map_err(io::Error::from);
             }
             std::thread::sleep(READ_PAUSE);
         }
     }
 
-    fn take(&self, packet: &mut [u8], media: &Media) {
+    fn take(&self, packet: &mut [u8], deliver: impl Fn(LegId, RelayedFrame) -> bool) {
         let count = |counter: &AtomicU64| {
             counter.fetch_add(1, Ordering::Relaxed);
         };
         let at = Instant::now();
         let mut sessions = self.locked();
+        // Packets of unknown sessions are dropped before any decryption, so that they cost little.
         let Some(session) = session_of(packet).and_then(|id| sessions.get_mut(&id)) else {
             return count(&self.counters.foreign);
         };
@@ -355,11 +268,10 @@ impl Shared {
                     return count(&self.counters.refused);
                 };
                 session.received_at = Some(at);
+                // Delivery takes the router's lock. A command that is dropped under that lock ends its session, which
+                // needs this one.
                 drop(sessions);
-                media.deliver(
-                    leg,
-                    Command::Relayed(leg, Box::new(RelayedFrame { frame, at })),
-                )
+                deliver(leg, RelayedFrame { frame, at })
             }
             Destination::Sink(sink) => {
                 let Some(contents) = session.opener.decrypt(packet) else {
@@ -385,7 +297,7 @@ impl Shared {
 impl RelayEnd {
     /// Sends a frame with `payload` instead of its own.
     pub(crate) fn send(&mut self, frame: &Frame, payload: &[u8]) {
-        let mut space = [0; LONGEST];
+        let mut space = [0; MAX_AUDIO_PACKET_LEN];
         if let Some(packet) = self.sealer.seal(frame, payload, &mut space) {
             self.transmit(packet);
         }
@@ -394,7 +306,7 @@ impl RelayEnd {
     fn transmit(&self, packet: &[u8]) {
         // A packet that the kernel does not accept immediately is lost: a media thread must not wait.
         let _ = sendto(
-            self.shared.socket.as_raw_fd(),
+            self.socket.udp.as_raw_fd(),
             packet,
             &SockaddrStorage::from(self.peer),
             MsgFlags::MSG_DONTWAIT,
@@ -408,6 +320,6 @@ impl RelayEnd {
 
 impl Drop for RelayEnd {
     fn drop(&mut self) {
-        self.shared.locked().remove(&self.id);
+        self.socket.locked().remove(&self.id);
     }
 }

@@ -24,16 +24,16 @@ const FRAME_HEADER: usize = 12;
 const TAG: usize = 16;
 /// The longest payload: 60 ms of Opus at 186 kbit/s. 60 ms of G.711 take 480 octets. The packet then fits into 1,500
 /// octets over IPv6.
-pub(crate) const LONGEST_PAYLOAD: usize = 1400;
+pub(crate) const MAX_PAYLOAD_LEN: usize = 1400;
 /// The longest packet.
-pub(crate) const LONGEST: usize = HEADER + FRAME_HEADER + LONGEST_PAYLOAD + TAG;
+pub(crate) const MAX_AUDIO_PACKET_LEN: usize = HEADER + FRAME_HEADER + MAX_PAYLOAD_LEN + TAG;
 /// The longest contents of a packet in a datagram session. Those above 1,419 octets are fragmented by IP.
-pub(crate) const LONGEST_CONTENTS: usize = 2100;
+pub(crate) const MAX_CONTENTS_LEN: usize = 2100;
 /// The longest packet of a datagram session.
-pub(crate) const LONGEST_DATAGRAM: usize = HEADER + LONGEST_CONTENTS + TAG;
+pub(crate) const MAX_DATAGRAM_LEN: usize = HEADER + MAX_CONTENTS_LEN + TAG;
 /// Octets of the UDP and IPv6 headers. With them, a packet must fit into 1,500 octets, to avoid fragmentation.
 const IP_HEADERS: usize = 8 + 40;
-const _: () = assert!(LONGEST + IP_HEADERS <= 1500);
+const _: () = assert!(MAX_AUDIO_PACKET_LEN + IP_HEADERS <= 1500);
 /// How many counters, up to the newest, are checked for replays. Older packets are rejected.
 const REPLAY_WINDOW: u64 = 128;
 
@@ -140,7 +140,7 @@ impl Sealer {
         &mut self,
         frame: &Frame,
         payload: &[u8],
-        space: &'a mut [u8; LONGEST],
+        space: &'a mut [u8; MAX_AUDIO_PACKET_LEN],
     ) -> Option<&'a [u8]> {
         let mut fields = [0; FRAME_HEADER];
         fields[0] = frame.format.codec.payload_type();
@@ -158,6 +158,7 @@ impl Sealer {
         space: &'a mut [u8],
     ) -> Option<&'a [u8]> {
         let length: usize = parts.iter().map(|part| part.len()).sum();
+        // The counter is the nonce, and GCM is broken by a nonce that is used twice.
         if HEADER + length + TAG > space.len() || self.counter == u64::MAX {
             return None;
         }
@@ -199,13 +200,14 @@ impl Opener {
             .key
             .open_in_place(nonce(counter), Aad::from(&*head), sealed)
             .ok()?;
+        // Only now, or a forged packet could move the window past the real ones (as in RFC 3711 §3.3.2).
         self.window.mark(counter);
         Some(opened)
     }
 
     /// Decrypts the audio of a call. `None` if the packet is forged, truncated or replayed.
     pub(crate) fn open(&mut self, packet: &mut [u8]) -> Option<Frame> {
-        if packet.len() > LONGEST {
+        if packet.len() > MAX_AUDIO_PACKET_LEN {
             return None;
         }
         let (fields, payload) = self.decrypt(packet)?.split_first_chunk::<FRAME_HEADER>()?;
@@ -282,15 +284,18 @@ mod tests {
     }
 
     fn sealed(sealer: &mut Sealer) -> Vec<u8> {
-        let mut space = [0; LONGEST];
+        let mut space = [0; MAX_AUDIO_PACKET_LEN];
         let frame = frame();
-        let packet = sealer.seal(&frame, &frame.payload, &mut space);
-        packet.expect("it fits").to_vec()
+        sealer
+            .seal(&frame, &frame.payload, &mut space)
+            .expect("it fits")
+            .to_vec()
     }
 
     #[test]
     fn packet_opens_once() {
-        let (mut sealer, mut opener) = (Sealer::new(&KEY, 3), Opener::new(&KEY));
+        let mut sealer = Sealer::new(&KEY, 3);
+        let mut opener = Opener::new(&KEY);
         let packet = sealed(&mut sealer);
         assert_eq!(session_of(&packet), Some(3));
         assert_eq!(opener.open(&mut packet.clone()), Some(frame()));
@@ -300,12 +305,12 @@ mod tests {
     #[test]
     fn longest_payload_and_format_round_trip() {
         for packet_ms in [10, 20, 30, 40, 50, 60] {
-            let mut space = [0; LONGEST];
+            let mut space = [0; MAX_AUDIO_PACKET_LEN];
             let format = MediaFormat {
                 codec: Codec::Opus,
                 packet_ms,
             };
-            let payload = vec![9; LONGEST_PAYLOAD];
+            let payload = vec![9; MAX_PAYLOAD_LEN];
             let frame = Frame {
                 format,
                 payload,
@@ -315,7 +320,7 @@ mod tests {
             let packet = sealer.seal(&frame, &frame.payload, &mut space);
             let mut packet = packet.expect("it fits").to_vec();
             assert_eq!(Opener::new(&KEY).open(&mut packet), Some(frame.clone()));
-            let long = [0; LONGEST_PAYLOAD + 1];
+            let long = [0; MAX_PAYLOAD_LEN + 1];
             assert_eq!(sealer.seal(&frame, &long, &mut space), None);
         }
         let unknown = MediaFormat::of_flags(Codec::Pcmu, 3);
@@ -324,7 +329,8 @@ mod tests {
 
     #[test]
     fn modified_packets_are_rejected() {
-        let (mut sealer, mut opener) = (Sealer::new(&KEY, 3), Opener::new(&KEY));
+        let mut sealer = Sealer::new(&KEY, 3);
+        let mut opener = Opener::new(&KEY);
         let packet = sealed(&mut sealer);
         for index in 0..packet.len() {
             let mut forged = packet.clone();
@@ -340,7 +346,8 @@ mod tests {
 
     #[test]
     fn reordered_packets_open_within_the_window() {
-        let (mut sealer, mut opener) = (Sealer::new(&KEY, 3), Opener::new(&KEY));
+        let mut sealer = Sealer::new(&KEY, 3);
+        let mut opener = Opener::new(&KEY);
         let mut packets: Vec<Vec<u8>> = (0..300).map(|_| sealed(&mut sealer)).collect();
         let mut opens = |index: usize| opener.open(&mut packets[index].clone()).is_some();
         assert!(opens(5) && opens(3) && !opens(5) && !opens(3) && opens(4));

@@ -77,7 +77,7 @@ impl Directory {
     }
 
     /// Adds a leg. Returns `false` if another leg has the address, or if it has been in use during the quarantine.
-    pub(super) fn claim(
+    pub(crate) fn claim(
         &mut self,
         leg: LegId,
         signalled: SocketAddr,
@@ -109,8 +109,10 @@ impl Directory {
     pub(crate) fn signal(&mut self, leg: LegId, signalled: SocketAddr, now: Instant) {
         self.change(leg, now, |peer| {
             if signalled != peer.signalled && !signalled.ip().is_unspecified() {
-                (peer.signalled, peer.signalled_at) = (signalled, now);
-                (peer.source, peer.latches_until) = (None, now + LATCH_TIME);
+                peer.signalled = signalled;
+                peer.signalled_at = now;
+                peer.source = None;
+                peer.latches_until = now + LATCH_TIME;
             }
         });
     }
@@ -118,14 +120,16 @@ impl Directory {
     /// Notes that the peer has confirmed the session from `sip_host`, so that its media is about to begin.
     pub(crate) fn confirm(&mut self, leg: LegId, sip_host: IpAddr, now: Instant) {
         self.change(leg, now, |peer| {
-            (peer.sip_host, peer.latches_until) = (sip_host, now + LATCH_TIME)
+            peer.sip_host = sip_host;
+            peer.latches_until = now + LATCH_TIME;
         });
     }
 
     /// Takes the source and the SSRC that a leg has verified.
-    pub(crate) fn verify(&mut self, leg: LegId, (source, ssrc): (SocketAddr, u32), now: Instant) {
+    pub(crate) fn verify(&mut self, leg: LegId, source: SocketAddr, ssrc: u32, now: Instant) {
         self.change(leg, now, |peer| {
-            (peer.source, peer.ssrc) = (Some(source), Some(ssrc))
+            peer.source = Some(source);
+            peer.ssrc = Some(ssrc);
         });
     }
 
@@ -178,8 +182,10 @@ impl Directory {
             let leg = self.only(&self.waiting, source.ip(), |peer| {
                 peer.signalled_at <= stream.first_at
             });
-            let ended_at = self.ended_waiting.get(&source.ip());
-            let may_have_ended = ended_at.is_some_and(|at| stream.first_at <= *at);
+            let may_have_ended = self
+                .ended_waiting
+                .get(&source.ip())
+                .is_some_and(|at| stream.first_at <= *at);
             leg.filter(|leg| now < self.peers[leg].latches_until && !may_have_ended)
         };
         found.ok_or(DropReason::ForeignSource)

@@ -4,9 +4,8 @@ mod directory;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
 use std::io;
-use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::net::{SocketAddr, UdpSocket};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -15,24 +14,10 @@ use rustix::net::sockopt::{Ipv4PathMtuDiscovery, set_ip_mtu_discover};
 
 use self::directory::Directory;
 use crate::LegId;
-use crate::command::Command;
-use crate::queue::Sender;
 use crate::rtp_socket::RtpSocket;
 
-/// Local addresses with a shared port at most. Calls to further ones get their own ports.
-const MAX_ADDRESSES: usize = 16;
 /// The kernel's buffer for each direction: about 100 ms of 2,000 calls.
 const BUFFER_OCTETS: usize = 4 << 20;
-
-/// Binds the shared port on each local address when the first call arrives there.
-pub(crate) struct SharedPorts {
-    pub(crate) port: u16,
-    quarantine: Duration,
-    /// The queue of the shard that reads the sockets.
-    reader: Sender<Command>,
-    /// `None` if binding has failed.
-    by_address: Mutex<HashMap<IpAddr, Option<Arc<SharedPort>>>>,
-}
 
 /// The shared port on one local address.
 pub(crate) struct SharedPort {
@@ -55,51 +40,8 @@ pub(crate) struct Datagram {
     pub(crate) is_punctual: bool,
 }
 
-impl SharedPorts {
-    pub(crate) fn new(port: u16, quarantine: Duration, reader: Sender<Command>) -> Self {
-        Self {
-            port,
-            quarantine,
-            reader,
-            by_address: Mutex::default(),
-        }
-    }
-
-    /// Assigns the packets from `peer` to a future leg, unless they could be another call's.
-    pub(crate) fn claim(
-        &self,
-        bind: IpAddr,
-        leg: LegId,
-        peer: SocketAddr,
-        sip_host: IpAddr,
-    ) -> Option<Claim> {
-        let port = self.on(bind)?;
-        let is_claimed = port.directory().claim(leg, peer, sip_host, Instant::now());
-        is_claimed.then(|| Claim { leg, port })
-    }
-
-    fn on(&self, ip: IpAddr) -> Option<Arc<SharedPort>> {
-        let mut ports = self
-            .by_address
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        if !ports.contains_key(&ip) && ports.len() < MAX_ADDRESSES {
-            let address = SocketAddr::new(ip, self.port);
-            let port = SharedPort::bind(address, self.quarantine).map(Arc::new);
-            match &port {
-                Ok(port) => self.reader.send(Command::Read(Arc::clone(port))),
-                Err(error) => {
-                    tracing::error!(%address, %error, "rtp.shared_port cannot be bound, so calls use rtp.ports: choose a free port")
-                }
-            }
-            ports.insert(ip, port.ok());
-        }
-        ports.get(&ip)?.clone()
-    }
-}
-
 impl SharedPort {
-    fn bind(address: SocketAddr, quarantine: Duration) -> io::Result<Self> {
+    pub(crate) fn bind(address: SocketAddr, quarantine: Duration) -> io::Result<Self> {
         let rtp = RtpSocket::bind(address)?;
         let udp = &rtp.udp;
         // Only a privileged process may exceed the limits of the system.

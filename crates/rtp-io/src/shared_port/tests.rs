@@ -21,7 +21,7 @@ impl Port {
             now: Instant::now(),
         };
         assert!(port.call(1, at(1, 10)));
-        port.directory.verify(LegId(1), (at(1, 10), 11), port.now);
+        port.directory.verify(LegId(1), at(1, 10), 11, port.now);
         port
     }
 
@@ -94,7 +94,7 @@ fn ambiguous_stream_waits_until_other_calls_have_theirs() {
     port.call(2, at(1, 20));
     port.call(3, at(1, 30));
     assert_eq!(port.find(at(1, 50), 22), Err(ForeignSource));
-    port.directory.verify(LegId(3), (at(1, 30), 33), port.now);
+    port.directory.verify(LegId(3), at(1, 30), 33, port.now);
     assert_eq!(port.find(at(1, 50), 22), Ok(2));
 }
 
@@ -128,7 +128,7 @@ fn calls_with_one_address_differ_by_ssrc() {
 fn naming_the_address_of_another_call_takes_no_stream() {
     let mut port = Port::new();
     port.call(2, at(9, 20));
-    port.directory.verify(LegId(2), (at(9, 20), 11), port.now);
+    port.directory.verify(LegId(2), at(9, 20), 11, port.now);
     port.directory.signal(LegId(2), at(1, 10), port.now);
     assert_eq!(
         [11, 22].map(|ssrc| port.find(at(1, 10), ssrc)),

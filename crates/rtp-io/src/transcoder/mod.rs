@@ -9,8 +9,7 @@ use tandem_rtp_proto::{Codec, prefetch};
 
 use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
-use crate::media::Toward;
-use crate::player::{Clip, Music, Player};
+use crate::player::{Clip, Music, Player, Toward};
 
 /// Frames of G.711 needed to conceal a loss, because a decoder uses the last 40 ms.
 const G711_HISTORY: usize = 2;
@@ -107,7 +106,7 @@ impl Transcoder {
 
     /// Whether codec and Opus parameters are unchanged.
     pub(crate) fn is_for(&self, codec: Codec, preferences: OpusPreferences) -> bool {
-        (self.codec, self.preferences) == (codec, preferences)
+        self.codec == codec && self.preferences == preferences
     }
 
     /// A new transcoder with the same codec and Opus parameters.
@@ -123,7 +122,8 @@ impl Transcoder {
 
     /// Notes that the peer gets a payload of another encoder. Its own would later continue from outdated audio.
     pub(crate) fn bypass_encoder(&mut self, payload: &Payload) {
-        (self.encoder, self.down) = (None, None);
+        self.encoder = None;
+        self.down = None;
         self.record_sent(Some(payload));
     }
 
@@ -340,7 +340,10 @@ impl Transcoder {
 
     /// The decoder, brought up to date with the forwarded frames.
     fn decoder(&mut self) -> &mut Decoder {
-        let (codec, received) = (self.codec, self.received.take());
+        let codec = self.codec;
+        let received = self.received.take();
+        // Frames are missing between the old decoder's state and the history, so a new decoder starts from the history
+        // alone.
         if received
             .as_ref()
             .is_some_and(|received| received.is_complete())
@@ -358,7 +361,9 @@ impl Transcoder {
 
     /// The encoder, brought up to date with the frames that the peer received.
     fn encoder(&mut self) -> &mut Encoder {
-        let (codec, preferences, sent) = (self.codec, self.preferences, self.sent.take());
+        let codec = self.codec;
+        let preferences = self.preferences;
+        let sent = self.sent.take();
         if sent.as_ref().is_some_and(|sent| sent.is_complete()) {
             self.encoder = None;
         }

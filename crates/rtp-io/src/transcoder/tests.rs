@@ -108,17 +108,16 @@ fn speech(random: &mut StdRng, frame: usize) -> [i16; EDGE_FRAME] {
 #[test]
 fn level_of_forwarded_audio_is_measured() {
     let mut random = StdRng::seed_from_u64(1);
-    let (mut encoder, mut whole) = (
-        Encoder::new(Codec::G722),
-        Decoder::without_concealment(Codec::G722),
-    );
+    let mut encoder = Encoder::new(Codec::G722);
+    let mut whole = Decoder::without_concealment(Codec::G722);
     let mut leg = Transcoder::new(Codec::G722, OpusPreferences::default());
     for frame in 0..500 {
         let mut payload = [0; Codec::FRAME_OCTETS];
         encoder.encode(&speech(&mut random, frame), &mut payload);
         let mut samples = [0; EDGE_FRAME];
         let wanted = level_below(whole.decode(&payload, &mut samples));
-        (leg.level, leg.unmeasured) = (LevelMeter::default(), 0);
+        leg.level = LevelMeter::default();
+        leg.unmeasured = 0;
         leg.forward(&InputFrame::Payload(payload));
         let measured = leg.level.mean().expect("the audio is not silent");
         let is_near = frame < LEVEL_FRAMES || measured.abs_diff(wanted) <= 2;
@@ -148,7 +147,8 @@ fn suppressed_noise_does_not_reach_the_room() {
         }
         power
     };
-    let (with, without) = (power_after(true), power_after(false));
+    let with = power_after(true);
+    let without = power_after(false);
     assert!(with < without / 10, "{with} {without}");
 }
 

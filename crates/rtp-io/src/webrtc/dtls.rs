@@ -57,7 +57,8 @@ impl Dtls {
     #[must_use]
     pub fn start(parameters: &DtlsParameters, now: Instant) -> Option<Self> {
         let is_authentic = Arc::new(OnceLock::new());
-        let (verdict, fingerprints) = (Arc::clone(&is_authentic), parameters.fingerprints.clone());
+        let verdict = Arc::clone(&is_authentic);
+        let fingerprints = parameters.fingerprints.clone();
         let verify: VerifyPeerCertificateFn = Arc::new(move |chain, _| {
             let matches = chain
                 .first()
@@ -165,7 +166,8 @@ impl Dtls {
             .zip(salts.chunks(suite.salt_octets()));
         let mut masters =
             sides.filter_map(|(key, salt)| MasterKey::new(suite, &[key, salt].concat()));
-        let (client, server) = (masters.next()?, masters.next()?);
+        let client = masters.next()?;
+        let server = masters.next()?;
         let (local, remote) = if state.is_client() {
             (client, server)
         } else {

@@ -109,16 +109,19 @@ impl WebRtcTransport {
         Ok(protocol)
     }
 
-    fn follow_selection(
-        &mut self,
-        now: Instant,
-        mut send: impl FnMut(&[u8], SocketAddr),
-    ) -> Option<()> {
-        let route = &mut self.association.as_mut()?.route;
-        route.choose(self.ice.selected()?);
-        let (check, address) = route.poll_check(self.ice.local(), self.ice.remote()?, now)?;
-        send(&check, address);
-        Some(())
+    /// Moves the media to the address that ICE has selected, and checks that address if it has not answered yet.
+    fn follow_selection(&mut self, now: Instant, mut send: impl FnMut(&[u8], SocketAddr)) {
+        let (Some(association), Some(selected)) = (&mut self.association, self.ice.selected())
+        else {
+            return;
+        };
+        association.route.choose(selected);
+        if let Some(remote) = self.ice.remote()
+            && let Some((check, address)) =
+                association.route.poll_check(self.ice.local(), remote, now)
+        {
+            send(&check, address);
+        }
     }
 
     fn is_answer(&mut self, datagram: &[u8]) -> bool {
@@ -135,6 +138,7 @@ impl WebRtcTransport {
         now: Instant,
         mut send: impl FnMut(&[u8], SocketAddr),
     ) -> Result<Protocol, DropReason> {
+        // The first octet tells STUN, DTLS and RTP apart (RFC 7983 §7), and the second RTCP from RTP (RFC 5761 §4).
         match datagram {
             [0..=3, ..] if self.is_answer(datagram) => Ok(Protocol::Stun),
             [0..=3, ..] => {

@@ -122,8 +122,11 @@ impl<R: Copy + Eq> MediaRoute<R> {
             return None;
         }
         // A retransmission keeps its id, or no answer from another continent would ever match.
-        let former = self.check.take().filter(|check| check.route == route);
-        let id = former.map_or_else(|| TransactionId(rand::random()), |check| check.id);
+        let id = self
+            .check
+            .take()
+            .filter(|check| check.route == route)
+            .map_or_else(|| TransactionId(rand::random()), |check| check.id);
         self.check = Some(PendingCheck {
             route,
             id,

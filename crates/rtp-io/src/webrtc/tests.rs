@@ -85,7 +85,9 @@ fn handshake(
     browser: &mut Dtls,
     port: u16,
 ) -> (Option<SrtpKeys>, usize) {
-    let (now, mut keys, mut failures) = (Instant::now(), None, 0);
+    let now = Instant::now();
+    let mut keys = None;
+    let mut failures = 0;
     for _ in 0..6 {
         let mut flight = Vec::new();
         failures += usize::from(leg.tick(now, |datagram, _| flight.push(datagram.to_vec())));
@@ -216,8 +218,9 @@ fn check_after(leg: &mut WebRtcTransport, nomination: &[u8], port: u16) -> Vec<u
 }
 
 fn answer(check: &[u8]) -> Vec<u8> {
-    let verified = IceCheck::verify(check, address(9), &credentials("browser"), None);
-    verified.expect("a valid check").response
+    IceCheck::verify(check, address(9), &credentials("browser"), None)
+        .expect("a valid check")
+        .response
 }
 
 #[test]

@@ -100,7 +100,8 @@ fn carry(
     let mut log = Log::default();
     // Ordered by time of arrival, then by number.
     let mut on_their_way = BTreeMap::new();
-    let (mut number, mut buffer) = (0_u64, [0; 1500]);
+    let mut number = 0_u64;
+    let mut buffer = [0; 1500];
     let mut before = Instant::now();
     while !is_over.load(Ordering::Relaxed) {
         std::thread::sleep(STEP);

@@ -125,7 +125,8 @@ impl Phone {
         );
         media.start(leg);
         let sine = Sine::new(hertz, codec.sample_rate(), 8000);
-        let (encoder, decoder) = (Encoder::new(codec), Decoder::new(codec));
+        let encoder = Encoder::new(codec);
+        let decoder = Decoder::new(codec);
         Self {
             socket,
             codec,

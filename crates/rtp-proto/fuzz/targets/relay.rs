@@ -13,7 +13,7 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use libfuzzer_sys::fuzz_target;
 
-use seal::{LONGEST, LONGEST_DATAGRAM, Opener, Sealer, session_of};
+use seal::{MAX_AUDIO_PACKET_LEN, MAX_DATAGRAM_LEN, Opener, Sealer, session_of};
 use steps::steps;
 
 const SESSION: u64 = 9;
@@ -21,7 +21,7 @@ const SESSION: u64 = 9;
 /// A frame that was read must survive another way between nodes.
 fn check_frame(key: &[u8; 16], packet: &[u8]) {
     let Some(frame) = Opener::new(key).open(&mut packet.to_vec()) else { return };
-    let mut space = [0; LONGEST];
+    let mut space = [0; MAX_AUDIO_PACKET_LEN];
     let again = Sealer::new(key, SESSION).seal(&frame, &frame.payload, &mut space).expect("it has fitted before");
     assert_eq!(Opener::new(key).open(&mut again.to_vec()), Some(frame));
 }
@@ -31,7 +31,7 @@ fuzz_target!(|octets: &[u8]| {
     let key = u128::from(BuildHasherDefault::<DefaultHasher>::default().hash_one(octets)).to_be_bytes();
     let mut sealer = Sealer::new(&key, SESSION);
     let mut opener = Opener::new(&key);
-    let mut space = [0; LONGEST_DATAGRAM];
+    let mut space = [0; MAX_DATAGRAM_LEN];
     let mut sent: Vec<Vec<u8>> = Vec::new();
     let mut accepted = HashSet::new();
     for (action, data) in steps(octets) {

@@ -11,7 +11,8 @@ use tandem_rtp_proto::{COMFORT_NOISE, Codec, DialString, RtpHeader, RtpPacket};
 use tandem_test_kit::media_ports;
 
 use super::*;
-use crate::media::{LegConfig, LegId, MediaConfig};
+use crate::config::{LegConfig, MediaConfig};
+use crate::id::LegId;
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
 

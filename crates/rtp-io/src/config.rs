@@ -1,0 +1,62 @@
+use std::time::Duration;
+
+use tandem_rtp_proto::Signalling;
+use tandem_rtp_proto::sdp::AudioStream;
+
+use crate::PortRange;
+
+/// Settings of the media engine.
+#[derive(Clone, Debug)]
+pub struct MediaConfig {
+    /// Ports for RTP and RTCP. Default: 10000 to 20000.
+    pub ports: PortRange,
+    /// A port for the calls that [`Media::reserve_for`](crate::Media::reserve_for) can tell apart. RTCP uses the next
+    /// one. Default: none.
+    pub shared_port: Option<u16>,
+    /// The number of media threads. Default: 1. One thread can handle several thousand calls. All legs of a mix are on
+    /// the same thread.
+    pub shards: usize,
+    /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
+    /// port that has received nothing.
+    pub quarantine: Duration,
+    /// Silence after the answer, before the first packet, until [`MediaEvent::Silent`](crate::MediaEvent::Silent).
+    /// Default: 30 s.
+    pub initial_timeout: Duration,
+    /// Later silence until [`MediaEvent::Silent`](crate::MediaEvent::Silent), unless the call's trunk or rule sets
+    /// another timeout. Default: 15 s.
+    pub media_timeout: Duration,
+    /// Silence until [`MediaEvent::Silent`](crate::MediaEvent::Silent) while the call is on hold. Default: 10 min.
+    pub hold_timeout: Duration,
+}
+
+impl Default for MediaConfig {
+    fn default() -> Self {
+        Self {
+            ports: PortRange(10_000..=20_000),
+            shared_port: None,
+            shards: 1,
+            quarantine: Duration::from_secs(2),
+            initial_timeout: Duration::from_secs(30),
+            media_timeout: Duration::from_secs(15),
+            hold_timeout: Duration::from_secs(600),
+        }
+    }
+}
+
+/// The initial settings of a leg.
+#[derive(Clone, Copy, Debug)]
+pub struct LegConfig {
+    /// The negotiated stream. `None` while our offer has no answer yet; [`Media::update`](crate::Media::update) then
+    /// sets it.
+    pub stream: Option<AudioStream>,
+    /// Evidence from signalling for the peer's address; [`Media::trust`](crate::Media::trust) updates it.
+    pub signalling: Signalling,
+    /// Replaces [`MediaConfig::media_timeout`].
+    pub media_timeout: Option<Duration>,
+    /// Whether to detect DTMF tones in the peer's audio, for peers without telephone events.
+    pub detects_dtmf: bool,
+    /// Whether audio also pauses for the two packets that repeat the end of a telephone event.
+    pub drops_audio_during_dtmf: bool,
+    /// Returned with every event of the leg.
+    pub cookie: u64,
+}

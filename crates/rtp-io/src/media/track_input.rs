@@ -1,0 +1,75 @@
+//! The tracks of WebRTC participants, as legs that are only heard.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use tandem_rtp_proto::Codec;
+
+use crate::command::Command;
+use crate::relay::{Frame, Kind, MediaFormat, RelayedFrame, RelayedLeg};
+use crate::track::TrackPacket;
+use crate::{LegId, Media, MediaEvent, MediaEvents};
+
+/// A leg with the track of a WebRTC participant. In a mix it is heard, but hears nothing. Dropping it closes the leg.
+pub struct TrackInput {
+    media: Media,
+    leg: LegId,
+}
+
+impl TrackInput {
+    /// The leg, to be added to a mix.
+    #[must_use]
+    pub fn leg(&self) -> LegId {
+        self.leg
+    }
+
+    /// Queues a packet for the mix. It is dropped if the media thread is overloaded.
+    pub fn push(&self, packet: &TrackPacket) {
+        let frame = Frame {
+            format: MediaFormat {
+                codec: Codec::Opus,
+                packet_ms: 20,
+            },
+            kind: Kind::Audio,
+            sequence: packet.sequence,
+            timestamp: packet.timestamp,
+            ssrc: 0,
+            payload: packet.payload.clone(),
+        };
+        let at = Instant::now();
+        let command = Command::Relayed(self.leg, Box::new(RelayedFrame { frame, at }));
+        self.media.deliver_lazily(self.leg, command);
+    }
+}
+
+impl Drop for TrackInput {
+    fn drop(&mut self) {
+        self.media.close(self.leg);
+    }
+}
+
+impl Media {
+    /// Opens a leg for a track.
+    #[must_use]
+    pub fn open_track(&self) -> TrackInput {
+        let leg = self.next_leg();
+        let opened = RelayedLeg {
+            end: None,
+            codec: Codec::Opus,
+            cookie: 0,
+            events: Arc::new(Ignored),
+        };
+        self.open_relayed(leg, Box::new(opened));
+        TrackInput {
+            media: self.clone(),
+            leg,
+        }
+    }
+}
+
+/// The events of a track's leg concern nobody: signalling follows the WebRTC connection.
+struct Ignored;
+
+impl MediaEvents for Ignored {
+    fn media_event(&self, _cookie: u64, _event: MediaEvent) {}
+}
