@@ -12,8 +12,8 @@ use rtc::shared::marshal::{Marshal as _, Unmarshal as _};
 use tandem_rtp_proto::sdp::DtlsRole;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use crate::Budget;
 use crate::sctp::{Sctp, SctpMessage};
-use crate::{Budget, Channel};
 
 /// The labels of LiveKit's data channels.
 pub(crate) const LABELS: [(&str, Channel); 2] =
@@ -34,7 +34,16 @@ const MAX_OPENED: u8 = 64;
 const OCTETS_PER_SECOND: u32 = 2 << 20;
 const BURST: Duration = Duration::from_millis(250);
 /// A shorter message counts as this many octets, which allows 1,000 messages a second.
-const LEAST_COST: usize = 2 << 10;
+const MIN_COST: usize = 2 << 10;
+
+/// A data channel of LiveKit's clients.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Channel {
+    /// Every message arrives, in order.
+    Reliable,
+    /// Messages may be lost.
+    Lossy,
+}
 
 /// The data channels of a connection (RFC 8831, RFC 8832).
 pub(crate) struct Channels {
@@ -123,8 +132,10 @@ impl Channels {
             Some((stream, sctp)) if sctp.buffered() + octets.len() <= MAX_BUFFERED => {
                 sctp.send(stream, Protocol::Binary, &octets, now);
             }
+            // A lossy message may be lost, and would be stale when the channel opens.
             None if channel == Channel::Lossy => {}
             None if self.early_octets + octets.len() <= MAX_EARLY => {
+                // An empty message takes memory, too.
                 self.early_octets += octets.len().max(size_of::<Bytes>());
                 self.early.push(octets);
             }
@@ -146,7 +157,7 @@ impl Channels {
                 1
             };
             self.budget
-                .spend((octets.len() * factor).max(LEAST_COST), now);
+                .spend((octets.len() * factor).max(MIN_COST), now);
             if self.paused_until(now).is_some() {
                 webrtc_limited(WebrtcLimit::DataRate);
             }

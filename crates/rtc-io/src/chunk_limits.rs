@@ -101,6 +101,7 @@ fn chunks(packet: &[u8]) -> impl Iterator<Item = Chunk<'_>> {
         let &[kind, flags, high, low] = rest.first_chunk()?;
         let length = usize::from(u16::from_be_bytes([high, low]));
         let value = rest.get(CHUNK_HEADER..length)?;
+        // The length of a chunk does not include its padding to four octets (RFC 9260 §3.2).
         rest = rest.get(length.next_multiple_of(4)..).unwrap_or_default();
         Some(Chunk { kind, flags, value })
     })

@@ -1,13 +1,14 @@
+mod section;
+
 use tandem_rtp_proto::sdp::{DtlsParameters, DtlsRole, Fingerprint, IceCredentials, WebRtcPeer};
 
-use crate::section::{Content, Section};
+pub(crate) use self::section::{Content, Section};
+use crate::lines::{Lines, token};
 
 /// The longest description in octets. A browser needs 1 kB for each audio track and 5 kB for each video.
-pub const LONGEST_DESCRIPTION: usize = 1 << 20;
+pub const MAX_DESCRIPTION_LEN: usize = 1 << 20;
 /// The most media sections. Clients add one for each track that they publish or receive.
 pub(crate) const MAX_SECTIONS: usize = 256;
-/// The longest value that is stored or repeated, in octets. It is the limit of ICE credentials (RFC 8839 §5.4).
-const LONGEST_TOKEN: usize = 256;
 /// The most fingerprints that are kept. Browsers send one, aiortc three.
 const MAX_FINGERPRINTS: usize = 4;
 
@@ -33,7 +34,7 @@ pub(crate) struct AnswerOptions {
 /// A description cannot be used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum DescriptionError {
-    #[error("the description has {0} octets, the maximum is {LONGEST_DESCRIPTION}")]
+    #[error("the description has {0} octets, the maximum is {MAX_DESCRIPTION_LEN}")]
     TooLong(usize),
     #[error("the description has more than {MAX_SECTIONS} media sections")]
     TooManySections,
@@ -46,17 +47,13 @@ pub enum DescriptionError {
     NothingInCommon,
 }
 
-/// The lines of the session, or those of one media section.
-#[derive(Clone, Copy)]
-pub(crate) struct Lines<'a>(pub(crate) &'a [&'a str]);
-
 impl Description {
     /// Reads a description. Lines that it does not need are not checked.
     ///
     /// # Errors
     /// [`DescriptionError`].
     pub fn parse(sdp: &str) -> Result<Self, DescriptionError> {
-        if sdp.len() > LONGEST_DESCRIPTION {
+        if sdp.len() > MAX_DESCRIPTION_LEN {
             return Err(DescriptionError::TooLong(sdp.len()));
         }
         let lines: Vec<&str> = sdp.lines().map(str::trim_ascii_end).collect();
@@ -64,7 +61,8 @@ impl Description {
         let session = parts.next().unwrap_or(Lines(&[]));
         // Firefox sends paused layers too, and may then omit the largest.
         let ignores_pauses = session.values("o=mozilla").next().is_some();
-        let (mut sections, mut bundle) = (Vec::<Section>::new(), None);
+        let mut sections = Vec::<Section>::new();
+        let mut bundle = None;
         for lines in parts {
             if sections.len() == MAX_SECTIONS {
                 return Err(DescriptionError::TooManySections);
@@ -127,8 +125,9 @@ fn peer(levels: [Lines<'_>; 2]) -> Result<WebRtcPeer, DescriptionError> {
             .flat_map(move |lines| lines.values(prefix))
     };
     let credential = |prefix| {
-        let value = values(prefix).find_map(token);
-        value.ok_or(DescriptionError::Missing(prefix))
+        values(prefix)
+            .find_map(token)
+            .ok_or(DescriptionError::Missing(prefix))
     };
     let ice = IceCredentials {
         ufrag: credential("a=ice-ufrag:")?,
@@ -147,26 +146,6 @@ fn peer(levels: [Lines<'_>; 2]) -> Result<WebRtcPeer, DescriptionError> {
         session_id: 0,
     };
     Ok(WebRtcPeer { ice, dtls })
-}
-
-/// A value that is safe to store, and to repeat in our descriptions.
-pub(crate) fn token(value: &str) -> Option<String> {
-    let is_valid = (1..=LONGEST_TOKEN).contains(&value.len())
-        && value.bytes().all(|octet| octet.is_ascii_graphic());
-    is_valid.then(|| value.to_owned())
-}
-
-impl<'a> Lines<'a> {
-    /// The rest of each line that begins with `prefix`.
-    pub(crate) fn values(self, prefix: &'static str) -> impl Iterator<Item = &'a str> {
-        self.0
-            .iter()
-            .filter_map(move |line| line.strip_prefix(prefix))
-    }
-
-    pub(crate) fn has(self, line: &str) -> bool {
-        self.0.contains(&line)
-    }
 }
 
 #[cfg(test)]

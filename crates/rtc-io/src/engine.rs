@@ -9,6 +9,7 @@ use tandem_rtp_io::queue::Receiver;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::backlog::{Backlog, WaitingPacket};
+use crate::command::Command;
 use crate::local_description::Candidates;
 use crate::media::MediaKind;
 use crate::peer::{Peer, Received};
@@ -16,7 +17,6 @@ use crate::peers::Peers;
 use crate::playout::EndedInputs;
 use crate::port::{Port, Readable};
 use crate::relay::{End, Link, Links};
-use crate::rtc_handle::Command;
 use crate::track::{MediaPacket, Track};
 use crate::{
     MAX_PEERS, Offerer, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
@@ -95,11 +95,12 @@ impl Engine {
     fn may_rest(&self) -> bool {
         let has_many = self.peers.len().max(self.links.by_peer.len()) > FEW_PEERS;
         let is_behind = !self.backlog.is_empty() || self.port.is_flooded(self.peers.len());
-        (has_many || self.port.tcp.is_stalled) && !is_behind
+        (has_many || self.port.is_stalled()) && !is_behind
     }
 
     /// Returns once there is work.
     fn wait(&self) -> Readable {
+        // Copies are waiting, so the sockets are only polled.
         if !self.backlog.is_empty() {
             return self.port.wait(&self.commands, Duration::ZERO);
         }
@@ -150,8 +151,9 @@ impl Engine {
         if now >= self.quality_due {
             self.quality_due = now + QUALITY_INTERVAL;
             self.report_quality();
-            self.port.tcp.close_idle(now);
+            self.port.close_idle(now);
         }
+        // Last, so that the output of all steps above leaves in this round.
         self.peers.flush(&mut self.port, now);
     }
 
@@ -206,8 +208,9 @@ impl Engine {
         now: Instant,
     ) {
         if self.peers.len() >= MAX_PEERS {
-            return reject(&*events);
+            return reject(id, &*events);
         }
+        tracing::debug!(peer = id.0, ?offerer, "a WebRTC connection was opened");
         self.peers.insert(
             id,
             Peer::new(candidates, offerer == Offerer::Server, now),
@@ -217,8 +220,9 @@ impl Engine {
 
     fn link(&mut self, id: PeerId, link: Link) {
         if self.links.by_peer.len() >= MAX_PEERS {
-            return reject(&*link.end.events());
+            return reject(id, &*link.end.events());
         }
+        tracing::debug!(peer = id.0, "a WebRTC connection is linked to another node");
         self.links.by_peer.insert(id, link);
     }
 
@@ -227,6 +231,7 @@ impl Engine {
         if self.peers.get(id).is_none() && self.links.to_connection(id).is_none() {
             return;
         }
+        command.log(id);
         let mut sender = None;
         match &mut command {
             PeerCommand::Publish { track, .. } => self.track(track).peer = Some(id),
@@ -239,10 +244,12 @@ impl Engine {
             PeerCommand::Subscribe(header) => {
                 let track = self.track(header);
                 track.subscribers.push(id);
+                // A room subscribes by id alone. The publisher's header knows the kind and the encryption.
                 header.kind = track.kind;
                 header.is_encrypted = track.is_encrypted;
             }
             PeerCommand::Unsubscribe(track) => self.remove_subscriber(track, id),
+            // A video can only be decoded again from a keyframe on.
             PeerCommand::SetPaused(track, false) if self.peers.get(id).is_some() => {
                 self.report(id, ReceiverReport::PictureLost(track.clone()), now);
             }
@@ -359,10 +366,12 @@ impl Engine {
         let Some(packet) = link.and_then(|link| link.receive(datagram)) else {
             return;
         };
-        let (track, media) = (&packet.track, &packet.media);
+        let track = &packet.track;
+        let media = &packet.media;
         match self.links.to_room(id) {
             // Packets from a room's node go to no further node, so that none can circle while a room moves.
             Some(_) => self.forward_here(track, media, packet.is_muted, now),
+            // A link may only feed the tracks that its own client publishes.
             None if self.publisher(track) == Some(id) => {
                 let packet = WaitingPacket {
                     track: packet.track,
@@ -416,6 +425,7 @@ impl Engine {
             {
                 let limit = track.subscribers.iter().filter_map(bitrate).min();
                 let was_limited = std::mem::replace(&mut track.is_limited, limit.is_some());
+                // One more message after the last limit lifts it.
                 if was_limited || track.is_limited {
                     limits.push((publisher, PeerCommand::LimitBitrate(id.clone(), limit)));
                 }
@@ -471,6 +481,7 @@ impl Engine {
     }
 
     fn close(&mut self, peer: PeerId, now: Instant) {
+        tracing::debug!(peer = peer.0, "a WebRTC connection is closed");
         let tracks = match self.links.by_peer.remove(&peer).map(|link| link.end) {
             Some(End::Room { .. }) => {
                 let tracks = self.tracks.iter();
@@ -482,15 +493,20 @@ impl Engine {
             Some(End::Connection(_)) | None => self.peers.close(peer, &mut self.port, now),
         };
         for id in tracks {
-            match self.publisher(&id) == Some(peer) {
-                true => self.end_track(&id, now),
-                false => self.remove_subscriber(&id, peer),
+            if self.publisher(&id) == Some(peer) {
+                self.end_track(&id, now)
+            } else {
+                self.remove_subscriber(&id, peer)
             }
         }
     }
 }
 
-fn reject(events: &dyn PeerEvents) {
+fn reject(id: PeerId, events: &dyn PeerEvents) {
+    tracing::debug!(
+        peer = id.0,
+        "a WebRTC connection was refused: the node has too many"
+    );
     webrtc_limited(WebrtcLimit::Connections);
     let reason = format!("this node has its maximum of {MAX_PEERS} connections");
     events.peer_event(PeerEvent::Rejected(reason));

@@ -9,7 +9,7 @@ use rtc::rtcp::payload_feedbacks::picture_loss_indication::PictureLossIndication
 use rtc::rtcp::payload_feedbacks::receiver_estimated_maximum_bitrate::ReceiverEstimatedMaximumBitrate;
 
 /// The lowest limit in bit/s, so that one slow subscriber cannot ruin a video for all others.
-const LOWEST_BITRATE: u32 = 300_000;
+const MIN_BITRATE: u32 = 300_000;
 /// How long an estimate counts as a limit after it has fallen.
 const CONGESTION_TIME: Duration = Duration::from_secs(15);
 /// The bit/s that lift a limit.
@@ -59,7 +59,7 @@ impl Bandwidth {
     /// The bit/s for each of `videos`; `None` without a limit.
     pub(crate) fn share(&self, videos: usize, now: Instant) -> Option<u32> {
         let share = self.bitrate.checked_div(u32::try_from(videos).ok()?)?;
-        (now < self.limits_until?).then_some(share.max(LOWEST_BITRATE))
+        (now < self.limits_until?).then_some(share.max(MIN_BITRATE))
     }
 }
 
@@ -68,6 +68,7 @@ impl Bandwidth {
 pub(crate) fn used_packets(mut compound: Bytes) -> Vec<Box<dyn rtc::rtcp::Packet>> {
     let mut used = Vec::new();
     while let Some(&[first, kind, high, low]) = compound.first_chunk() {
+        // The field counts words of 32 bits, minus one (RFC 3550 §6.4.1).
         let length = 4 * (usize::from(u16::from_be_bytes([high, low])) + 1);
         if length > compound.len() {
             break;
@@ -118,7 +119,8 @@ mod tests {
 
     #[test]
     fn estimate_limits_videos_once_it_has_fallen() {
-        let (mut bandwidth, now) = (Bandwidth::default(), Instant::now());
+        let mut bandwidth = Bandwidth::default();
+        let now = Instant::now();
         let shares = [400_000, 2_000_000, 1_000_000, 100_000, 1_200_000].map(|bitrate| {
             let packet = Feedback::Bitrate(Some(bitrate)).packet(1);
             bandwidth.update(estimated_bitrate(&[packet]).expect("REMB"), now);

@@ -40,6 +40,7 @@ impl History {
     /// The requested packets that are still kept, each once.
     pub(crate) fn requested(&self, request: &TransportLayerNack) -> impl Iterator<Item = &Packet> {
         let mut numbers: Vec<u16> = request.nacks.iter().flat_map(|pair| *pair).collect();
+        // The history is searched and not the request, so a number that is named twice is repeated once.
         numbers.sort_unstable();
         let ssrc = request.media_ssrc;
         let packets = self.sent.iter().map(|(_, packet)| packet);

@@ -4,10 +4,9 @@ use std::sync::LazyLock;
 
 use tandem_rtp_proto::sdp::IceCredentials;
 
-use crate::description::AnswerOptions;
+use crate::description::{AnswerOptions, Content, Section};
 use crate::media::{Media, MediaKind};
-use crate::sctp::LONGEST_MESSAGE;
-use crate::section::{Content, Section};
+use crate::sctp::MAX_MESSAGE_LEN;
 use crate::subscription::Subscription;
 
 /// The priorities of a host's candidates (RFC 8445 §5.1.2.1). Clients prefer UDP (RFC 6544 §4.2).
@@ -40,7 +39,9 @@ pub(crate) struct LocalDescription<'a> {
 
 impl fmt::Display for LocalDescription<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (id, version, fingerprint) = (self.session_id, self.version, &*FINGERPRINT);
+        let id = self.session_id;
+        let version = self.version;
+        let fingerprint = &*FINGERPRINT;
         write!(
             f,
             "v=0\r\no=- {id} {version} IN IP4 0.0.0.0\r\ns=-\r\nt=0 0\r\na=ice-lite\r\na=msid-semantic:WMS *\r\n\
@@ -59,6 +60,7 @@ impl fmt::Display for LocalDescription<'_> {
         let first = accepted().next().map(|section| &section.mid);
         for section in self.sections {
             self.write_section(f, section)?;
+            // All sections are bundled on the transport of the first accepted one.
             if Some(&section.mid) == first {
                 self.write_candidates(f)?;
             }
@@ -77,6 +79,8 @@ impl LocalDescription<'_> {
             content,
             ..
         } = section;
+        // Port 0 declines a section (RFC 3264 §6). Port 9 is a placeholder, because ICE finds the real one (RFC 8829
+        // §5.2.1).
         let port = if *content == Content::Declined { 0 } else { 9 };
         write!(
             f,
@@ -89,7 +93,7 @@ impl LocalDescription<'_> {
             Content::Declined => return Ok(()),
             Content::Data => write!(
                 f,
-                "a=sctp-port:5000\r\na=max-message-size:{LONGEST_MESSAGE}\r\n"
+                "a=sctp-port:5000\r\na=max-message-size:{MAX_MESSAGE_LEN}\r\n"
             )?,
             Content::Media(media) => {
                 write_codec(f, media, self.options)?;
@@ -125,7 +129,8 @@ impl LocalDescription<'_> {
             return Ok(());
         };
         // LiveKit's clients find the publisher in the name of the stream.
-        let (ssrc, msid) = (sent.ssrc, format_args!("{publisher}|{track} {track}"));
+        let ssrc = sent.ssrc;
+        let msid = format_args!("{publisher}|{track} {track}");
         write!(
             f,
             "a=msid:{msid}\r\na=ssrc:{ssrc} cname:{publisher}\r\na=ssrc:{ssrc} msid:{msid}\r\n"
@@ -148,7 +153,8 @@ impl LocalDescription<'_> {
 }
 
 fn write_codec(f: &mut Formatter<'_>, media: &Media, options: AnswerOptions) -> fmt::Result {
-    let (codec, format) = (media.kind.codec(), media.payload_type);
+    let codec = media.kind.codec();
+    let format = media.payload_type;
     write!(f, "a=rtpmap:{format} {}/{}", codec.name, codec.clock_rate)?;
     if codec.channels > 0 {
         write!(f, "/{}", codec.channels)?;

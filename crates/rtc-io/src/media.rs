@@ -1,7 +1,7 @@
 use rtc::interceptor::{RTCPFeedback, RTPHeaderExtension, StreamInfo};
 use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
 
-use crate::description::{Lines, token};
+use crate::lines::{Lines, token};
 
 /// The layers of LiveKit's clients from the largest to the smallest: full, half, quarter. Their order in an offer varies.
 /// Other clients list the preferred layer first.

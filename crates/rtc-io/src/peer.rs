@@ -1,3 +1,5 @@
+mod negotiation;
+
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -7,11 +9,12 @@ use rtc::shared::marshal::Unmarshal as _;
 use tandem_model::TrackId;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use self::negotiation::Negotiation;
 use crate::channels::Channels;
+use crate::dropped::DropReason;
 use crate::feedback::{Bandwidth, Feedback, estimated_bitrate, requested_pictures, used_packets};
 use crate::local_description::Candidates;
 use crate::media::{Media, MediaKind};
-use crate::negotiation::Negotiation;
 use crate::port::Route;
 use crate::rtp_session::RtpSession;
 use crate::stun::{is_media, is_rtcp, is_stun};
@@ -25,17 +28,17 @@ use crate::{Budget, PeerCommand, PeerEvent, TrackHeader};
 const OCTETS_PER_SECOND: u32 = 8 << 20;
 const BURST: Duration = Duration::from_millis(250);
 /// A shorter datagram counts as this many octets, which allows 8,000 datagrams a second.
-const LEAST_COST: usize = 1 << 10;
+const MIN_COST: usize = 1 << 10;
 
 /// The connection of one client. Performs no I/O.
 pub(crate) struct Peer {
     pub(crate) transport: Transport,
-    pub(crate) rtp: RtpSession,
+    rtp: RtpSession,
     pub(crate) channels: Channels,
-    pub(crate) negotiation: Negotiation,
+    negotiation: Negotiation,
     budget: Budget,
     publications: Vec<Publication>,
-    pub(crate) subscriptions: Vec<Subscription>,
+    subscriptions: Vec<Subscription>,
     bandwidth: Bandwidth,
 }
 
@@ -124,6 +127,7 @@ impl Peer {
     }
 
     fn unsubscribe(&mut self, track: &TrackId) {
+        // A track that has a section stays in the list, marked as ended, until a description has told the client.
         self.subscriptions
             .retain(|one| one.track != *track || one.sent.is_some());
         if let Some(subscription) = self.subscription(track) {
@@ -143,21 +147,21 @@ impl Peer {
         subscriptions.find(|one| one.track == *track && !one.is_ended)
     }
 
-    /// Answers a connectivity check. `None` if it is not authentic, or beyond the client's budget.
+    /// Answers a connectivity check.
     pub(crate) fn receive_check(
         &mut self,
         datagram: &[u8],
         route: Route,
         now: Instant,
-    ) -> Option<()> {
+    ) -> Result<(), DropReason> {
         if self.budget.overdrawn_until(now).is_some() {
             webrtc_limited(WebrtcLimit::DatagramRate);
-            return None;
+            return Err(DropReason::OverBudget);
         }
         self.transport.receive_check(datagram, route, now)?;
         // Only authentic checks count, or a stranger could use up the budget.
-        self.budget.spend(LEAST_COST, now);
-        Some(())
+        self.budget.spend(MIN_COST, now);
+        Ok(())
     }
 
     /// Handles a STUN response, DTLS, RTP or RTCP from a route that the client has checked, and passes on its media and feedback.
@@ -168,7 +172,7 @@ impl Peer {
         received: impl FnMut(Received),
         now: Instant,
     ) {
-        if !self.budget.try_spend(datagram.len().max(LEAST_COST), now) {
+        if !self.budget.try_spend(datagram.len().max(MIN_COST), now) {
             return webrtc_limited(WebrtcLimit::DatagramRate);
         }
         if is_stun(datagram) {
@@ -178,9 +182,10 @@ impl Peer {
         if !is_media(datagram) {
             self.receive_dtls(datagram, now);
         } else if let Some(packet) = self.transport.receive_media(datagram, now) {
-            match is_rtcp(datagram) {
-                true => self.receive_rtcp(packet, received, now),
-                false => self.receive_rtp(packet, now).into_iter().for_each(received),
+            if is_rtcp(datagram) {
+                self.receive_rtcp(packet, received, now)
+            } else {
+                self.receive_rtp(packet, now).into_iter().for_each(received)
             }
         }
     }
@@ -232,6 +237,8 @@ impl Peer {
         is_muted: bool,
         now: Instant,
     ) {
+        // The publisher chooses the sequence numbers. Encrypting two packets under one index would repeat the key
+        // stream of SRTP.
         if self.transport.protector().is_some()
             && let Some(subscription) = self.subscription(track)
             && let Some(packet) = subscription.rewrite(packet, is_muted, now)

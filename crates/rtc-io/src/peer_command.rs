@@ -2,6 +2,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tandem_model::{ParticipantSid, TrackId};
+use tracing::debug;
 
 use crate::{Channel, Description, MediaKind, PeerId};
 
@@ -64,4 +65,36 @@ pub struct TrackHeader {
     pub kind: MediaKind,
     /// Whether its payloads have end-to-end encryption.
     pub is_encrypted: bool,
+}
+
+impl PeerCommand {
+    /// Logs a command that changes the connection. Descriptions and messages are left out, because they are private.
+    pub(crate) fn log(&self, PeerId(peer): PeerId) {
+        match self {
+            Self::Offer { id, .. } => debug!(peer, offer = id, "a WebRTC client offers"),
+            Self::Answer { id, .. } => debug!(peer, offer = id, "a WebRTC client answers"),
+            Self::RestartIce => debug!(peer, "a WebRTC connection restarts ICE"),
+            Self::Publish { track, .. } => {
+                debug!(peer, track = %track.id, kind = ?track.kind, "a WebRTC client sends a track");
+            }
+            Self::Unpublish(track) => debug!(peer, %track, "a WebRTC client stops sending a track"),
+            Self::Subscribe(track) => {
+                debug!(peer, track = %track.id, "a WebRTC client receives a track");
+            }
+            Self::Unsubscribe(track) => {
+                debug!(peer, %track, "a WebRTC client stops receiving a track");
+            }
+            Self::SetPaused(track, is_paused) => {
+                debug!(peer, %track, is_paused, "a WebRTC client pauses or resumes a track");
+            }
+            Self::ExpectTraffic => debug!(peer, "a WebRTC connection is probed"),
+            // The room logs muting, and the others recur for as long as media or data flow.
+            Self::SetMuted(..)
+            | Self::RequestPicture(_)
+            | Self::LimitBitrate(..)
+            | Self::Send { .. }
+            | Self::SlowDown
+            | Self::PauseData(_) => {}
+        }
+    }
 }

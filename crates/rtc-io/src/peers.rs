@@ -7,6 +7,7 @@ use ahash::RandomState;
 use tandem_model::TrackId;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use crate::dropped::DropReason;
 use crate::peer::{Peer, Received};
 use crate::port::{Port, Route};
 use crate::stun::{is_media, is_response, is_rtcp, is_stun, receiver_ufrag};
@@ -75,6 +76,7 @@ impl Peers {
     /// Changes a connection, whose output leaves with the next [`Self::flush`]. `None` if it has ended.
     pub(crate) fn with<T>(&mut self, id: PeerId, change: impl FnOnce(&mut Peer) -> T) -> Option<T> {
         let entry = self.entries.get_mut(&id)?;
+        // The flag keeps a connection from being listed, and flushed, twice.
         if !std::mem::replace(&mut entry.is_busy, true) {
             self.busy.push(id);
         }
@@ -90,7 +92,10 @@ impl Peers {
     /// Gives a datagram to its connection, and returns whether it has one. Checks name it; others follow their route.
     pub(crate) fn receive(&mut self, datagram: &[u8], route: Route, now: Instant) -> bool {
         if is_stun(datagram) && !is_response(datagram) {
-            return self.receive_check(datagram, route, now).is_some();
+            return self
+                .receive_check(datagram, route, now)
+                .inspect_err(|reason| reason.log())
+                .is_ok();
         }
         let Some((id, used_at)) = self.id_by_route.get_mut(&route) else {
             return false;
@@ -110,23 +115,44 @@ impl Peers {
         true
     }
 
-    fn receive_check(&mut self, datagram: &[u8], route: Route, now: Instant) -> Option<()> {
-        let id = *self.id_by_ufrag.get(receiver_ufrag(datagram)?)?;
+    fn receive_check(
+        &mut self,
+        datagram: &[u8],
+        route: Route,
+        now: Instant,
+    ) -> Result<(), DropReason> {
+        let id = *receiver_ufrag(datagram)
+            .and_then(|ufrag| self.id_by_ufrag.get(ufrag))
+            .ok_or(DropReason::UnknownConnection)?;
         let holder = self.id_by_route.get(&route).copied();
         if holder.is_some_and(|(holder, used_at)| holder != id && now < used_at + ROUTE_HOLD) {
-            return None;
+            return Err(DropReason::RouteTaken);
         }
-        self.with(id, |peer| peer.receive_check(datagram, route, now))??;
+        self.with(id, |peer| peer.receive_check(datagram, route, now))
+            .ok_or(DropReason::UnknownConnection)??;
+        // The route changes hands only now, after the check has proved to be authentic.
         if let Some(holder) = holder.and_then(|(holder, _)| self.entries.get_mut(&holder)) {
             holder.routes.retain(|other| *other != route);
         }
+        if holder.is_none_or(|(holder, _)| holder != id) {
+            let is_tcp = matches!(route, Route::Tcp(_));
+            tracing::debug!(
+                peer = id.0,
+                is_tcp,
+                "a WebRTC client has checked a new route"
+            );
+        }
         self.id_by_route.insert(route, (id, now));
-        let routes = &mut self.entries.get_mut(&id)?.routes;
+        let routes = &mut self
+            .entries
+            .get_mut(&id)
+            .ok_or(DropReason::UnknownConnection)?
+            .routes;
         routes.push(route);
         if routes.len() > MAX_ROUTES {
             self.id_by_route.remove(&routes.remove(0));
         }
-        Some(())
+        Ok(())
     }
 
     pub(crate) fn handle_timeouts(&mut self, now: Instant) {
@@ -173,6 +199,7 @@ impl Peers {
             };
             let flushed = entry.guarded(|peer, events| {
                 while let Some(event) = peer.poll_event(now) {
+                    event.log(id);
                     events.peer_event(event);
                 }
                 peer.transmit(now);

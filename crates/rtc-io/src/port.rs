@@ -1,13 +1,14 @@
+mod tcp;
+
 use std::io;
-use std::net::{SocketAddr, UdpSocket};
+use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::time::{Duration, Instant};
 
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::socket::{setsockopt, sockopt};
 use tandem_rtp_io::queue::Receiver;
 
-use crate::rtc_handle::Command;
-use crate::tcp::TcpPort;
+use self::tcp::TcpPort;
 
 /// Datagrams read in one tick at most, so that timers and commands are never delayed for long.
 const MAX_DATAGRAMS: usize = 4096;
@@ -15,7 +16,7 @@ const MAX_DATAGRAMS: usize = 4096;
 /// about 100.
 const FLOOD_DATAGRAMS: usize = 32;
 /// The longest datagram in octets, over UDP and TCP.
-pub(crate) const LONGEST_DATAGRAM: usize = 2048;
+pub(crate) const MAX_DATAGRAM_LEN: usize = 2048;
 /// Octets of each buffer of the UDP socket, if the system allows them. Its default holds one tick of 1,000 clients.
 const SOCKET_BUFFER: usize = 4 << 20;
 /// The epoll tokens.
@@ -41,7 +42,7 @@ impl Route {
 /// The sockets that all connections share. None of them blocks.
 pub(crate) struct Port {
     udp: UdpSocket,
-    pub(crate) tcp: TcpPort,
+    tcp: TcpPort,
     epoll: Epoll,
     /// The datagrams of the last round.
     last_read: usize,
@@ -55,11 +56,13 @@ pub(crate) struct Readable {
 }
 
 impl Port {
-    pub(crate) fn new(
+    /// `commands` end a [`Self::wait`], too.
+    pub(crate) fn new<T>(
         udp: UdpSocket,
-        tcp: TcpPort,
-        commands: &Receiver<Command>,
+        tcp: TcpListener,
+        commands: &Receiver<T>,
     ) -> io::Result<Self> {
+        let tcp = TcpPort::new(tcp)?;
         udp.set_nonblocking(true)?;
         setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
         setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
@@ -76,10 +79,10 @@ impl Port {
     }
 
     /// Waits until there is a command, a socket is readable or the timeout has passed. May return earlier.
-    pub(crate) fn wait(&self, commands: &Receiver<Command>, timeout: Duration) -> Readable {
+    pub(crate) fn wait<T>(&self, commands: &Receiver<T>, timeout: Duration) -> Readable {
         // Rounded up, so that the timer is due afterwards.
-        let timeout = EpollTimeout::try_from(timeout.as_micros().div_ceil(1000));
-        let timeout = timeout.unwrap_or(EpollTimeout::MAX);
+        let timeout =
+            EpollTimeout::try_from(timeout.as_micros().div_ceil(1000)).unwrap_or(EpollTimeout::MAX);
         let mut events = [EpollEvent::empty(); 3];
         let waited = commands.wait_with(|| self.epoll.wait(&mut events, timeout));
         let may_read = |token| match waited {
@@ -112,8 +115,18 @@ impl Port {
         self.last_read > FLOOD_DATAGRAMS + 2 * connections
     }
 
+    /// Whether TCP streams cannot be accepted, so that [`Self::wait`] returns at once.
+    pub(crate) fn is_stalled(&self) -> bool {
+        self.tcp.is_stalled
+    }
+
+    /// Closes the TCP streams that no connection uses.
+    pub(crate) fn close_idle(&mut self, now: Instant) {
+        self.tcp.close_idle(now);
+    }
+
     fn read_udp(&mut self, mut receive: impl FnMut(&[u8], Route) -> bool) {
-        let mut buffer = [0; LONGEST_DATAGRAM];
+        let mut buffer = [0; MAX_DATAGRAM_LEN];
         for _ in 0..MAX_DATAGRAMS {
             // Nothing is left to read, or an earlier datagram did not arrive at a client.
             let Ok((length, source)) = self.udp.recv_from(&mut buffer) else {

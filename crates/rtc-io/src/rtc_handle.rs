@@ -1,4 +1,3 @@
-use std::collections::BTreeMap;
 use std::io;
 use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::sync::Arc;
@@ -12,17 +11,14 @@ use tandem_rtp_io::{
     DatagramSink, NoSession, Relay, RelaySession, RelaySide, TrackInput, TrackPacket, TrackSink,
 };
 
+use crate::command::{COMMAND_BOUND, Command, Offerer};
 use crate::engine::Engine;
 use crate::local_description::Candidates;
+use crate::peer_event::PeerEvents;
+use crate::peer_id::PeerId;
 use crate::port::Port;
 use crate::relay::{End, Link};
-use crate::tcp::TcpPort;
-use crate::{MediaKind, Outbox, PeerCommand, Quality, ReceiverReport, RelayedEvent, TrackHeader};
-
-/// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
-pub const COMMAND_BOUND: usize = 65_536;
-/// The most connections of a node.
-pub const MAX_PEERS: usize = 10_000;
+use crate::{MediaKind, Outbox, PeerCommand, ReceiverReport, RelayedEvent, TrackHeader};
 
 /// The sockets for WebRTC, which are bound to the same IP address.
 #[derive(Debug)]
@@ -33,119 +29,6 @@ pub struct RtcConfig {
     pub tcp: TcpListener,
     /// The address that clients get. Default: the one that is bound, or the one that reaches the client.
     pub advertised_ip: Option<IpAddr>,
-}
-
-/// Identifies a connection.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct PeerId(pub u64);
-
-/// The side of a connection that sends the offers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Offerer {
-    Client,
-    /// The client only receives. [`PeerEvent::Offered`] follows at once, and whenever its tracks have changed.
-    Server,
-}
-
-/// A data channel of LiveKit's clients.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Channel {
-    /// Every message arrives, in order.
-    Reliable,
-    /// Messages may be lost.
-    Lossy,
-}
-
-/// The answer to an offer.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Answer {
-    /// The number that the offer had.
-    pub id: u32,
-    pub sdp: String,
-    /// The media sections in which the client receives tracks.
-    pub track_by_mid: BTreeMap<String, TrackId>,
-    /// The tracks that the client sends.
-    pub published: Vec<OfferedTrack>,
-}
-
-/// A track that a client sends according to its offer.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct OfferedTrack {
-    /// The client's own id of the track.
-    pub client_id: String,
-    pub is_video: bool,
-}
-
-/// An offer to a client that has two connections.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Offer {
-    /// Counts the offers of the connection, from 1.
-    pub id: u32,
-    pub sdp: String,
-    /// The media sections in which the client receives tracks.
-    pub track_by_mid: BTreeMap<String, TrackId>,
-}
-
-/// The level of a participant's speech.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Speaker {
-    pub participant: ParticipantSid,
-    /// 0 to 1, linear.
-    pub level: f32,
-    pub is_active: bool,
-}
-
-/// Receives the events of a connection. Called on the thread of the port; it must not block.
-pub trait PeerEvents: Send + Sync + 'static {
-    /// Called for each event.
-    fn peer_event(&self, event: PeerEvent);
-}
-
-/// An event of a connection.
-#[derive(Clone, PartialEq, Debug)]
-pub enum PeerEvent {
-    Answered(Answer),
-    /// The client must answer. Only with [`Offerer::Server`].
-    Offered(Offer),
-    /// The node has too many connections. The text says so.
-    Rejected(String),
-    /// The client must send another offer, with this many additional sections to receive media in.
-    SectionsNeeded {
-        audio: u32,
-        video: u32,
-    },
-    /// Media can flow.
-    Connected,
-    /// The connection is lost.
-    Failed,
-    Data(Channel, Bytes),
-    /// Speakers whose level has changed.
-    Speakers(Vec<Speaker>),
-    /// The quality of the client and of the publishers that it receives, every 5 s.
-    Quality(BTreeMap<ParticipantSid, Quality>),
-}
-
-pub(crate) enum Command {
-    Open {
-        peer: PeerId,
-        candidates: Candidates,
-        events: Arc<dyn PeerEvents>,
-        offerer: Offerer,
-    },
-    /// The client has its room or its connection on another node.
-    Link(PeerId, Box<Link>),
-    Peer(PeerId, PeerCommand),
-    Report(PeerId, ReceiverReport),
-    /// A datagram from the other end of a link.
-    Datagram(PeerId, Bytes),
-    SetMix(TrackId, Option<TrackInput>),
-    SetMuted(TrackId, bool),
-    /// The next 20 ms of a caller's track.
-    Packet(TrackId, TrackPacket),
-    /// The track has ended.
-    End(TrackId),
-    Close(PeerId),
-    Stop,
 }
 
 /// A handle to the WebRTC port. A clone is another handle to the same port.
@@ -176,7 +59,7 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let address = config.udp.local_addr()?;
     let tcp_port = config.tcp.local_addr()?.port();
     let (commands, inbox) = bounded(COMMAND_BOUND)?;
-    let port = Port::new(config.udp, TcpPort::new(config.tcp)?, &inbox)?;
+    let port = Port::new(config.udp, config.tcp, &inbox)?;
     let engine = Engine::new(port, inbox);
     let thread = std::thread::Builder::new().name("rtc".to_owned());
     let thread = thread.spawn(|| engine.run())?;
@@ -271,7 +154,8 @@ impl Rtc {
             End::Room { .. } => RelaySide::Room,
             End::Connection(_) => RelaySide::Gateway,
         };
-        let (peer, commands) = (self.next_peer(), self.shared.commands.clone());
+        let peer = self.next_peer();
+        let commands = self.shared.commands.clone();
         let session =
             relay.open_datagrams(session, side, Arc::new(LinkInput { commands, peer }))?;
         self.send_command(Command::Link(peer, Box::new(Link::new(end, session))));
@@ -342,9 +226,10 @@ impl Rtc {
                 | Command::SetMix(_, Some(_))
                 | Command::SetMuted(..)
         );
-        match can_wait {
-            true => self.shared.commands.send_lazily(command),
-            false => self.shared.commands.send(command),
+        if can_wait {
+            self.shared.commands.send_lazily(command)
+        } else {
+            self.shared.commands.send(command)
         }
     }
 }

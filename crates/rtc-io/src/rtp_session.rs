@@ -14,9 +14,10 @@ use rtc::shared::marshal::{Marshal as _, MarshalSize as _};
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use crate::Budget;
+use crate::description::Section;
+use crate::dropped::DropReason;
 use crate::history::History;
 use crate::media::Media;
-use crate::section::Section;
 use crate::transport::Transport;
 
 /// The most packets in one request for retransmission: 1 s of a sharp video.
@@ -225,6 +226,7 @@ impl RtpSession {
         let _ = self
             .interceptors
             .handle_read(tagged(Packet::Rtcp(packets), now));
+        // The chain passes each packet on, and would keep it until it is read.
         while self.interceptors.poll_read().is_some() {}
     }
 
@@ -266,7 +268,7 @@ impl RtpSession {
             } else if let Packet::Rtcp(packets) = &written.message.packet
                 && let Ok(octets) = rtc::rtcp::packet::marshal(packets)
             {
-                transport.send_rtcp(&octets);
+                transport.send_rtcp(&octets).unwrap_or_else(DropReason::log);
             }
         }
     }
@@ -299,7 +301,9 @@ impl Source {
 }
 
 fn send_rtp(packet: &rtc::rtp::Packet, transport: &mut Transport) {
-    transport.send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok());
+    transport
+        .send_rtp(packet.marshal_size(), |space| packet.marshal_to(space).ok())
+        .unwrap_or_else(DropReason::log);
 }
 
 fn tagged(packet: Packet, now: Instant) -> TaggedPacket {
@@ -361,7 +365,8 @@ mod tests {
         let mut is_forwarded = |ssrc, layer: Option<&'static str>| {
             session.set_sources(&sections);
             let mut packet = rtc::rtp::Packet::default();
-            (packet.header.ssrc, packet.header.payload_type) = (ssrc, 96);
+            packet.header.ssrc = ssrc;
+            packet.header.payload_type = 96;
             for (number, value) in layer.into_iter().flat_map(|layer| [(4, "v"), (10, layer)]) {
                 packet
                     .header

@@ -16,7 +16,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use crate::chunk_limits::{ChunkLimits, RECEIVE_WINDOW};
 
 /// The longest message in octets. LiveKit's clients send 64,000 at most.
-pub(crate) const LONGEST_MESSAGE: u32 = 64 << 10;
+pub(crate) const MAX_MESSAGE_LEN: u32 = 64 << 10;
 /// The memory of a waiting message beside its payload, in octets.
 const MESSAGE_OVERHEAD: usize = 512;
 /// The most streams in each direction, as in browsers.
@@ -76,7 +76,7 @@ impl Sctp {
     pub(crate) fn new(role: DtlsRole, now: Instant) -> Self {
         let config = TransportConfig::default()
             .with_max_receive_buffer_size(RECEIVE_WINDOW)
-            .with_max_message_size(LONGEST_MESSAGE)
+            .with_max_message_size(MAX_MESSAGE_LEN)
             .with_max_num_inbound_streams(MAX_STREAMS)
             .with_max_num_outbound_streams(MAX_STREAMS);
         let mut endpoint = Endpoint::new(
@@ -177,7 +177,7 @@ impl Sctp {
                 continue;
             };
             self.readable.push_back(id);
-            if let Ok(octets) = chunks.to_payload(LONGEST_MESSAGE as usize) {
+            if let Ok(octets) = chunks.to_payload(MAX_MESSAGE_LEN as usize) {
                 self.limits.note_read(&octets);
                 return Some(SctpMessage {
                     stream: id,

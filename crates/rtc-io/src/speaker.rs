@@ -1,4 +1,3 @@
-use crate::Speaker;
 use tandem_model::ParticipantSid;
 
 /// Speech is louder than this many dB below full scale.
@@ -9,6 +8,15 @@ const SPEECH_PERCENT: u32 = 40;
 const WINDOW_PACKETS: u32 = 20;
 /// Levels are rounded to this fraction, so that small changes are not reported.
 const STEPS: f32 = 8.0;
+
+/// The level of a participant's speech.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Speaker {
+    pub participant: ParticipantSid,
+    /// 0 to 1, linear.
+    pub level: f32,
+    pub is_active: bool,
+}
 
 /// Decides whether a track has speech, from the levels of its packets (RFC 6464).
 #[derive(Default)]
@@ -30,10 +38,8 @@ impl SpeakerMeter {
 
     /// Ends a window. Returns the speaker if its level has changed.
     pub(crate) fn end_window(&mut self, participant: &ParticipantSid) -> Option<Speaker> {
-        let (packets, below) = (
-            std::mem::take(&mut self.packets),
-            std::mem::take(&mut self.below),
-        );
+        let packets = std::mem::take(&mut self.packets);
+        let below = std::mem::take(&mut self.below);
         let is_active = packets * 100 >= WINDOW_PACKETS * SPEECH_PERCENT;
         let steps = if is_active { steps(below / packets) } else { 0 };
         let has_changed = std::mem::replace(&mut self.reported, steps) != steps;

@@ -72,6 +72,7 @@ impl Track {
 
     /// Gives a packet to the room's mix, and to the meters.
     pub(crate) fn receive(&mut self, packet: &MediaPacket, is_muted: bool) {
+        // Muted packets are counted, too, or they would look like a loss.
         self.loss.add(packet.sequence);
         if is_muted {
             return;
@@ -99,6 +100,7 @@ impl MediaPacket {
             sequence: packet.header.sequence_number,
             timestamp: packet.header.timestamp,
             is_marked: packet.header.marker,
+            // The top bit is the flag for voice activity (RFC 6464 §3).
             level_below: level.unwrap_or(u8::MAX) & 0x7f,
             payload: packet.payload,
         }

@@ -9,6 +9,7 @@ use tandem_rtp_proto::srtp::{MAX_OVERHEAD, Protector, SrtpKeys, Unprotector};
 
 use crate::PeerEvent;
 use crate::description::MAX_SECTIONS;
+use crate::dropped::DropReason;
 use crate::port::Route;
 use crate::stun::is_rtcp;
 
@@ -63,7 +64,8 @@ impl Transport {
     /// Takes the settings of a description. Those of DTLS count only once. Returns whether the client has restarted ICE.
     pub(crate) fn set_remote(&mut self, peer: WebRtcPeer, now: Instant) -> bool {
         let Some(remote) = &mut self.remote else {
-            (self.remote, self.fails_at) = (Some(peer), Some(now + CONSENT_TIMEOUT));
+            self.remote = Some(peer);
+            self.fails_at = Some(now + CONSENT_TIMEOUT);
             return false;
         };
         std::mem::replace(&mut remote.ice, peer.ice) != remote.ice
@@ -80,21 +82,23 @@ impl Transport {
             .map_or(DtlsRole::Server, |peer| peer.dtls.role)
     }
 
-    /// Answers a connectivity check. `None` if it is not authentic.
+    /// Answers a connectivity check.
     pub(crate) fn receive_check(
         &mut self,
         datagram: &[u8],
         route: Route,
         now: Instant,
-    ) -> Option<()> {
-        let remote = self.remote.as_ref()?;
+    ) -> Result<(), DropReason> {
+        let remote = self.remote.as_ref().ok_or(DropReason::NotConnected)?;
         let check = IceCheck::verify(
             datagram,
             route.address(),
             &self.local,
             Some(&remote.ice.ufrag),
-        )?;
+        )
+        .ok_or(DropReason::NotAuthentic)?;
         self.outgoing.push_back((check.response, route));
+        // The handshake of TCP has shown that the address answers. A UDP source may be forged.
         if matches!(route, Route::Tcp(_)) {
             self.route.confirm(route);
         }
@@ -113,7 +117,7 @@ impl Transport {
         }
         self.renew_consent(now);
         self.check_route(now);
-        Some(())
+        Ok(())
     }
 
     /// Takes a STUN response, which may answer our check of a new route.
@@ -158,6 +162,7 @@ impl Transport {
             }
             other @ (State::New | State::Failed) => self.state = other,
         }
+        // Only data that DTLS has authenticated shows that the client is still there.
         if !packets.is_empty() {
             self.renew_consent(now);
         }
@@ -167,10 +172,12 @@ impl Transport {
 
     /// Verifies and decrypts RTP or RTCP.
     pub(crate) fn receive_media(&mut self, datagram: &[u8], now: Instant) -> Option<Bytes> {
-        let (unprotector, mut packet) = (&mut self.srtp()?.unprotector, BytesMut::from(datagram));
-        let length = match is_rtcp(datagram) {
-            true => unprotector.unprotect_rtcp(&mut packet),
-            false => unprotector.unprotect(&mut packet),
+        let unprotector = &mut self.srtp()?.unprotector;
+        let mut packet = BytesMut::from(datagram);
+        let length = if is_rtcp(datagram) {
+            unprotector.unprotect_rtcp(&mut packet)
+        } else {
+            unprotector.unprotect(&mut packet)
         };
         packet.truncate(length.ok()?);
         self.renew_consent(now);
@@ -182,25 +189,36 @@ impl Transport {
         Some(&mut self.srtp()?.protector)
     }
 
-    /// Sends an RTP packet of `length` octets, which `write` produces. `None` if it is dropped.
+    /// Sends an RTP packet of `length` octets, which `write` produces.
     pub(crate) fn send_rtp(
         &mut self,
         length: usize,
         write: impl FnOnce(&mut [u8]) -> Option<usize>,
-    ) -> Option<()> {
+    ) -> Result<(), DropReason> {
         let mut datagram = vec![0; length + MAX_OVERHEAD];
-        let length = write(&mut datagram)?;
-        let length = self.protector()?.protect(&mut datagram, length)?;
+        let length = write(&mut datagram).ok_or(DropReason::Unencodable)?;
+        let length = self
+            .protector()
+            .ok_or(DropReason::NotConnected)?
+            .protect(&mut datagram, length)
+            .ok_or(DropReason::Unencodable)?;
         datagram.truncate(length);
-        self.outgoing.push_back((datagram, self.route.current()?));
-        Some(())
+        self.send_media(datagram)
     }
 
-    /// `None` if the packet is dropped.
-    pub(crate) fn send_rtcp(&mut self, packet: &[u8]) -> Option<()> {
-        let datagram = self.protector()?.protect_rtcp(packet)?;
-        self.outgoing.push_back((datagram, self.route.current()?));
-        Some(())
+    pub(crate) fn send_rtcp(&mut self, packet: &[u8]) -> Result<(), DropReason> {
+        let datagram = self
+            .protector()
+            .ok_or(DropReason::NotConnected)?
+            .protect_rtcp(packet)
+            .ok_or(DropReason::Unencodable)?;
+        self.send_media(datagram)
+    }
+
+    fn send_media(&mut self, datagram: Vec<u8>) -> Result<(), DropReason> {
+        let route = self.route.current().ok_or(DropReason::NoRoute)?;
+        self.outgoing.push_back((datagram, route));
+        Ok(())
     }
 
     pub(crate) fn send_sctp(&mut self, packet: &[u8], now: Instant) {
@@ -271,11 +289,14 @@ impl Transport {
     }
 
     fn renew_consent(&mut self, now: Instant) {
+        // `None` stays, so that a late packet does not revive the timer of a failed connection.
         self.fails_at = self.fails_at.map(|_| now + CONSENT_TIMEOUT);
     }
 
     fn fail(&mut self) {
-        (self.state, self.fails_at, self.event) = (State::Failed, None, Some(PeerEvent::Failed));
+        self.state = State::Failed;
+        self.fails_at = None;
+        self.event = Some(PeerEvent::Failed);
     }
 }
 

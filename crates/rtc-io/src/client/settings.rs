@@ -31,12 +31,12 @@ const NACK_HISTORY: u16 = 256;
 /// The DTLS certificate of all connections. Servers trust its fingerprint in the description, so it never expires.
 static CERTIFICATE: LazyLock<RTCCertificate> = LazyLock::new(|| {
     let provider = default_provider().expect("the library is built with ring");
-    let generated = RTCCertificate::generate(
+    RTCCertificate::generate(
         provider.crypto(),
         SignatureScheme::EcdsaP256Sha256,
         CertificateParams::default(),
-    );
-    generated.expect("ring supports P-256")
+    )
+    .expect("ring supports P-256")
 });
 
 /// A connection for Opus, without candidates.
@@ -52,7 +52,8 @@ pub(crate) fn build(settings: SettingEngine, now: Instant) -> Result<RTCPeerConn
 }
 
 fn media_engine() -> Result<MediaEngine, Error> {
-    let (mut media, kind) = (MediaEngine::default(), RtpCodecKind::Audio);
+    let mut media = MediaEngine::default();
+    let kind = RtpCodecKind::Audio;
     let codec = RTCRtpCodecParameters {
         rtp_codec: opus(),
         payload_type: MediaKind::Audio.codec().payload_type,
@@ -61,7 +62,8 @@ fn media_engine() -> Result<MediaEngine, Error> {
     for uri in [AUDIO_LEVEL_URI, SDES_MID_URI].map(str::to_owned) {
         media.register_header_extension(RTCRtpHeaderExtensionCapability { uri }, kind, None)?;
     }
-    let (typ, parameter) = ("nack".to_owned(), String::new());
+    let typ = "nack".to_owned();
+    let parameter = String::new();
     media.register_feedback(RTCPFeedback { typ, parameter }, kind);
     Ok(media)
 }

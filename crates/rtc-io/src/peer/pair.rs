@@ -266,7 +266,7 @@ impl Pair {
         let copy = self.damage.as_mut().map(|random| damaged(datagram, random));
         for datagram in copy.as_deref().into_iter().chain([datagram]) {
             if is_stun(datagram) && !is_response(datagram) {
-                self.peer.receive_check(datagram, self.route, self.now);
+                let _ = self.peer.receive_check(datagram, self.route, self.now);
             } else {
                 self.peer.receive(
                     datagram,
@@ -323,9 +323,10 @@ pub(super) fn packet(sequence: u16) -> MediaPacket {
 pub(super) fn damaged(octets: &[u8], random: &mut StdRng) -> Vec<u8> {
     let mut copy = octets.to_vec();
     let at = random.random_range(..copy.len());
-    match random.random_ratio(1, 4) {
-        true => copy.truncate(at),
-        false => copy[at] ^= random.random_range(1..=u8::MAX),
+    if random.random_ratio(1, 4) {
+        copy.truncate(at);
+    } else {
+        copy[at] ^= random.random_range(1..=u8::MAX);
     }
     copy
 }

@@ -383,8 +383,11 @@ fn packets_name_their_section_if_the_extension_fits() {
         pair.subscribe();
         let offer = Description::parse(&offer).expect("valid");
         pair.peer.answer(1, offer, pair.now);
-        let sent = pair.peer.subscriptions[0].rewrite(&packet(1), false, pair.now);
-        let named = sent.expect("a packet").header.get_extension(number);
+        let named = pair.peer.subscriptions[0]
+            .rewrite(&packet(1), false, pair.now)
+            .expect("a packet")
+            .header
+            .get_extension(number);
         assert_eq!(named.as_deref(), is_named.then_some(mid.as_bytes()));
     }
 }
@@ -399,7 +402,8 @@ fn smaller_layers_of_firefox_are_declined() {
         "\no=mozilla...THIS_IS_SDPARTA-99.0 1 0 IN IP4 0.0.0.0\n",
         1,
     );
-    let (offer, now) = (Description::parse(&offer).expect("valid"), Instant::now());
+    let offer = Description::parse(&offer).expect("valid");
+    let now = Instant::now();
     let answer = Peer::new(NODE, false, now).answer(1, offer, now).sdp;
     let is_about_layers =
         |line: &&str| line.starts_with("a=rid") || line.starts_with("a=simulcast");
@@ -410,7 +414,8 @@ fn smaller_layers_of_firefox_are_declined() {
 #[test]
 fn handshakes_survive_the_loss_of_any_datagram() {
     for lost in 0..24 {
-        let (mut pair, mut count) = (Pair::negotiated(), 0..);
+        let mut pair = Pair::negotiated();
+        let mut count = 0..;
         pair.loses = Box::new(move |datagram| !is_media(datagram) && count.next() == Some(lost));
         pair.send_data(Channel::Reliable, "early".into());
         pair.run(10);
@@ -441,7 +446,8 @@ fn answer_keeps_every_section_and_pauses_smaller_layers() {
          m=video 0 UDP/TLS/RTP/SAVPF 98 120\na=mid:b\na=bundle-only\na=rtpmap:120 VP8/90000\na=sendonly\na=simulcast:send q;f\n\
          m=audio 0 UDP/TLS/RTP/SAVPF 111\na=mid:c\na=rtpmap:111 opus/48000/2\n",
     );
-    let (offer, now) = (Description::parse(&offer).expect("valid"), Instant::now());
+    let offer = Description::parse(&offer).expect("valid");
+    let now = Instant::now();
     let answer = Peer::new(NODE, false, now).answer(1, offer, now).sdp;
     let is_shown = |line: &&str| {
         ["m=", "a=group", "a=simulcast", "a=recvonly"]
@@ -504,7 +510,8 @@ fn damaged_offers_are_answered_or_rejected() {
 
 #[test]
 fn panic_ends_one_connection() {
-    let (mut peers, events) = (Peers::default(), Arc::new(Mutex::new(Vec::new())));
+    let mut peers = Peers::default();
+    let events = Arc::new(Mutex::new(Vec::new()));
     for id in [1, 2] {
         peers.insert(PeerId(id), Pair::new().peer, events.clone());
     }
@@ -518,7 +525,8 @@ fn panic_ends_one_connection() {
 
 #[test]
 fn slow_receiver_slows_its_sender() {
-    let (mut sender, mut receiver) = (Pair::connected(), Pair::connected());
+    let mut sender = Pair::connected();
+    let mut receiver = Pair::connected();
     let message = Bytes::from(vec![0; 16 << 10]);
     let sent = (0..100).position(|_| receiver.send_data(Channel::Reliable, message.clone()));
     // Each message also counts with its overhead.

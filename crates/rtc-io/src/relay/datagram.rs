@@ -71,7 +71,8 @@ impl Datagram {
 
 impl RelayedPacket {
     fn encode(&self, number: u64) -> Vec<u8> {
-        let (id, media) = (self.track.as_str().as_bytes(), &self.media);
+        let id = self.track.as_str().as_bytes();
+        let media = &self.media;
         let payload = if self.is_muted {
             &[][..]
         } else {
@@ -91,7 +92,8 @@ impl RelayedPacket {
     }
 
     fn decode(mut octets: Bytes) -> Option<Self> {
-        let (sequence, timestamp) = (octets.try_get_u16().ok()?, octets.try_get_u32().ok()?);
+        let sequence = octets.try_get_u16().ok()?;
+        let timestamp = octets.try_get_u32().ok()?;
         let (&[flags, level_below, length], rest) = octets.split_first_chunk()?;
         let (id, payload) = rest.split_at_checked(length.into())?;
         Some(Self {

@@ -9,7 +9,7 @@ const MAX_KEPT: usize = 1_024;
 /// How long a packet is kept. Later it would be too late to play.
 const KEEP_TIME: Duration = Duration::from_secs(1);
 /// The longest gap that is requested. A longer one is an outage, and its packets would only delay newer ones.
-const LONGEST_GAP: u64 = 128;
+const MAX_GAP: u64 = 128;
 
 /// Repeats packets that are lost between two nodes. Performs no I/O.
 ///
@@ -63,11 +63,12 @@ impl Repair {
 
     fn admit(&mut self, number: u64, send: impl FnOnce(&[u8])) -> bool {
         let expected = self.expected.unwrap_or(number);
+        // An older packet is new only if it was requested and is still missing.
         if number < expected {
             return self.missing.remove(&number);
         }
         self.expected = Some(number.saturating_add(1));
-        if (1..=LONGEST_GAP).contains(&(number - expected)) {
+        if (1..=MAX_GAP).contains(&(number - expected)) {
             self.missing.extend(expected..number);
             while self.missing.len() > MAX_KEPT {
                 self.missing.pop_first();
@@ -103,7 +104,9 @@ mod tests {
 
     impl Ends {
         fn after(packets: u16) -> Self {
-            let (mut sender, mut sent, start) = (Repair::default(), Vec::new(), Instant::now());
+            let mut sender = Repair::default();
+            let mut sent = Vec::new();
+            let start = Instant::now();
             for sequence in 0..packets {
                 sender.send(packet(sequence), start, |octets| sent.push(octets.to_vec()));
             }

@@ -97,7 +97,8 @@ impl Nodes {
     }
 
     fn client_at(&self, node: usize) -> Client {
-        let (room, own) = (&self.relays[0], &self.relays[node]);
+        let room = &self.relays[0];
+        let own = &self.relays[node];
         let session = RelaySession {
             id: rand::random(),
             keys: RelayKeys::random(),
@@ -122,7 +123,8 @@ impl Nodes {
     }
 
     fn publisher_at(&self, node: usize) -> Client {
-        let (client, track) = (self.client_at(node), video());
+        let client = self.client_at(node);
+        let track = video();
         self.rtc.command(
             client.id,
             PeerCommand::Publish {
@@ -193,11 +195,9 @@ fn each_other_node_gets_one_copy() {
 #[test]
 fn only_the_publisher_feeds_a_track() {
     let nodes = Nodes::start();
-    let (mut publisher, mut other, subscriber) = (
-        nodes.publisher_at(1),
-        nodes.client_at(1),
-        nodes.subscriber_at(2),
-    );
+    let mut publisher = nodes.publisher_at(1);
+    let mut other = nodes.client_at(1);
+    let subscriber = nodes.subscriber_at(2);
     other.send(7);
     publisher.send(0);
     assert_eq!(subscriber.packet(), packet(0));
@@ -206,7 +206,8 @@ fn only_the_publisher_feeds_a_track() {
 #[test]
 fn mute_does_not_wait_for_the_node_of_the_publisher() {
     let nodes = Nodes::start();
-    let (mut publisher, subscriber) = (nodes.publisher_at(1), nodes.subscriber_at(2));
+    let mut publisher = nodes.publisher_at(1);
+    let subscriber = nodes.subscriber_at(2);
     nodes.rtc.set_muted(video().id, true);
     assert_eq!(publisher.command(), PeerCommand::SetMuted(video().id, true));
     publisher.send(0);
@@ -217,10 +218,8 @@ fn mute_does_not_wait_for_the_node_of_the_publisher() {
 #[test]
 fn feedback_reaches_the_publisher() {
     let nodes = Nodes::start();
-    let (publisher, subscribers) = (
-        nodes.publisher_at(1),
-        [1, 2].map(|node| nodes.subscriber_at(node)),
-    );
+    let publisher = nodes.publisher_at(1);
+    let subscribers = [1, 2].map(|node| nodes.subscriber_at(node));
     nodes
         .rtc
         .report(subscribers[0].id, ReceiverReport::PictureLost(video().id));
@@ -239,9 +238,12 @@ fn feedback_reaches_the_publisher() {
 #[test]
 fn congestion_is_not_reported_for_each_message() {
     let nodes = Nodes::start();
-    let (sender, receiver) = (nodes.client_at(1), nodes.client_at(2));
+    let sender = nodes.client_at(1);
+    let receiver = nodes.client_at(2);
     for _ in 0..500 {
-        let (channel, octets, from) = (Channel::Reliable, Bytes::new(), Some(sender.id));
+        let channel = Channel::Reliable;
+        let octets = Bytes::new();
+        let from = Some(sender.id);
         nodes.rtc.command(
             receiver.id,
             PeerCommand::Send {

@@ -9,11 +9,10 @@ use std::time::Instant;
 use tandem_model::TrackId;
 use tandem_rtp_proto::sdp::DtlsRole;
 
-use crate::description::{AnswerOptions, MAX_SECTIONS};
+use super::Peer;
+use crate::description::{AnswerOptions, MAX_SECTIONS, Section};
 use crate::local_description::{Candidates, LocalDescription};
 use crate::media::MediaKind;
-use crate::peer::Peer;
-use crate::section::Section;
 use crate::subscription::{SentTrack, Subscription};
 use crate::{Answer, Description, Offer, OfferedTrack, PeerEvent};
 
@@ -39,15 +38,16 @@ enum OfferState {
 
 impl Negotiation {
     pub(crate) fn new(candidates: Candidates, is_offering: bool) -> Self {
-        let (offer_state, sections) = match is_offering {
-            true => (
+        let (offer_state, sections) = if is_offering {
+            (
                 OfferState::Node {
                     last_id: 0,
                     is_pending: false,
                 },
                 vec![Section::for_data()],
-            ),
-            false => (OfferState::Client { audio: 0, video: 0 }, Vec::new()),
+            )
+        } else {
+            (OfferState::Client { audio: 0, video: 0 }, Vec::new())
         };
         Self {
             candidates,
@@ -67,6 +67,7 @@ impl Negotiation {
 impl Peer {
     /// Answers an offer, and places as many tracks as it has sections for.
     pub(crate) fn answer(&mut self, id: u32, offer: Description, now: Instant) -> Answer {
+        // The answer to an ICE restart must have new credentials, too (RFC 8445 §9).
         if self.transport.set_remote(offer.peer, now) {
             self.transport.restart_ice();
         }
@@ -154,7 +155,8 @@ impl Peer {
     /// Offers all tracks that the client shall receive.
     fn offer(&mut self, id: u32) -> Offer {
         for kind in [MediaKind::Audio, MediaKind::Video] {
-            let (missing, sections) = (self.missing(kind) as usize, &mut self.negotiation.sections);
+            let missing = self.missing(kind) as usize;
+            let sections = &mut self.negotiation.sections;
             let indexes = (sections.len()..MAX_SECTIONS).take(missing);
             sections.extend(indexes.map(|index| Section::for_track(index, kind)));
         }

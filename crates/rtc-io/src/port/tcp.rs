@@ -13,8 +13,8 @@ use nix::sys::socket::{Backlog, listen};
 use tandem_limits::Shares;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
+use super::{MAX_DATAGRAM_LEN, Route};
 use crate::MAX_PEERS;
-use crate::port::{LONGEST_DATAGRAM, Route};
 
 /// How long a stream stays open without a datagram of a connection. Clients check a pair in reserve every 25 s.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
@@ -138,6 +138,7 @@ impl TcpPort {
         let token = self.last_token;
         self.epoll
             .add(&socket, EpollEvent::new(EpollFlags::EPOLLIN, token))?;
+        // A route is only an address, so the newer stream replaces an older one from there.
         if let Some(earlier) = self.token_by_address.insert(address, token) {
             self.streams.remove(&earlier);
             self.remove_unverified(address, earlier);
@@ -234,7 +235,7 @@ fn take_frame<'a>(octets: &mut &'a [u8]) -> io::Result<Option<&'a [u8]>> {
         return Ok(None);
     };
     let length = usize::from(u16::from_be_bytes(*length));
-    if length > LONGEST_DATAGRAM {
+    if length > MAX_DATAGRAM_LEN {
         return Err(ErrorKind::InvalidData.into());
     }
     let Some((frame, rest)) = rest.split_at_checked(length) else {

@@ -1,5 +1,5 @@
 use crate::DescriptionError;
-use crate::description::{Lines, token};
+use crate::lines::{Lines, token};
 use crate::media::{Media, MediaKind};
 
 /// The format of a section for data channels (RFC 8841 §4.1).
@@ -40,7 +40,10 @@ impl Section {
                 .and_then(token)
                 .ok_or(DescriptionError::Missing("m="))
         };
-        let (name, port, profile, mut format) = (word()?, word()?, word()?, word()?);
+        let name = word()?;
+        let port = word()?;
+        let profile = word()?;
+        let mut format = word()?;
         // With `bundle-only`, port 0 only asks for the bundle's transport (RFC 9143 §6).
         let is_closed = port == "0" && !lines.has("a=bundle-only");
         let content = match &*name {

@@ -1,0 +1,47 @@
+use std::sync::Arc;
+
+use bytes::Bytes;
+use tandem_model::TrackId;
+use tandem_rtp_io::{TrackInput, TrackPacket};
+
+use crate::local_description::Candidates;
+use crate::peer_event::PeerEvents;
+use crate::peer_id::PeerId;
+use crate::relay::Link;
+use crate::{PeerCommand, ReceiverReport};
+
+/// Commands that may wait for the thread, which takes them every 5 ms. When the queue is full, the sender blocks.
+pub const COMMAND_BOUND: usize = 65_536;
+
+/// A message to the thread of the port.
+pub(crate) enum Command {
+    Open {
+        peer: PeerId,
+        candidates: Candidates,
+        events: Arc<dyn PeerEvents>,
+        offerer: Offerer,
+    },
+    /// The client has its room or its connection on another node.
+    Link(PeerId, Box<Link>),
+    Peer(PeerId, PeerCommand),
+    Report(PeerId, ReceiverReport),
+    /// A datagram from the other end of a link.
+    Datagram(PeerId, Bytes),
+    SetMix(TrackId, Option<TrackInput>),
+    SetMuted(TrackId, bool),
+    /// The next 20 ms of a caller's track.
+    Packet(TrackId, TrackPacket),
+    /// The track has ended.
+    End(TrackId),
+    Close(PeerId),
+    Stop,
+}
+
+/// The side of a connection that sends the offers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Offerer {
+    Client,
+    /// The client only receives. [`PeerEvent::Offered`](crate::PeerEvent::Offered) follows at once, and whenever its
+    /// tracks have changed.
+    Server,
+}
