@@ -9,7 +9,10 @@ use tandem_room::{
     TrackKind, TrackSource,
 };
 use tokio::sync::watch;
+use tracing::debug;
+use tracing::field::{DisplayValue, display};
 
+use crate::join::CALL_ID;
 use crate::recorders::{RecorderSink, Recorders};
 use crate::router::{IdMap, MediaRouter};
 use crate::{
@@ -92,23 +95,34 @@ impl HostedRoom {
     }
 
     fn is_identity_taken(&self, join: &Join) -> bool {
+        // In the echo room, participants with the same identity do not replace each other.
         if join.replaces == Replaces::Anybody || self.state.is_echo() {
             return false;
         }
         let Some(other) = self.state.participant(&join.identity) else {
             return false;
         };
-        let call = join.attributes.get("sip.callID").map_or("", |id| id);
+        let call = join.attributes.get(CALL_ID).map_or("", |id| id);
         let has_same_origin = matches!(&join.replaces, Replaces::SameOrigin(origin) if self.origin_by_caller.get(&other.sid) == Some(origin));
         other.is_replaced_by(call) && !has_same_origin
     }
 
     pub(crate) fn join(&mut self, join: Join) -> Result<Joined, JoinError> {
         if self.is_identity_taken(&join) {
+            let call = join.leg.and(call_of(&join.attributes));
+            debug!(room = %self.state.sid(), call, "a participant is refused: its identity is taken");
             return Err(JoinError::IdentityTaken);
         }
         let sid = ParticipantSid::from_random(rand::random());
         let track = caller_track(&sid, &join.identity).expect("a generated id is short");
+        debug!(
+            room = %self.state.sid(),
+            participant = %sid,
+            kind = ?join.kind,
+            call = join.leg.and(call_of(&join.attributes)),
+            peer = join.client.as_ref().map(|client| client.peer.0),
+            "a participant joins"
+        );
         let leg = join.leg.map(|leg| (leg, track));
         let profile = Profile {
             sid: sid.clone(),
@@ -135,6 +149,8 @@ impl HostedRoom {
                 }
             }
         };
+        // The sink and the leg are registered first, because the join at once notifies the participant and connects its
+        // paths.
         self.sink_by_participant.insert(sid.clone(), join.sink);
         if let Replaces::SameOrigin(origin) = join.replaces {
             self.origin_by_caller.insert(sid.clone(), origin);
@@ -144,7 +160,8 @@ impl HostedRoom {
         }
         let tracks = leg.into_iter().map(|(_, track)| track).collect();
         let joined = self.update(|room| room.join(profile, tracks));
-        if joined.is_err() {
+        if let Err(error) = &joined {
+            debug!(room = %self.state.sid(), participant = %sid, ?error, "a participant is refused");
             self.forget(&sid);
         }
         Ok(Joined {
@@ -158,12 +175,29 @@ impl HostedRoom {
     }
 
     pub(crate) fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
+        // Also called for a participant that was removed before, whose end has been logged.
+        if let Some(attributes) = self.state.attributes(participant) {
+            debug!(
+                room = %self.state.sid(),
+                %participant,
+                call = call_of(attributes).filter(|_| self.is_phone(participant)),
+                ?reason,
+                "a participant leaves"
+            );
+        }
         self.update(|room| room.leave(participant, reason, now));
         self.forget(participant);
     }
 
+    fn is_phone(&self, participant: &ParticipantSid) -> bool {
+        self.state
+            .participant_by_sid(participant)
+            .is_some_and(|info| info.kind == ParticipantKind::Sip)
+    }
+
     /// Leaves without a command for the leg, which is already in the mix of another room.
     pub(crate) fn leave_with_leg(&mut self, participant: &ParticipantSid, now: Instant) {
+        // The router forgets the leg first, and so ignores the paths that the departure disconnects.
         self.router.remove(participant);
         self.leave(participant, Departure::Left, now);
     }
@@ -182,12 +216,14 @@ impl HostedRoom {
     /// Ends the room if its timeout has passed. Other rooms do not count as changed.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         if self.state.is_over(now) {
+            debug!(room = %self.state.sid(), "a room has been empty for its timeout");
             self.update(|room| room.handle_timeout(now));
         }
     }
 
     /// Changes the state of the room and carries out what follows from it.
     pub(crate) fn update<T>(&mut self, change: impl FnOnce(&mut Room) -> T) -> T {
+        // Also before the change: a room that has just lost its last dispatch still has agents to stop.
         let named_agent = self.state.names_agent();
         let result = change(&mut self.state);
         self.changed
@@ -197,7 +233,10 @@ impl HostedRoom {
                 Output::Connect(path) => self.router.connect(&path),
                 Output::Disconnect(path) => self.router.disconnect(&path),
                 Output::Notify(participant, event) => self.notify(&participant, event),
-                Output::SetMuted { track, is_muted } => self.router.set_muted(&track, is_muted),
+                Output::SetMuted { track, is_muted } => {
+                    debug!(room = %self.state.sid(), %track, is_muted, "a track is muted or unmuted");
+                    self.router.set_muted(&track, is_muted);
+                }
                 Output::SetWithheld { track, is_withheld } => {
                     self.router.set_withheld(&track, is_withheld)
                 }
@@ -219,7 +258,10 @@ impl HostedRoom {
                         observer.room_event(event);
                     }
                 }
-                Output::Ended => self.has_ended = true,
+                Output::Ended => {
+                    debug!(room = %self.state.sid(), "a room has ended");
+                    self.has_ended = true;
+                }
             }
         }
         self.follow_with_recorders();
@@ -255,6 +297,7 @@ impl HostedRoom {
             reception: Reception::Mix,
             client: ClientFeatures::default(),
         };
+        debug!(room = %self.state.sid(), participant = %sid, "a recorder joins");
         self.sink_by_participant.insert(sid.clone(), sink.clone());
         self.recorders
             .get_or_insert_default()
@@ -287,6 +330,7 @@ impl HostedRoom {
     }
 
     fn notify(&mut self, participant: &ParticipantSid, notification: Notification) {
+        self.log(participant, &notification);
         let Some(sink) = self.sink_by_participant.get(participant) else {
             return;
         };
@@ -318,6 +362,32 @@ impl HostedRoom {
                 sink.room_update(&RoomUpdate::Unpublished(track.clone()));
                 self.router.end_track(&track);
             }
+        }
+    }
+
+    fn log(&self, participant: &ParticipantSid, notification: &Notification) {
+        let room = self.state.sid();
+        match notification {
+            Notification::Heard => {
+                debug!(%room, %participant, "a participant has somebody to hear")
+            }
+            Notification::Unattended => debug!(%room, %participant, "a participant is unattended"),
+            Notification::EncryptedAudio => {
+                debug!(%room, %participant, "a phone cannot hear an encrypted track");
+            }
+            Notification::Removed { reason, attributes } => debug!(
+                %room,
+                %participant,
+                call = call_of(attributes).filter(|_| self.router.has_leg(participant)),
+                ?reason,
+                "a participant is removed"
+            ),
+            Notification::Unpublished(track) => {
+                debug!(%room, %participant, %track, "a track is no longer permitted");
+            }
+            Notification::Subscribed(_)
+            | Notification::Changed(_)
+            | Notification::SubscriptionAllowed { .. } => {}
         }
     }
 
@@ -354,12 +424,16 @@ impl HostedRoom {
         permissions: Permissions,
     ) {
         let changed = self.update(|room| room.set_permissions(participant, permissions));
+        if changed.is_ok() {
+            debug!(room = %self.state.sid(), %participant, "a participant has new permissions");
+        }
         let info = changed
             .ok()
             .and_then(|()| self.state.participant_by_sid(participant));
         let Some(info) = info.filter(|_| self.router.has_leg(participant)) else {
             return;
         };
+
         if info.tracks.is_empty() {
             let mut track =
                 caller_track(participant, &info.identity).expect("a generated id is short");
@@ -379,10 +453,16 @@ impl HostedRoom {
         track: TrackInfo,
     ) -> Result<(), PublishError> {
         let id = track.id.clone();
+        // The router must know the track before the room connects its paths.
         self.router.add_track(participant.clone(), id.clone());
         let published = self.update(|room| room.publish(participant, track));
-        if published.is_err() {
-            self.router.end_track(&id);
+        let room = self.state.sid();
+        match &published {
+            Ok(()) => debug!(%room, %participant, track = %id, "a track is published"),
+            Err(error) => {
+                debug!(%room, %participant, track = %id, ?error, "a track is refused");
+                self.router.end_track(&id);
+            }
         }
         published
     }
@@ -393,6 +473,7 @@ impl HostedRoom {
             .update(|room| room.unpublish(participant, track))
             .is_ok()
         {
+            debug!(room = %self.state.sid(), %participant, %track, "a track is unpublished");
             self.router.end_track(track);
         }
     }
@@ -481,4 +562,10 @@ pub(crate) fn caller_track(
         height: 0,
         features: TrackFeatures::default(),
     })
+}
+
+/// The field `call` of a log line, which leads from the story of a call to its room. Only for phones: other participants
+/// choose their own attributes, and those must not be logged.
+fn call_of(attributes: &Attributes) -> Option<DisplayValue<&str>> {
+    attributes.get(CALL_ID).map(|call| display(&**call))
 }

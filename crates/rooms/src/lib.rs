@@ -5,28 +5,30 @@
 //! of other nodes. `tandem-room` decides what happens in a room, and `tandem-rtp-io` mixes the audio and is reached
 //! through [`Bridge`]; `tandem-dispatch` decides which room a call enters. Read [`Rooms`] and [`Join`] first.
 
-mod backend;
 mod changed_rooms;
+mod checkpoint;
 mod cluster;
 mod hosted_room;
+mod join;
+mod observer;
 mod recorders;
 mod registry;
 mod router;
 mod rpc;
 mod sink;
 
-pub use backend::{Backend, BackendError};
 pub use changed_rooms::ChangedRooms;
+pub use checkpoint::Checkpoint;
 pub use cluster::{
-    Change, Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT, NodeUnreachable, ParticipantLink,
-    PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant, RoomNode, STREAM_BOUND, Service,
+    Backend, BackendError, Change, Cluster, Dial, ENTER_TIMEOUT, Entering, FIND_TIMEOUT,
+    NodeUnreachable, ParticipantLink, PlainDial, REQUEST_TIMEOUT, RelayedAudio, RemoteParticipant,
+    RoomNode, STREAM_BOUND, Service,
 };
+pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
+pub use observer::RoomObserver;
 pub use recorders::{RecorderSink, VoiceSource};
 pub use registry::recording::NewSubjects;
-pub use registry::{
-    Checkpoint, Client, Join, Joined, NoSuchRoom, ParticipantHandle, Replaces, RoomDefaults,
-    RoomObserver, Rooms,
-};
+pub use registry::{NoSuchRoom, RoomDefaults, Rooms};
 pub use router::{Bridge, Engines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};

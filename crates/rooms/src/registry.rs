@@ -3,6 +3,7 @@ mod dispatches;
 mod observer;
 mod playout;
 pub(crate) mod recording;
+mod rpc;
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,21 +11,17 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
+use tandem_model::{Attributes, RoomConfig, RoomName, RoomSid, Timestamp, TrackId};
 use tandem_room::{
-    Audience, ClientFeatures, Departure, JoinError, ParticipantInfo, ParticipantKind, Permissions,
-    PublishError, Room, RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant,
-    UnknownTrack,
+    Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
+    SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
 };
-use tandem_rtc_io::PeerId;
-use tandem_rtp_io::{LegId, MixId};
+use tandem_rtp_io::MixId;
 
 use crate::hosted_room::HostedRoom;
+use crate::join::{Join, Joined, ParticipantHandle};
 use crate::router::MediaRouter;
-use crate::{Bridge, ChangedRooms, Data, ParticipantSink, RoomUpdate};
-
-pub use checkpoint::Checkpoint;
-pub use observer::RoomObserver;
+use crate::{Bridge, ChangedRooms, Data, RoomObserver, RoomUpdate};
 
 /// Shards of the registry. Each has its own lock, so that calls in different rooms rarely wait for each other.
 const SHARDS: usize = 16;
@@ -71,71 +68,6 @@ impl Default for RoomDefaults {
     }
 }
 
-/// A request to join a room.
-#[derive(Clone)]
-pub struct Join {
-    /// The room to join. It is created if it does not exist.
-    pub room: RoomName,
-    /// Unique in the room.
-    pub identity: Box<str>,
-    /// The display name.
-    pub name: Box<str>,
-    /// For API clients; not interpreted.
-    pub metadata: Box<str>,
-    /// Key-value pairs, such as `sip.callStatus`.
-    pub attributes: Attributes,
-    pub kind: ParticipantKind,
-    /// The leg with a caller's audio.
-    pub leg: Option<LegId>,
-    /// Present if the participant is a WebRTC client, and not a caller.
-    pub client: Option<Box<Client>>,
-    /// Settings of the room, if this request creates it.
-    pub room_config: Option<Box<RoomConfig>>,
-    pub replaces: Replaces,
-    /// Receives the events of the participant.
-    pub sink: Arc<dyn ParticipantSink>,
-    /// The current wall-clock time.
-    pub at: Timestamp,
-}
-
-/// The participants that a new one removes if they have its identity. For any other, its request fails.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Replaces {
-    Anybody,
-    Nobody,
-    /// A caller that has joined with the same value. Others may only be showing its number.
-    SameOrigin(Box<str>),
-}
-
-/// The connection and the rights of a WebRTC client.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Client {
-    pub peer: PeerId,
-    pub permissions: Permissions,
-    /// Whether the client receives every track without a request.
-    pub auto_subscribe: bool,
-    pub features: ClientFeatures,
-}
-
-/// Identifies a participant; needed to leave the room.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ParticipantHandle {
-    pub room: RoomName,
-    /// Unique to this participation.
-    pub participant: ParticipantSid,
-}
-
-/// A successful join.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Joined {
-    /// Unique to this instance of the room.
-    pub room_sid: RoomSid,
-    /// Identifies the participant in further calls.
-    pub handle: ParticipantHandle,
-    /// Whether the room already has something to hear. If not, [`RoomEvent::Heard`](crate::RoomEvent::Heard) follows.
-    pub heard: bool,
-}
-
 /// No room has this name.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("requested room does not exist")]
@@ -170,6 +102,7 @@ impl Rooms {
     /// # Errors
     /// [`JoinError`].
     pub fn join(&self, join: Join) -> Result<Joined, JoinError> {
+        // One lock covers the creation and the join, so that callers who arrive at once get the same room.
         let mut shard = self.shard(&join.room);
         let room = match shard.rooms_by_name.get_mut(&join.room) {
             Some(room) => room,
@@ -311,7 +244,8 @@ impl Rooms {
     pub fn move_client(&self, handle: &ParticipantHandle, destination: RoomInfo) {
         let moved = RoomUpdate::Moved(Arc::new(destination));
         self.change(&handle.room, |room| {
-            room.show_to(&handle.participant, &moved)
+            tracing::debug!(room = %room.state().sid(), participant = %handle.participant, "a client is asked to move");
+room.show_to(&handle.participant, &moved)
         });
     }
 
@@ -354,21 +288,6 @@ impl Rooms {
         });
     }
 
-    /// Delivers messages to `identity`, which is no participant, to `sink` until the result is dropped.
-    pub(crate) fn listen(
-        &self,
-        name: &RoomName,
-        identity: &str,
-        sink: Arc<dyn ParticipantSink>,
-    ) -> Listener {
-        self.change(name, |room| room.set_listener(identity, Some(sink)));
-        Listener {
-            rooms: self.clone(),
-            room: name.clone(),
-            identity: identity.into(),
-        }
-    }
-
     /// Sends a message of a participant to others in its room.
     /// Returns the number of its receivers.
     pub fn send(&self, from: &ParticipantHandle, data: Data) -> usize {
@@ -389,6 +308,7 @@ impl Rooms {
     pub fn has(&self, name: &RoomName) -> bool {
         let shard = self.shard(name);
         let room = shard.rooms_by_name.get(name);
+        // A room whose timeout has passed stays in the map until the next `reap`.
         room.is_some_and(|room| !room.state().is_over(Instant::now()))
     }
 
@@ -427,8 +347,11 @@ impl Rooms {
     /// # Errors
     /// [`NoSuchRoom`].
     pub fn delete_room(&self, name: &RoomName) -> Result<(), NoSuchRoom> {
-        self.change(name, |room| room.update(Room::delete))
-            .ok_or(NoSuchRoom)
+        self.change(name, |room| {
+            tracing::debug!(room = %room.state().sid(), "a room is deleted");
+            room.update(Room::delete);
+        })
+        .ok_or(NoSuchRoom)
     }
 
     /// The participants of a room, sorted by the time they joined. Empty if the room does not exist.
@@ -505,6 +428,7 @@ impl Rooms {
         at: Timestamp,
     ) -> Box<HostedRoom> {
         let sid = RoomSid::from_random(rand::random());
+        tracing::debug!(room = %sid, "a room is opened");
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
         let mix = MixId(self.shared.next_mix.fetch_add(1, Ordering::Relaxed));
         let router = MediaRouter::new(Arc::clone(&self.shared.bridge), mix);
@@ -514,6 +438,7 @@ impl Rooms {
             Arc::clone(&self.shared.changed),
             Arc::clone(&self.shared.with_subjects),
         ));
+        // The observer comes first, so that it learns of the room's start before any other event.
         if let Some(observer) = self.shared.observer.get() {
             room.observe(Arc::clone(observer));
         }
@@ -553,20 +478,6 @@ impl Rooms {
         let hash = self.shared.hasher.hash_one(name);
         let index = usize::try_from(hash % SHARDS as u64).expect("a remainder below 16 fits");
         locked(&self.shared.shards[index])
-    }
-}
-
-/// A receiver of messages that is no participant.
-pub(crate) struct Listener {
-    rooms: Rooms,
-    room: RoomName,
-    identity: Box<str>,
-}
-
-impl Drop for Listener {
-    fn drop(&mut self) {
-        self.rooms
-            .change(&self.room, |room| room.set_listener(&self.identity, None));
     }
 }
 

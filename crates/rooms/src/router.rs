@@ -347,6 +347,7 @@ impl MediaRouter {
         }
         let Some(leg) = self.leg(path) else { return };
         leg.connected_paths += 1;
+        // A leg carries both directions, so the first path has already put it into the mix.
         if leg.connected_paths > 1 {
             return;
         }
@@ -434,9 +435,10 @@ impl MediaRouter {
                 _ => {}
             }
             leg.has_been_track = true;
-            leg.subscribers = match is_subscribed {
-                true => leg.subscribers + 1,
-                false => leg.subscribers.saturating_sub(1),
+            leg.subscribers = if is_subscribed {
+                leg.subscribers + 1
+            } else {
+                leg.subscribers.saturating_sub(1)
             };
         }
         if is_subscribed {

@@ -141,8 +141,7 @@ pub(crate) fn room(facts: wire::RoomFacts) -> Result<RoomInfo, Status> {
 }
 
 pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantInfo, Status> {
-    let sid = ParticipantSid::try_new(&facts.sid);
-    let sid = sid.map_err(|_| broken("the participant's id"))?;
+    let sid = ParticipantSid::try_new(&facts.sid).map_err(|_| broken("the participant's id"))?;
     let tracks = facts.tracks.into_iter().map(track);
     let mut tracks = tracks.collect::<Result<Vec<_>, _>>()?;
     if tracks.is_empty() && facts.publishes_audio {

@@ -10,6 +10,7 @@ use tandem_wire::internal::room_notice::Notice;
 use tokio::sync::oneshot;
 use tokio::time::sleep;
 use tonic::{Code, Status, Streaming};
+use tracing::field::{DisplayValue, display};
 use tracing::{Instrument as _, Span};
 
 use super::locate::RoomLocation;
@@ -18,6 +19,7 @@ use super::{
     Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
     RemoteParticipant, from_wire, to_wire,
 };
+use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
 };
@@ -112,11 +114,10 @@ impl LocalParticipant {
 
 impl Drop for LocalParticipant {
     fn drop(&mut self) {
-        match self.keeps_leg.load(Ordering::Relaxed) {
-            true => {
-                self.rooms.leave_with_leg(&self.handle);
-            }
-            false => self.rooms.leave(&self.handle),
+        if self.keeps_leg.load(Ordering::Relaxed) {
+            self.rooms.leave_with_leg(&self.handle);
+        } else {
+            self.rooms.leave(&self.handle)
         }
     }
 }
@@ -211,11 +212,17 @@ impl JoinTask {
                 }
                 JoinedRoom::There(stream) => current.insert(*stream),
             };
+            // The stream alone would notice a dead node only after the timeout of its keep-alives.
             let silent = host_falls_silent(Arc::clone(&self.local), stream.node.id, stream.session);
             tokio::select! {
                 broken = self.stay_there(stream) => broken?,
                 () = silent => {}
             }
+            tracing::debug!(
+                call = self.call(),
+                node = stream.node.id,
+                "a caller has lost the node of its room"
+            );
             *current = None;
             if let Some(leg) = self.join.leg {
                 // Outside any room, the leg sends silence to the caller.
@@ -224,6 +231,14 @@ impl JoinTask {
             // Limits the rate of attempts if streams keep breaking at once.
             sleep(RETRY_PAUSE.saturating_sub(self.requested_at.elapsed())).await;
         }
+    }
+
+    /// The field `call` of a log line.
+    fn call(&self) -> Option<DisplayValue<&str>> {
+        self.join
+            .attributes
+            .get(CALL_ID)
+            .map(|call| display(&**call))
     }
 
     /// Brings the request to join up to date.
@@ -286,6 +301,12 @@ impl JoinTask {
         if let Ok(participant) = ParticipantSid::try_new(&stream.entered.participant_sid) {
             self.link.participant.get_or_init(|| participant);
         }
+        tracing::debug!(
+            call = self.call(),
+            node = stream.node.id,
+            participant = %stream.entered.participant_sid,
+            "a caller has joined a room on another node"
+        );
         self.report_entry(stream.entered.heard);
         loop {
             tokio::select! {
@@ -365,7 +386,8 @@ impl JoinTask {
         let Ok(mut client) = self.local.connections.client(&stream.node) else {
             return;
         };
-        let (session, node) = (stream.session, stream.node.id);
+        let session = stream.session;
+        let node = stream.node.id;
         let sending = async {
             match change {
                 Change::Depart(reason) => {
@@ -427,13 +449,15 @@ impl JoinTask {
     /// Asks the owner node, then the next nodes in the room's order. Repeats that for [`JOIN_TIMEOUT`], because nodes
     /// that have just started do not know each other yet.
     async fn find_room(&self) -> Result<JoinedRoom, RoomEvent> {
-        let (timeout, failure) = match self.has_entered {
-            true => (REENTER_TIMEOUT, RoomEvent::Lost),
-            false => (JOIN_TIMEOUT, RoomEvent::NotEntered(NotEntered::Unreachable)),
+        let (timeout, failure) = if self.has_entered {
+            (REENTER_TIMEOUT, RoomEvent::Lost)
+        } else {
+            (JOIN_TIMEOUT, RoomEvent::NotEntered(NotEntered::Unreachable))
         };
         let deadline = Instant::now() + timeout;
         loop {
             let order = self.local.view().order(self.join.room.as_str());
+            // Nodes that seem to be away are asked last, but they are asked: the failure detector may be wrong.
             let (alive, away): (Vec<_>, Vec<_>) = order.into_iter().partition(|node| node.is_alive);
             for node in alive.into_iter().chain(away).take(MAX_NODES_ASKED) {
                 if let Some(joined) = self.ask_with_redirects(node).await? {
@@ -441,6 +465,7 @@ impl JoinTask {
                 }
             }
             if Instant::now() + RETRY_PAUSE >= deadline {
+                tracing::debug!(call = self.call(), "no node has admitted a caller");
                 return Err(failure);
             }
             sleep(RETRY_PAUSE).await;
@@ -470,6 +495,11 @@ impl JoinTask {
                     }
                 }
             };
+            tracing::debug!(
+                call = self.call(),
+                node = named,
+                "a caller is redirected to another node"
+            );
             let Some(next) = self.local.view().node(named).cloned() else {
                 return Ok(None);
             };
@@ -479,8 +509,10 @@ impl JoinTask {
     }
 
     fn enter_here(&self) -> Result<JoinedRoom, RoomEvent> {
-        let joined = self.rooms.join(self.join.clone());
-        let joined = joined.map_err(|error| RoomEvent::NotEntered(error.into()))?;
+        let joined = self
+            .rooms
+            .join(self.join.clone())
+            .map_err(|error| RoomEvent::NotEntered(error.into()))?;
         Ok(JoinedRoom::Here(joined.handle, joined.heard))
     }
 

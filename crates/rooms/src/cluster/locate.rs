@@ -40,8 +40,10 @@ impl LocalNode {
             let view = self.view();
             (view.order(room.as_str()), view.is_settled(Instant::now()))
         };
-        let local_rank = order.iter().position(|node| node.id == self.id);
-        let before = local_rank.unwrap_or(order.len());
+        let before = order
+            .iter()
+            .position(|node| node.id == self.id)
+            .unwrap_or(order.len());
         let (earlier, others) = order.split_at(before);
         let later = others.iter().skip(1).filter(|node| node.is_reachable);
         let later_count = if is_settled { 0 } else { MAX_LATER_NODES };
@@ -84,7 +86,8 @@ impl LocalNode {
                 from: self.id,
                 room: room.as_str().to_owned(),
             };
-            let (id, request) = (node.id, self.request(node.id, query));
+            let id = node.id;
+            let request = self.request(node.id, query);
             queries.spawn(async move {
                 let reply = tokio::time::timeout(FIND_TIMEOUT, client.find(request)).await;
                 Some((id, reply.ok()?.ok()?.into_inner().holder))

@@ -5,6 +5,7 @@
 //! admit the caller, and relays the audio to the host (`join_task.rs`). `service.rs` is the server for both requests,
 //! and `relayed.rs` serves an admitted caller.
 
+mod backend;
 mod client;
 mod dial;
 mod from_wire;
@@ -23,26 +24,28 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use dial::Connections;
+use join_task::JoinTask;
+use relayed::Resumable;
 use tandem_model::{RoomName, Timestamp};
 use tandem_rtp_io::{LegId, Media, Relay};
 use tandem_rtp_proto::Codec;
 use tandem_wire::internal::rooms_server::RoomsServer;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
+use view::View;
 
 use crate::{
-    Backend, Checkpoint, Join, JoinError, Joined, ParticipantHandle, ParticipantKind,
-    ParticipantSink, Replaces, Rooms,
+    Checkpoint, Join, JoinError, Joined, ParticipantHandle, ParticipantKind, ParticipantSink,
+    Replaces, Rooms,
 };
+
+pub use backend::{Backend, BackendError};
 pub use client::{Change, ParticipantLink, RemoteParticipant};
-use dial::Connections;
 pub use dial::{Dial, PlainDial};
-use join_task::JoinTask;
-use relayed::Resumable;
 pub use requests::NodeUnreachable;
 pub use service::Service;
 pub use view::RoomNode;
-use view::View;
 
 /// How long a node may take to admit a participant before the next node is asked.
 pub const ENTER_TIMEOUT: Duration = Duration::from_millis(500);

@@ -16,6 +16,7 @@ use tonic::Status;
 use tracing::{Instrument as _, Span};
 
 use super::{LocalNode, from_wire, to_wire};
+use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, JoinError, ParticipantHandle, ParticipantKind,
     ParticipantSink, RemovalReason, Replaces, RoomEvent, RoomUpdate, Rooms, RpcRequest,
@@ -29,8 +30,6 @@ const RESERVED_NOTICES: usize = 4;
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(12);
 /// Requests to continue one participant that may wait.
 const RESUME_BOUND: usize = 4;
-/// The attribute that identifies a call at all its gateways.
-const CALL_ID: &str = "sip.callID";
 
 /// A gateway's request to enter a room, with the stream for the answer and all later messages.
 pub(super) struct Entry {
@@ -161,7 +160,8 @@ impl RelayedParticipant {
                 .try_send(entry)
                 .map_err(|_| Status::unavailable("the participant is busy or leaving"));
         }
-        let (session, codec) = (entry.session()?, from_wire::codec(entry.request.codec)?);
+        let session = entry.session()?;
+        let codec = from_wire::codec(entry.request.codec)?;
         let leg = local
             .relay
             .open(&session, codec, 0, forwarder)
@@ -248,6 +248,7 @@ impl RelayedParticipant {
             let silence = self.silence().unwrap_or_else(|| self.entered_at.elapsed());
             if silence >= GATEWAY_TIMEOUT {
                 // No gateway will take the call out of its bridge, so the room must end the other party.
+                tracing::debug!(participant = %self.handle.participant, "no gateway has continued a caller");
                 return self.rooms.depart(&self.handle, Departure::Lost);
             }
             if !(has_gateway || self.may_wait()) {
@@ -303,7 +304,14 @@ impl RelayedParticipant {
         self.local
             .remote_handles()
             .remove(&self.entry.request.session);
-        (self.entry, self.entered_at, self.was_resumed) = (entry, Instant::now(), true);
+        self.entry = entry;
+        self.entered_at = Instant::now();
+        self.was_resumed = true;
+        tracing::debug!(
+            participant = %self.handle.participant,
+            node = self.entry.request.from,
+            "a gateway continues a caller"
+        );
         self.confirm_entry(&session);
         Ok(())
     }

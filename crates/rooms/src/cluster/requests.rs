@@ -110,6 +110,7 @@ impl Cluster {
     pub async fn node_for(&self, name: &RoomName) -> Option<String> {
         let node = match self.holder(name).await {
             Holder::Here => return None,
+            // An existing room stays on its node, even if another has become its owner.
             Holder::There(_, node) => node,
             Holder::Nobody => self.owner_of(name)?,
         };

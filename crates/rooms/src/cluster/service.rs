@@ -26,8 +26,11 @@ pub struct Service {
 
 impl Service {
     fn participant(&self, session: u64) -> Result<ParticipantHandle, Status> {
-        let handle = self.local.remote_handles().get(&session).cloned();
-        handle.ok_or_else(|| Status::not_found("no such session"))
+        self.local
+            .remote_handles()
+            .get(&session)
+            .cloned()
+            .ok_or_else(|| Status::not_found("no such session"))
     }
 
     /// A node without the role `rooms` must not create any.

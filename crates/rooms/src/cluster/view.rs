@@ -133,7 +133,8 @@ mod tests {
 
     #[test]
     fn leaving_node_moves_only_its_own_rooms() {
-        let (all, two) = (owners(&view([1, 2, 3])), owners(&view([1, 3])));
+        let all = owners(&view([1, 2, 3]));
+        let two = owners(&view([1, 3]));
         for (before, after) in all.iter().zip(&two) {
             assert!(before == after || *before == 2);
         }

@@ -1,29 +1,13 @@
 //! The state that participants take along when their room continues on another node.
 
-use tandem_model::{DispatchId, Hold, RoomConfig, RoomName};
-use tandem_room::{Dispatch, ParticipantInfo, Room};
+use tandem_model::{DispatchId, Hold, RoomName};
+use tandem_room::{Dispatch, Room};
 use tokio::sync::watch;
 
-use super::{ParticipantHandle, Rooms};
+use super::{Rooms, dispatches};
+use crate::checkpoint::Checkpoint;
 use crate::hosted_room::HostedRoom;
-
-/// A participant and the settings of its room, with all changes by API clients.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Checkpoint {
-    pub(crate) room: RoomName,
-    pub(crate) config: RoomConfig,
-    pub(crate) participant: ParticipantInfo,
-}
-
-impl Checkpoint {
-    fn new(room: &Room, participant: ParticipantInfo) -> Self {
-        Self {
-            room: room.name().clone(),
-            config: room.config(),
-            participant,
-        }
-    }
-}
+use crate::join::ParticipantHandle;
 
 impl Rooms {
     /// `None` if the participant has left.
@@ -46,6 +30,7 @@ impl Rooms {
         let Some(current) = self.participant_of(handle) else {
             return;
         };
+        tracing::debug!(participant = %current.sid, former = %former.sid, "a caller gets its former state");
         if current.permissions != former.permissions {
             self.set_permissions(handle, former.permissions.clone());
         }
@@ -60,6 +45,7 @@ impl Rooms {
             self.set_description(handle, &former.name, &former.metadata);
         }
         if current.attributes != former.attributes {
+            // Attributes are merged, and an empty value removes one. So all are cleared before the former ones are set.
             let cleared = current.attributes.keys().map(|name| (&**name, ""));
             let set = former
                 .attributes
@@ -86,7 +72,8 @@ impl Rooms {
                     ))
                 })
                 .collect();
-            room.update(Room::delete);
+            tracing::debug!(room = %room.state().sid(), participants = moving.len(), "a room moves to another node");
+room.update(Room::delete);
             moving
         });
         // Only now, so that no leg leaves the old mix after it has entered the new one.
@@ -98,7 +85,8 @@ impl Rooms {
 
 /// Adds metadata and agents to a room that a participant without a checkpoint, such as a browser, has created again.
 fn complete_settings(room: &mut Room, checkpoint: &Checkpoint) {
-    let (info, config) = (room.info(), &checkpoint.config);
+    let info = room.info();
+    let config = &checkpoint.config;
     // An older room has never lost its settings.
     if info.created_at <= checkpoint.participant.joined_at {
         return;
@@ -117,7 +105,7 @@ fn complete_settings(room: &mut Room, checkpoint: &Checkpoint) {
             agent: agent.clone(),
             created_at: info.created_at,
         };
-        if let Err(error) = room.add_dispatch(dispatch) {
+        if let Err(error) = dispatches::add(room, dispatch) {
             return tracing::warn!(%error, "some agents of a moved room were not requested");
         }
     }

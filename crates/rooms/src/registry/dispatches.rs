@@ -17,18 +17,22 @@ impl Rooms {
         name: &RoomName,
         dispatch: Dispatch,
     ) -> Option<Result<(), TooManyDispatches>> {
-        self.change(name, |room| room.update(|room| room.add_dispatch(dispatch)))
+        self.change(name, |room| room.update(|room| add(room, dispatch)))
     }
 
     /// Withdraws a request for an agent.
     pub fn remove_dispatch(&self, name: &RoomName, id: &str) {
-        self.change(name, |room| room.update(|room| room.remove_dispatch(id)));
+        self.change(name, |room| {
+            tracing::debug!(room = %room.state().sid(), "a dispatch is withdrawn");
+            room.update(|room| room.remove_dispatch(id))
+        });
     }
 
     /// Notes that the agent of a dispatch has placed a call, and must not be requested again if the room moves.
     pub fn mark_dialled(&self, name: &RoomName, id: &DispatchId) {
         self.change(name, |room| {
-            for phone in room.update(|room| room.mark_dialled(id)) {
+            tracing::debug!(room = %room.state().sid(), dispatch = %id, "the agent of a dispatch has dialled");
+for phone in room.update(|room| room.mark_dialled(id)) {
                 room.report_update(&phone);
             }
         });
@@ -38,7 +42,8 @@ impl Rooms {
     pub fn replace_agents(&self, name: &RoomName, agent_name: Option<&str>, at: Timestamp) {
         let id = DispatchId::from_random(rand::random());
         self.change(name, |room| {
-            room.update(|room| room.replace_agents(agent_name, id, at))
+            tracing::debug!(room = %room.state().sid(), dispatch = %id, "the agents of a room are replaced");
+room.update(|room| room.replace_agents(agent_name, id, at))
         });
     }
 
@@ -69,6 +74,19 @@ impl Rooms {
     }
 }
 
+/// Requests an agent for a room, and logs the outcome.
+pub(super) fn add(room: &mut Room, dispatch: Dispatch) -> Result<(), TooManyDispatches> {
+    let id = dispatch.id.clone();
+    let added = room.add_dispatch(dispatch);
+    match &added {
+        Ok(()) => tracing::debug!(room = %room.sid(), dispatch = %id, "a dispatch is added"),
+        Err(_) => {
+            tracing::debug!(room = %room.sid(), dispatch = %id, "a dispatch is refused: the room has too many")
+        }
+    }
+    added
+}
+
 /// Adds the dispatches of a new room. One that names no agent is served by workers without a name, as in LiveKit.
 pub(super) fn add_configured(
     room: &mut Room,
@@ -87,11 +105,14 @@ pub(super) fn add_configured(
         .chain(is_automatic.then(AgentDispatch::default));
     for agent in agents {
         let id = DispatchId::from_random(rand::random());
-        if let Err(error) = room.add_dispatch(Dispatch {
-            id,
-            agent,
-            created_at,
-        }) {
+        if let Err(error) = add(
+            room,
+            Dispatch {
+                id,
+                agent,
+                created_at,
+            },
+        ) {
             return tracing::warn!(%error, "some agents of a new room were not requested");
         }
     }

@@ -1,19 +1,11 @@
 use std::sync::Arc;
 
 use tandem_model::{RoomConfig, RoomName, Timestamp};
-use tandem_room::{LifecycleEvent, RoomInfo};
+use tandem_room::RoomInfo;
 
-use super::{ParticipantHandle, Rooms};
-
-/// Receives the lifecycle events of all rooms of a node, for webhooks.
-#[tonic::async_trait]
-pub trait RoomObserver: Send + Sync {
-    /// Called while the room is locked, so it must not block.
-    fn room_event(&self, event: Box<LifecycleEvent>);
-
-    /// Waits until the events so far are stored, but for less than [`REQUEST_TIMEOUT`](crate::REQUEST_TIMEOUT).
-    async fn flush(&self);
-}
+use super::Rooms;
+use crate::join::ParticipantHandle;
+use crate::observer::RoomObserver;
 
 impl Rooms {
     /// Sets the observer of rooms that begin from now on. Only the first call has an effect.
@@ -29,7 +21,8 @@ impl Rooms {
     /// Notes that the media of a client can flow. For the observer, the client joins only now.
     pub fn set_connected(&self, handle: &ParticipantHandle) {
         self.change(&handle.room, |room| {
-            room.update(|room| room.set_connected(&handle.participant))
+            tracing::debug!(room = %room.state().sid(), participant = %handle.participant, "a client has connected");
+room.update(|room| room.set_connected(&handle.participant))
         });
     }
 

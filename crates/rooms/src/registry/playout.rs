@@ -5,7 +5,8 @@ use tandem_model::RoomName;
 use tandem_room::UnknownParticipant;
 use tandem_rtp_io::MAX_PLAYOUT_DELAY;
 
-use super::{NoSuchRoom, ParticipantHandle, Rooms};
+use super::{NoSuchRoom, Rooms};
+use crate::join::ParticipantHandle;
 
 impl Rooms {
     /// [`Self::remove_participant`] for API clients. A phone first gets the audio that is on its way to it.

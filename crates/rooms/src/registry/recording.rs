@@ -5,7 +5,8 @@ use std::sync::Arc;
 use tandem_model::{RoomName, Sealed, Timestamp};
 use tandem_room::{RoomSnapshot, Subject};
 
-use super::{NoSuchRoom, ParticipantHandle, Rooms};
+use super::{NoSuchRoom, Rooms};
+use crate::join::ParticipantHandle;
 use crate::{ChangedRooms, RecorderSink};
 
 /// The parts of a room that may need a recording now.

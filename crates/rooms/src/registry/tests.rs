@@ -1,5 +1,7 @@
+use tandem_rtp_io::LegId;
+
 use super::*;
-use crate::RoomEvent;
+use crate::{ParticipantKind, ParticipantSink, Replaces, RoomEvent};
 
 /// Records the calls to the media engine and the events of participants, in order.
 #[derive(Default)]
@@ -145,7 +147,8 @@ fn echo_room_returns_own_audio() {
     assert_eq!(notes.taken(), ["echo 2"]);
     let removed_all = rooms.remove_participant(&name("echo"), "a");
     assert_eq!(removed_all, Ok(()));
-    let (removed, left) = ("Removed(ParticipantRemoved)", ["leave 1", "leave 2"]);
+    let removed = "Removed(ParticipantRemoved)";
+    let left = ["leave 1", "leave 2"];
     assert_eq!(notes.taken(), [left[0], removed, left[1], removed]);
     assert_eq!(rooms.counts(), (0, 0));
 }

@@ -62,7 +62,8 @@ fn concurrent_first_callers_create_one_room() {
             let callers: Vec<_> = nodes
                 .iter()
                 .map(|node| {
-                    let (name, barrier) = (&name, &barrier);
+                    let name = &name;
+                    let barrier = &barrier;
                     scope.spawn(move || {
                         let identity = node.id.to_string();
                         barrier.wait();
@@ -90,10 +91,8 @@ fn concurrent_first_callers_create_one_room() {
 #[test]
 fn callers_of_a_lost_owner_meet_at_the_next_node() {
     let mut nodes = nodes(3);
-    let (lost, kept) = (
-        room_owned_by(&nodes[2], "lost"),
-        room_owned_by(&nodes[1], "kept"),
-    );
+    let lost = room_owned_by(&nodes[2], "lost");
+    let kept = room_owned_by(&nodes[1], "kept");
     let mut stays = [
         Phone::call(&nodes[0], &kept, "a", Codec::Pcmu, 440.0).joined(),
         Phone::call(&nodes[1], &kept, "b", Codec::Pcmu, 1000.0).joined(),
@@ -206,10 +205,8 @@ fn rooms_split_by_a_partition_stay_separate_until_reported() {
 #[test]
 fn draining_node_keeps_rooms_and_creates_none() {
     let nodes = nodes(3);
-    let (old, new) = (
-        room_owned_by(&nodes[0], "old"),
-        room_owned_by(&nodes[0], "new"),
-    );
+    let old = room_owned_by(&nodes[0], "old");
+    let new = room_owned_by(&nodes[0], "new");
     let inside = Phone::call(&nodes[1], &old, "a", Codec::Pcmu, 440.0).joined();
     nodes[0].cluster.set_draining(true);
     let callers = [1, 2].map(|node: usize| {

@@ -354,7 +354,8 @@ pub(crate) fn hear_each_other(pair: [&mut Phone; 2], tones: [f32; 2]) {
 
 /// Lets all callers send and receive in real time.
 fn talk(phones: &mut [&mut Phone], time: Duration) {
-    let (start, mut next) = (Instant::now(), Instant::now());
+    let start = Instant::now();
+    let mut next = Instant::now();
     while start.elapsed() < time {
         for phone in phones.iter_mut() {
             phone.turn();

@@ -1,0 +1,78 @@
+//! The request to join a room, and its result.
+
+use std::sync::Arc;
+
+use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Timestamp};
+use tandem_room::{ClientFeatures, ParticipantKind, Permissions};
+use tandem_rtc_io::PeerId;
+use tandem_rtp_io::LegId;
+
+use crate::ParticipantSink;
+
+/// The attribute that identifies a call at all its gateways.
+pub(crate) const CALL_ID: &str = "sip.callID";
+
+/// A request to join a room.
+#[derive(Clone)]
+pub struct Join {
+    /// The room to join. It is created if it does not exist.
+    pub room: RoomName,
+    /// Unique in the room.
+    pub identity: Box<str>,
+    /// The display name.
+    pub name: Box<str>,
+    /// For API clients; not interpreted.
+    pub metadata: Box<str>,
+    /// Key-value pairs, such as `sip.callStatus`.
+    pub attributes: Attributes,
+    pub kind: ParticipantKind,
+    /// The leg with a caller's audio.
+    pub leg: Option<LegId>,
+    /// Present if the participant is a WebRTC client, and not a caller.
+    pub client: Option<Box<Client>>,
+    /// Settings of the room, if this request creates it.
+    pub room_config: Option<Box<RoomConfig>>,
+    pub replaces: Replaces,
+    /// Receives the events of the participant.
+    pub sink: Arc<dyn ParticipantSink>,
+    /// The current wall-clock time.
+    pub at: Timestamp,
+}
+
+/// The participants that a new one removes if they have its identity. For any other, its request fails.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Replaces {
+    Anybody,
+    Nobody,
+    /// A caller that has joined with the same value. Others may only be showing its number.
+    SameOrigin(Box<str>),
+}
+
+/// The connection and the rights of a WebRTC client.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Client {
+    pub peer: PeerId,
+    pub permissions: Permissions,
+    /// Whether the client receives every track without a request.
+    pub auto_subscribe: bool,
+    pub features: ClientFeatures,
+}
+
+/// Identifies a participant; needed to leave the room.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ParticipantHandle {
+    pub room: RoomName,
+    /// Unique to this participation.
+    pub participant: ParticipantSid,
+}
+
+/// A successful join.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Joined {
+    /// Unique to this instance of the room.
+    pub room_sid: RoomSid,
+    /// Identifies the participant in further calls.
+    pub handle: ParticipantHandle,
+    /// Whether the room already has something to hear. If not, [`RoomEvent::Heard`](crate::RoomEvent::Heard) follows.
+    pub heard: bool,
+}
