@@ -8,6 +8,7 @@ use http::header::HOST;
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
 
+use crate::chosen_by::ChosenBy;
 use crate::connection::{Connection, Server};
 use crate::{Networks, RequestError};
 
@@ -17,15 +18,6 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_IDLE: usize = 256;
 /// The most octets of a response body that are read and ignored to keep the connection.
 const MAX_IGNORED_BODY: usize = 64 << 10;
-
-/// The author of a URL, which decides where the URL may lead.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ChosenBy {
-    /// The URL is in the node's configuration, and may lead to any network.
-    Operator,
-    /// The URL came with a request, a token or an object of the catalog, and may lead only to the allowed networks.
-    ApiClient,
-}
 
 /// Sends HTTP/1.1 requests, and reuses their connections. The requester limits the time of a request.
 pub struct HttpClient {
@@ -75,6 +67,7 @@ impl HttpClient {
         if head.status.is_success() {
             return Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?));
         }
+        // Only the status is passed on, or a requester could read the error pages of other servers through this node.
         let mut failure = Response::default();
         *failure.status_mut() = head.status;
         Ok(failure)
@@ -109,6 +102,7 @@ impl HttpClient {
 
     fn take_idle(&self, server: &Server) -> Option<Connection> {
         let mut idle = self.idle();
+        // The connection that was used last is the least likely to have been closed by its server.
         let position = idle.iter().rposition(|(one, _)| one.server() == server)?;
         idle.remove(position).map(|(connection, _)| connection)
     }

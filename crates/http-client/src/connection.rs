@@ -43,6 +43,7 @@ impl Server {
         let default_port = if is_secure { HTTPS_PORT } else { HTTP_PORT };
         let host = url.host().ok_or(io::ErrorKind::InvalidInput)?;
         Ok(Self {
+            // A URL has an IPv6 address in brackets (RFC 3986 §3.2.2), which neither the resolver nor TLS accepts.
             host: host.trim_matches(['[', ']']).to_owned(),
             port: url.port_u16().unwrap_or(default_port),
             is_secure,
@@ -95,8 +96,8 @@ impl Connection {
         if !server.is_secure {
             return Self::over(server, stream).await;
         }
-        let name = ServerName::try_from(server.host.clone());
-        let name = name.map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
+        let name = ServerName::try_from(server.host.clone())
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
         let connector = TlsConnector::from(Arc::clone(tls));
         Self::over(server, connector.connect(name, stream).await?).await
     }
@@ -133,6 +134,7 @@ impl Connection {
         let response = self.requests.send_request(request.map(Full::new)).await?;
         let (head, body) = response.into_parts();
         let body = Limited::new(body, max_body).collect().await.ok();
+        // The unread rest of the body would be taken for the next response.
         if body.is_none() {
             self.task.abort_all();
         }

@@ -3,11 +3,13 @@
 //! A URL that an API client has chosen reaches only the allowed [`Networks`]. The client follows no redirection, uses no
 //! proxy, and drops the body of every response that is not a success. Read [`HttpClient`] first.
 
+mod chosen_by;
 mod client;
 mod connection;
 mod error;
 mod networks;
 
-pub use client::{ChosenBy, HttpClient};
+pub use chosen_by::ChosenBy;
+pub use client::HttpClient;
 pub use error::RequestError;
 pub use networks::Networks;

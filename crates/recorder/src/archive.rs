@@ -98,9 +98,12 @@ impl Archive {
 
     /// Saves a change and reports it.
     pub(crate) async fn publish(&self, event: RecordingEvent, recording: &Recording) {
+        tracing::debug!(recording = %recording.id, status = ?recording.status, "the state of a recording has changed");
         let saved = recording.clone();
         self.with_index(move |index| index.save(&saved)).await;
         self.events.recording_event(event, recording).await;
+        // The entry is closed only after the report. If the node stops in between, the next start reports the end
+        // again.
         if recording.status.is_final() {
             let id = recording.id;
             self.with_index(move |index| index.close(id)).await;
@@ -146,14 +149,14 @@ impl Archive {
         recording
             .ended_at
             .get_or_insert(modified_at.max(recording.started_at));
-        let event;
-        (recording.status, event) = match (recording.size, &recording.store) {
+        let (status, event) = match (recording.size, &recording.store) {
             (0, _) => (Status::Failed, RecordingEvent::Ended),
             (_, Store::Directory) => (Status::Complete, RecordingEvent::Ended),
             (_, Store::NodeBucket | Store::RequestedBucket(_)) => {
                 (Status::Uploading, RecordingEvent::Updated)
             }
         };
+        recording.status = status;
         if recording.status == Status::Failed {
             recording
                 .error
@@ -178,6 +181,7 @@ impl Archive {
         let mut recording = self.get(id).await.ok()?;
         match recording.status {
             Status::Starting | Status::Active | Status::Paused => {
+                tracing::debug!(recording = %id, "an interrupted recording is ended");
                 recording
                     .labels
                     .notices
@@ -241,17 +245,21 @@ impl Archive {
         else {
             return;
         };
+        tracing::debug!(recording = %id, octets = recording.size, "a recording is being uploaded");
         match self.upload(&mut recording).await {
             Ok(url) => {
                 let local = std::mem::replace(&mut recording.location, url);
-                (recording.status, recording.error) = (Status::Complete, None);
+                recording.status = Status::Complete;
+                recording.error = None;
                 self.publish(RecordingEvent::Ended, &recording).await;
+                // Only after the new location is saved, so that the index never names a file that is gone.
                 if let Err(error) = tokio::fs::remove_file(local).await {
                     recording.report_fault("delete", &error);
                 }
             }
             Err(error) => {
                 recording.report_fault("upload", &error);
+                // Only the first failure is published, because the upload is repeated with every sweep.
                 if recording.error.is_none() {
                     recording.error =
                         Some(format!("the upload failed and will be repeated: {error}"));
@@ -267,9 +275,10 @@ impl Archive {
         if store.contains(&object_key(recording)?).await? {
             recording.make_name_unique();
         }
-        let content_type = match recording.is_encrypted {
-            true => "application/octet-stream".to_owned(),
-            false => format!("audio/{}", recording.format.extension()),
+        let content_type = if recording.is_encrypted {
+            "application/octet-stream".to_owned()
+        } else {
+            format!("audio/{}", recording.format.extension())
         };
         let file = tokio::fs::File::open(&recording.location).await?;
         store
@@ -293,6 +302,7 @@ impl Archive {
             .await
             .inspect_err(|error| recording.report_fault("delete", error))?;
         self.with_index(move |index| index.remove(id)).await?;
+        tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
     }
 
@@ -347,10 +357,8 @@ impl Archive {
                 io::Error::other("the node no longer has a bucket: set `[recordings.s3]` again")
             });
         };
-        let (sealed, mut json) = (
-            BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?,
-            Vec::new(),
-        );
+        let sealed = BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?;
+        let mut json = Vec::new();
         decrypt(&self.key, &mut sealed.as_slice(), &mut json)?;
         Ok(serde_json::from_slice(&json)?)
     }
@@ -401,6 +409,7 @@ fn create_new(path: &Path) -> io::Result<(File, PathBuf)> {
     let folder = path.parent().expect("the file is in a directory");
     fs::create_dir_all(folder)?;
     let file = File::create_new(&path)?;
+    // The name of a new file survives a crash only after its folder has been synced.
     File::open(folder)?.sync_all()?;
     Ok((file, path))
 }

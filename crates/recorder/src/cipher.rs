@@ -41,7 +41,8 @@ impl Cipher {
     pub(crate) fn seal(&self, position: u64, plaintext: &[u8]) -> Vec<u8> {
         let mut chunks = Vec::new();
         for part in plaintext.chunks(MAX_PLAINTEXT) {
-            let (nonce, mut sealed) = (rand::random::<[u8; NONCE_LEN]>(), part.to_vec());
+            let nonce = rand::random::<[u8; NONCE_LEN]>();
+            let mut sealed = part.to_vec();
             let position = Aad::from((position + chunks.len() as u64).to_be_bytes());
             self.0
                 .seal_in_place_append_tag(

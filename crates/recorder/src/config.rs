@@ -5,6 +5,9 @@ use tandem_http_client::Networks;
 
 use crate::Bucket;
 
+/// The most recordings in progress on a node.
+pub(crate) const MAX_RECORDINGS: usize = 4_096;
+
 /// Settings of the recorder.
 #[derive(Clone)]
 pub struct RecorderConfig {

@@ -1,6 +1,6 @@
 use std::io;
 
-use crate::recorder::MAX_RECORDINGS;
+use crate::config::MAX_RECORDINGS;
 
 /// Why a request about a recording failed.
 #[derive(Debug, thiserror::Error)]

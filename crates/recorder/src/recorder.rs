@@ -11,6 +11,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use crate::archive::Archive;
+use crate::config::MAX_RECORDINGS;
 use crate::index::Index;
 use crate::participant::Participant;
 use crate::recording::now;
@@ -22,8 +23,6 @@ use crate::{
     Request, Status,
 };
 
-/// The most recordings in progress on a node.
-pub(crate) const MAX_RECORDINGS: usize = 4_096;
 /// The most uploads that a sweep has found, and the owner has not queued yet.
 const MAX_FOUND_UPLOADS: usize = 64;
 /// The most endpoints at which expired files are deleted at a time.
@@ -78,15 +77,21 @@ impl Recorder {
     /// # Errors
     /// [`RecordingError::NoRoom`] and [`RecordingError::Busy`].
     pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
-        let (archive, unix_nanos, started_at) = (Arc::clone(&self.archive), now(), Instant::now());
+        let archive = Arc::clone(&self.archive);
+        let unix_nanos = now();
+        let started_at = Instant::now();
         let id = RecordingId::new(unix_nanos, request.room.as_str());
         let mut live = self.live();
+        // The place in the queue is reserved first, so that nothing can fail after the recorder has joined the room.
         let permit = self
             .sessions
             .try_reserve()
             .ok()
             .filter(|_| live.len() < MAX_RECORDINGS);
-        let (permit, claim) = permit.zip(archive.claim(id)).ok_or(RecordingError::Busy)?;
+        let Some((permit, claim)) = permit.zip(archive.claim(id)) else {
+            tracing::debug!(recording = %id, "a recording was refused: the node is busy");
+            return Err(RecordingError::Busy);
+        };
         // A recording that begins during a pause must not catch the card number that the pause is for.
         let is_paused = live
             .values()
@@ -104,7 +109,11 @@ impl Recorder {
             participant.clone(),
             Timestamp { unix_nanos },
         );
-        let handle = joined.map_err(|_| RecordingError::NoRoom)?;
+        let Ok(handle) = joined else {
+            tracing::debug!(recording = %id, "a recording was refused: its room has ended");
+            return Err(RecordingError::NoRoom);
+        };
+        tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
         let saved = watch::Sender::new(Recording {
             id,
             room: request.room.to_string(),
@@ -163,6 +172,7 @@ impl Recorder {
     /// [`RecordingError::Unknown`] and [`RecordingError::Ended`].
     pub async fn stop(&self, id: RecordingId) -> Result<Recording, RecordingError> {
         self.participant(id).await?.end();
+        tracing::debug!(recording = %id, "a recording is stopped on request");
         self.wait_for(id, |saved| saved.ended_at.is_some()).await
     }
 
@@ -273,7 +283,9 @@ impl RecorderOwner {
                     }
                 }
                 Some(upload) = found_uploads.recv(), if !self.sessions.is_closed() => uploads.add(upload),
-                Some(()) = uploads.finish_one(), if !self.sessions.is_closed() || !uploads.has_only_repetitions() => {}
+                Some(id) = uploads.finish_one(), if !self.sessions.is_closed() || !uploads.has_only_repetitions() => {
+                    tracing::debug!(recording = %id, "an attempt to upload a recording ended");
+                }
                 else => break,
             }
         }

@@ -94,20 +94,21 @@ impl Session {
             let ended_at = self.participant.state().ended_at;
             let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
             let participant = Arc::clone(&self.participant);
-            let flushed;
-            (flushed, audio) = blocking(move || {
+            let (flushed, returned) = blocking(move || {
                 for frame in std::iter::from_fn(|| participant.state().timeline.pop(until)) {
                     audio.add(&frame);
                 }
                 (audio.flush(ended_at.is_some()), audio)
             })
             .await;
+            audio = returned;
             let is_written = flushed.is_ok();
             written.send_modify(|last| *last = flushed.map_err(Arc::new));
             if let Some(ended_at) = ended_at.filter(|at| is_written || at.elapsed() > END_TIMEOUT) {
                 return ended_at;
             }
             if audio.is_congested() && ended_at.is_none() {
+                tracing::debug!(recording = %self.saved.borrow().id, "a recording ends: its audio cannot be written");
                 self.participant.end();
             }
             tokio::time::timeout_at(next_at, self.participant.changed.notified())

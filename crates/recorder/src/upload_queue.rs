@@ -89,9 +89,10 @@ impl UploadQueue {
         }
         let share = self.shares.entry(upload.endpoint.clone()).or_default();
         // New files go before repetitions, which may be for a broken bucket at the same endpoint.
-        let position = match upload.is_repeated {
-            true => waiting,
-            false => share.waiting.partition_point(|other| !other.is_repeated),
+        let position = if upload.is_repeated {
+            waiting
+        } else {
+            share.waiting.partition_point(|other| !other.is_repeated)
         };
         share.waiting.insert(position, upload);
     }
@@ -105,6 +106,7 @@ impl UploadQueue {
         let upload = share.waiting.pop_front()?;
         share.running += 1;
         self.used += upload.cost();
+        // The endpoint goes to the end of the line, so that endpoints take turns.
         if !share.waiting.is_empty() {
             self.turns.push_back(endpoint);
         }
@@ -115,8 +117,10 @@ impl UploadQueue {
     pub(crate) fn finish(&mut self, upload: &Upload) {
         self.queued.remove(&upload.id);
         self.used -= upload.cost();
-        let share = self.shares.get_mut(&upload.endpoint);
-        let share = share.expect("an endpoint stays while it has uploads");
+        let share = self
+            .shares
+            .get_mut(&upload.endpoint)
+            .expect("an endpoint stays while it has uploads");
         share.running -= 1;
         if share.running == 0 && share.waiting.is_empty() {
             self.shares.remove(&upload.endpoint);

@@ -3,6 +3,7 @@ use std::sync::Arc;
 
 use tokio::task::{Id, JoinSet};
 
+use crate::RecordingId;
 use crate::archive::Archive;
 use crate::upload_queue::{Upload, UploadQueue};
 
@@ -36,15 +37,16 @@ impl Uploads {
             .all(|upload| upload.is_repeated)
     }
 
-    /// Waits for the end of one upload; `None` if none is running. Cancel safe.
-    pub(crate) async fn finish_one(&mut self) -> Option<()> {
+    /// Waits for the end of one upload, and returns its recording; `None` if none is running. Cancel safe.
+    pub(crate) async fn finish_one(&mut self) -> Option<RecordingId> {
         let task = match self.tasks.join_next_with_id().await? {
             Ok((task, ())) => task,
             Err(error) => error.id(),
         };
-        self.queue.finish(&self.upload_by_task.remove(&task)?);
+        let upload = self.upload_by_task.remove(&task)?;
+        self.queue.finish(&upload);
         self.start_next();
-        Some(())
+        Some(upload.id)
     }
 
     fn start_next(&mut self) {

@@ -31,8 +31,9 @@ impl Advertised {
     pub fn to(&self, peer: IpAddr) -> Option<IpAddr> {
         let peer = peer.to_canonical();
         let mut networks = self.networks.iter();
-        let narrowest = networks.find(|(network, _)| network.contains(&peer));
-        let address = narrowest.map_or(self.usual, |(_, address)| *address);
+        let address = networks
+            .find(|(network, _)| network.contains(&peer))
+            .map_or(self.usual, |(_, address)| *address);
         address.filter(|ip| ip.is_ipv4() == peer.is_ipv4())
     }
 

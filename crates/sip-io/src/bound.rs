@@ -62,8 +62,10 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
             if listener.transport == Transport::Tcp {
                 return Ok((Bound::Tcp(socket), address));
             }
-            let tls = config.tls.clone();
-            let tls = tls.ok_or_else(|| io::Error::other("TLS needs a certificate and its key"))?;
+            let tls = config
+                .tls
+                .clone()
+                .ok_or_else(|| io::Error::other("TLS needs a certificate and its key"))?;
             if listener.transport == Transport::Wss {
                 // Browsers have no client certificate, so `client_ca` does not apply.
                 let server = tls

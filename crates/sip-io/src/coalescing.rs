@@ -28,7 +28,8 @@ impl Coalescing {
     pub(crate) fn pause_after(&mut self, datagrams: usize, now: Instant) -> Option<Duration> {
         if now >= self.window_ends_at {
             self.is_busy = self.datagrams >= BUSY_DATAGRAMS && now < self.window_ends_at + WINDOW;
-            (self.window_ends_at, self.datagrams) = (now + WINDOW, 0);
+            self.window_ends_at = now + WINDOW;
+            self.datagrams = 0;
         }
         self.datagrams += datagrams;
         self.is_busy.then_some(PAUSE)

@@ -12,21 +12,23 @@ use tandem_sip_proto::Transmit;
 
 /// Makes the kernel report the local address of each datagram.
 pub(crate) fn report_local(socket: &UdpSocket, is_ipv4: bool) -> io::Result<()> {
-    let is_set = match is_ipv4 {
-        true => setsockopt(socket, sockopt::Ipv4PacketInfo, &true),
-        false => setsockopt(socket, sockopt::Ipv6RecvPacketInfo, &true),
-    };
-    is_set.map_err(io::Error::from)
+    if is_ipv4 {
+        setsockopt(socket, sockopt::Ipv4PacketInfo, &true)?;
+    } else {
+        setsockopt(socket, sockopt::Ipv6RecvPacketInfo, &true)?;
+    }
+    Ok(())
 }
 
 /// Sends from a socket bound to `bound`. If that is a wildcard, `local` is the source address.
 pub(crate) fn send(
     socket: &UdpSocket,
-    (bound, local): (IpAddr, IpAddr),
+    bound: IpAddr,
+    local: IpAddr,
     octets: &[u8],
     to: SocketAddr,
 ) -> io::Result<()> {
-    let sent = with_source((bound, local), |source| {
+    let sent = with_source(bound, local, |source| {
         source.map(|source| send_with(socket, source, octets, to))
     });
     match sent {
@@ -41,7 +43,8 @@ pub(crate) fn send(
 /// Like [`send`] for several datagrams, in one system call. Returns how many were sent before the first error.
 pub(crate) fn send_many(
     socket: &UdpSocket,
-    addresses: (IpAddr, IpAddr),
+    bound: IpAddr,
+    local: IpAddr,
     datagrams: &[Transmit],
 ) -> usize {
     let parts = datagrams.iter().map(|one| {
@@ -51,9 +54,9 @@ pub(crate) fn send_many(
         )
     });
     let (slices, peers): (Vec<_>, Vec<_>) = parts.unzip();
-    with_source(addresses, |source| {
+    with_source(bound, local, |source| {
         // The kernel reads the whole space, so it must fit the message exactly.
-        let space = source.map(|_| match addresses.1 {
+        let space = source.map(|_| match local {
             IpAddr::V4(_) => cmsg_space!(libc::in_pktinfo),
             IpAddr::V6(_) => cmsg_space!(libc::in6_pktinfo),
         });
@@ -72,7 +75,8 @@ pub(crate) fn send_many(
 
 /// Calls `send` with the control message that chooses the source address, if the socket needs one.
 fn with_source<T>(
-    (bound, local): (IpAddr, IpAddr),
+    bound: IpAddr,
+    local: IpAddr,
     send: impl FnOnce(Option<ControlMessage<'_>>) -> T,
 ) -> T {
     match local {
@@ -99,7 +103,8 @@ fn send_with(
     octets: &[u8],
     to: SocketAddr,
 ) -> io::Result<()> {
-    let (octets, to) = ([IoSlice::new(octets)], SockaddrStorage::from(to));
+    let octets = [IoSlice::new(octets)];
+    let to = SockaddrStorage::from(to);
     let flags = MsgFlags::empty();
     sendmsg(socket.as_raw_fd(), &octets, &[source], flags, Some(&to))?;
     Ok(())
@@ -152,13 +157,13 @@ mod tests {
             });
             let (count, peer, local) = received.expect("it came");
             assert_eq!((count, local), (3, called.parse().expect("an address")));
-            send(&socket, (bound, local), b"answer", peer).expect("sent");
+            send(&socket, bound, local, b"answer", peer).expect("sent");
             assert_eq!(phone.recv(&mut buffer).expect("it came"), 6, "{called}");
             let answer = Transmit {
                 flow: Flow::new(Transport::Udp, (local, 0).into(), peer),
                 bytes: "more".into(),
             };
-            assert_eq!(send_many(&socket, (bound, local), &vec![answer; 3]), 3);
+            assert_eq!(send_many(&socket, bound, local, &vec![answer; 3]), 3);
             for _ in 0..3 {
                 assert_eq!(phone.recv(&mut buffer).expect("it came"), 4, "{called}");
             }
@@ -173,7 +178,7 @@ mod tests {
             icmp::listen(&socket, to.is_ipv4()).expect("set");
             let bound = socket.local_addr().expect("bound").ip();
             drop(phone);
-            send(&socket, (bound, to.ip()), b"hello", to).expect("sent");
+            send(&socket, bound, to.ip(), b"hello", to).expect("sent");
             assert_eq!(icmp::next(&socket).expect("it is refused"), Some(to));
         }
     }
@@ -184,7 +189,7 @@ mod tests {
         let lost = "192.0.2.1".parse().expect("an address");
         let bound = socket.local_addr().expect("bound").ip();
         let to = phone.local_addr().expect("bound");
-        send(&socket, (bound, lost), b"answer", to).expect("sent");
+        send(&socket, bound, lost, b"answer", to).expect("sent");
         assert_eq!(phone.recv(&mut [0; 16]).expect("it came"), 6);
     }
 }

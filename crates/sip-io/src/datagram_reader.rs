@@ -74,7 +74,8 @@ impl DatagramReader {
             let Some(peer) = received.address.and_then(peer) else {
                 continue;
             };
-            let (mut local, mut waited) = (bound.ip(), Duration::ZERO);
+            let mut local = bound.ip();
+            let mut waited = Duration::ZERO;
             for message in received.cmsgs().into_iter().flatten() {
                 local = local_of(&message).unwrap_or(local);
                 if let ControlMessageOwned::ScmTimestampns(arrival) = message {

@@ -18,9 +18,10 @@ const UNREACHABLE_V6: u8 = 1;
 
 /// Makes the kernel keep ICMP errors in the socket's error queue.
 pub(crate) fn listen(socket: &UdpSocket, is_ipv4: bool) -> io::Result<()> {
-    let is_set = match is_ipv4 {
-        true => setsockopt(socket, sockopt::Ipv4RecvErr, &true),
-        false => setsockopt(socket, sockopt::Ipv6RecvErr, &true),
+    let is_set = if is_ipv4 {
+        setsockopt(socket, sockopt::Ipv4RecvErr, &true)
+    } else {
+        setsockopt(socket, sockopt::Ipv6RecvErr, &true)
     };
     is_set.map_err(io::Error::from)
 }

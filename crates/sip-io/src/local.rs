@@ -77,9 +77,10 @@ impl Locals {
         let covers_source =
             |listener: &&SocketAddr| listener.ip() == source || listener.ip().is_unspecified();
         let listener = *fitting.iter().find(covers_source).unwrap_or(&first);
-        let local = match listener.ip().is_unspecified() {
-            true => SocketAddr::new(source, listener.port()),
-            false => listener,
+        let local = if listener.ip().is_unspecified() {
+            SocketAddr::new(source, listener.port())
+        } else {
+            listener
         };
         let name = match transport {
             Transport::Udp | Transport::Tcp => PeerName::NONE,
@@ -117,9 +118,10 @@ impl Locals {
 
 /// The local address that routes to a peer. The kernel chooses it for a connected UDP socket, which sends nothing.
 fn route(peer: SocketAddr) -> Option<IpAddr> {
-    let any: IpAddr = match peer.is_ipv4() {
-        true => Ipv4Addr::UNSPECIFIED.into(),
-        false => Ipv6Addr::UNSPECIFIED.into(),
+    let any: IpAddr = if peer.is_ipv4() {
+        Ipv4Addr::UNSPECIFIED.into()
+    } else {
+        Ipv6Addr::UNSPECIFIED.into()
     };
     let probe = UdpSocket::bind((any, 0)).ok()?;
     probe.connect(peer).ok()?;

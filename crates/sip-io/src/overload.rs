@@ -63,12 +63,11 @@ mod tests {
 
     #[test]
     fn heavy_source_is_refused_first_and_only_during_an_overload() {
-        let (mut overload, now) = (Overload::new(Duration::from_millis(100)), Instant::now());
+        let mut overload = Overload::new(Duration::from_millis(100));
+        let now = Instant::now();
         let mut served = |host, requests, waited, now| {
-            let (source, waited) = (
-                IpAddr::from([192, 0, 2, host]).into(),
-                Duration::from_millis(waited),
-            );
+            let source = IpAddr::from([192, 0, 2, host]).into();
+            let waited = Duration::from_millis(waited);
             (0..requests)
                 .filter(|_| overload.judge(source, waited, now) == Lateness::InTime)
                 .count()

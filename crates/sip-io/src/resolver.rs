@@ -119,7 +119,8 @@ impl Resolver {
             config,
             locals,
         });
-        let (stopped, searching) = (Arc::clone(&stop), Arc::clone(&search));
+        let stopped = Arc::clone(&stop);
+        let searching = Arc::clone(&search);
         let thread = std::thread::Builder::new()
             .name("sip-dns".to_owned())
             .spawn(move || runtime.block_on(serve(searching, receiver, &stopped)))?;
@@ -237,9 +238,9 @@ struct Search {
 
 impl Search {
     async fn find(&self, destination: &Destination, reaches_own: bool) -> LookupResult {
-        let targets =
-            tokio::time::timeout(self.config.total_timeout, self.targets(destination)).await;
-        let targets = targets.map_err(|_| LookupError::Unanswered)??;
+        let targets = tokio::time::timeout(self.config.total_timeout, self.targets(destination))
+            .await
+            .map_err(|_| LookupError::Unanswered)??;
         self.flows(destination, &targets, reaches_own)
     }
 
@@ -280,15 +281,17 @@ impl Search {
             let refused = &self.config.refused;
             !reaches_own && refused.is_own(flow.transport, flow.peer, flow.local.ip())
         };
-        match !flows.is_empty() && flows.iter().all(is_own) {
-            true => Err(LookupError::Own),
-            false => Ok(flows.into_iter().filter(|flow| !is_own(flow)).collect()),
+        if !flows.is_empty() && flows.iter().all(is_own) {
+            Err(LookupError::Own)
+        } else {
+            Ok(flows.into_iter().filter(|flow| !is_own(flow)).collect())
         }
     }
 
     async fn targets(&self, destination: &Destination) -> Result<Vec<Target>, LookupError> {
         let abilities = self.locals.abilities();
-        let (mut answers, mut question_count) = (Answers::default(), 0);
+        let mut answers = Answers::default();
+        let mut question_count = 0;
         let random = rand::random();
         for _ in 0..ROUNDS {
             let questions = match destination.locate(&abilities, &answers, random) {
@@ -301,7 +304,8 @@ impl Search {
             }
             let all = questions.into_iter().map(|question| self.ask(question));
             for answer in futures::future::join_all(all).await {
-                add(&mut answers, answer?);
+                let (question, records) = answer?;
+                add(&mut answers, question, records);
             }
         }
         Err(LookupError::NoAddress)
@@ -348,7 +352,7 @@ impl Search {
     }
 }
 
-fn add(answers: &mut Answers, (question, records): (Question, Vec<RData>)) {
+fn add(answers: &mut Answers, question: Question, records: Vec<RData>) {
     match question {
         Question::Naptr(name) => {
             let records = records.into_iter().filter_map(naptr).collect();

@@ -87,7 +87,8 @@ mod tests {
     #[test]
     fn first_thread_gets_fewer_calls() {
         for (threads, first_percent) in [(2, 33..42), (4, 4..9), (8, 0..1)] {
-            let (routing, mut counts) = (routing(threads), vec![0; threads]);
+            let routing = routing(threads);
+            let mut counts = vec![0; threads];
             for call in 0..100_000 {
                 counts[routing.of_new_call(format!("{call}@example.test").as_bytes())] += 1;
             }

@@ -25,7 +25,7 @@ use crate::connection_shares::ConnectionShares;
 use crate::datagram_reader::{BATCH, DatagramReader};
 use crate::inbox::{Input, TransportEvent};
 use crate::overload::{Lateness, Overload};
-use crate::sip_io::Shared;
+use crate::shared::Shared;
 use crate::tcp::Connections;
 use crate::trace::TraceSink;
 use crate::{CommandSender, Snapshot};
@@ -38,7 +38,7 @@ const INBOX_BUDGET: usize = 128;
 /// The sleep while strangers wait for another thread to catch up.
 const STRANGERS_RETRY: Duration = Duration::from_millis(1);
 /// The longest sleep. Shutdown and idle connections are noticed at least this often.
-const LONGEST_SLEEP: Duration = Duration::from_millis(1000);
+const MAX_SLEEP: Duration = Duration::from_millis(1000);
 
 /// The most ready sockets that one call of `epoll_wait` returns.
 const MAX_READY: usize = 64;
@@ -122,6 +122,8 @@ impl<T: TransactionUser> Shard<T> {
     ) -> io::Result<Self> {
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
         watch(&epoll, sender.inbox().waker.event(), WAKER)?;
+        // Only the first thread reads. `SO_REUSEPORT` would choose the thread by source address, and a carrier sends
+        // all calls from one.
         if sender.thread() == 0 {
             for (token, (socket, _)) in (0..).zip(&shared.sockets) {
                 match socket {
@@ -162,7 +164,8 @@ impl<T: TransactionUser> Shard<T> {
         }
         let mut events = [EpollEvent::empty(); MAX_READY];
         let mut reader = DatagramReader::default();
-        let (mut coalescing, mut has_streams) = (Coalescing::new(Instant::now()), false);
+        let mut coalescing = Coalescing::new(Instant::now());
+        let mut has_streams = false;
         while !self.shared.stop.load(Ordering::Acquire) {
             let now = Instant::now();
             self.run_timers(now);
@@ -202,17 +205,15 @@ impl<T: TransactionUser> Shard<T> {
     }
 
     fn epoll_timeout(&self) -> EpollTimeout {
-        let next = [self.endpoint.poll_timeout(), self.user.poll_timeout()]
+        let sleep = [self.endpoint.poll_timeout(), self.user.poll_timeout()]
             .into_iter()
             .flatten()
-            .min();
-        let sleep = next.map_or(LONGEST_SLEEP, |at| {
-            at.saturating_duration_since(Instant::now())
-        });
+            .min()
+            .map_or(MAX_SLEEP, |at| at.saturating_duration_since(Instant::now()));
         let sleep = sleep.min(if self.strangers.are_waiting() {
             STRANGERS_RETRY
         } else {
-            LONGEST_SLEEP
+            MAX_SLEEP
         });
         // Rounded up: a shorter sleep would end before the timer is due, and be repeated without a pause.
         let milliseconds = sleep.as_micros().div_ceil(1000);
@@ -255,13 +256,15 @@ impl<T: TransactionUser> Shard<T> {
 
     /// Sheds late INVITEs and OPTIONS. All other messages are served, because they keep up or end calls and registrations.
     fn handle_message(&mut self, message: Message, flow: Flow, waited: Duration, now: Instant) {
+        // A request with a To tag belongs to a dialog, whose call has been admitted already.
         let may_shed = self.overload.may_be_late(waited)
             && message.is_request()
             && matches!(message.method(), Method::Invite | Method::Options)
             && message.to().is_ok_and(|to| to.tag().is_none());
-        let lateness = match may_shed {
-            true => self.overload.judge(flow.peer.ip().into(), waited, now),
-            false => Lateness::InTime,
+        let lateness = if may_shed {
+            self.overload.judge(flow.peer.ip().into(), waited, now)
+        } else {
+            Lateness::InTime
         };
         match lateness {
             Lateness::InTime => {
@@ -273,9 +276,10 @@ impl<T: TransactionUser> Shard<T> {
                 if message.method() == Method::Invite {
                     self.endpoint.handle_late_message(message, flow, now);
                     while let Some(transmit) = self.endpoint.poll_transmit() {
-                        match transmit.flow.transport.is_reliable() {
-                            true => self.send(transmit),
-                            false => self.datagrams.push(transmit),
+                        if transmit.flow.transport.is_reliable() {
+                            self.send(transmit)
+                        } else {
+                            self.datagrams.push(transmit)
                         }
                     }
                 } else {
@@ -311,8 +315,15 @@ impl<T: TransactionUser> Shard<T> {
         }
         self.swept_at = now;
         for id in self.connections.overdue(&self.shared.config, now) {
-            let overdue = self.connections.get(id);
-            let failure = overdue.map_or(Failure::Unreachable, |one| one.failure(None));
+            let failure = self
+                .connections
+                .get(id)
+                .map_or(Failure::Unreachable, |one| one.failure(None));
+            tracing::debug!(
+                connection = id,
+                ?failure,
+                "a SIP connection has exceeded a time limit"
+            );
             self.close(id, failure, now);
         }
         self.connections.ping_websockets(now);
@@ -335,6 +346,7 @@ impl<T: TransactionUser> Shard<T> {
     /// Passes events to the user and sends messages until none are left.
     fn drain_endpoint(&mut self, now: Instant) {
         loop {
+            // Messages go first, so that they keep their order with those that the next event causes.
             while let Some(transmit) = self.endpoint.poll_transmit() {
                 self.send(transmit);
             }

@@ -7,12 +7,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 
-use tandem_sip_proto::{Counters, Transport};
+use tandem_sip_proto::Transport;
 
-use crate::bound::{Bound, bind};
+use crate::bound::bind;
 use crate::names::PeerNames;
 use crate::routing::Routing;
 use crate::shard::Shard;
+use crate::shared::{Shared, Snapshot};
 use crate::{CommandSender, Config, Listener, Locals, TransactionUser};
 
 /// The SIP thread cannot start.
@@ -40,33 +41,6 @@ pub struct SipIo<M> {
     command_sender: CommandSender<M>,
     shared: Arc<Shared>,
     threads: Vec<JoinHandle<()>>,
-}
-
-/// State of all SIP threads.
-pub(crate) struct Shared {
-    pub(crate) config: Config,
-    /// The sockets of the listeners. The first thread reads them, and all threads send datagrams.
-    pub(crate) sockets: Vec<(Bound, SocketAddr)>,
-    pub(crate) names: PeerNames,
-    pub(crate) stop: AtomicBool,
-    pub(crate) snapshots: Arc<[Mutex<Snapshot>]>,
-}
-
-/// Counts from the SIP threads, updated once a second.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct Snapshot {
-    /// Counters of the transaction layer.
-    pub counters: Counters,
-    /// Active server transactions.
-    pub servers: usize,
-    /// Active client transactions.
-    pub clients: usize,
-    /// Open TCP and TLS connections.
-    pub connections: usize,
-    /// Datagrams that were dropped because of the share of their source.
-    pub limited_datagrams: u64,
-    /// Connections that were closed for the same reason.
-    pub limited_connections: u64,
 }
 
 /// Binds all listeners and starts one thread. `make` creates the transaction user.
@@ -105,7 +79,8 @@ pub fn start_threads<T: TransactionUser>(
 
 impl<M> SipIo<M> {
     fn bind(mut config: Config, threads: NonZero<usize>) -> Result<Self, StartError> {
-        let (mut sockets, mut listeners) = (Vec::new(), Vec::new());
+        let mut sockets = Vec::new();
+        let mut listeners = Vec::new();
         for listener in &config.listeners {
             let wrap = |source| StartError::Bind {
                 transport: listener.transport,
@@ -122,6 +97,7 @@ impl<M> SipIo<M> {
         let names = PeerNames::default();
         let locals =
             Locals::new(&listeners, config.advertised.clone()).with_tls_names(names.clone());
+        // This node must never call itself.
         config.endpoint.refused = config.endpoint.refused.with_own_ports(locals.own_ports());
         config.endpoint.tcp_port = config
             .endpoint
@@ -205,6 +181,7 @@ impl<M> SipIo<M> {
     pub fn shutdown(self) {
         self.shared.stop.store(true, Ordering::Release);
         for (thread, sender) in self.threads.into_iter().zip(self.command_sender.to_each()) {
+            // The thread might otherwise sleep for another second before it sees the flag.
             sender.inbox().waker.wake();
             if thread.join().is_err() {
                 tracing::error!("a SIP thread panicked");

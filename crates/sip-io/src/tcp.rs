@@ -1,7 +1,7 @@
 mod upgraded;
 
 use std::collections::HashMap;
-use std::io::{self, Read, Write};
+use std::io::{self, Read as _, Write as _};
 use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
 use std::os::fd::AsRawFd as _;
 use std::time::{Duration, Instant};
@@ -10,11 +10,10 @@ use ahash::RandomState;
 use nix::errno::Errno;
 use nix::sys::socket::{SockType, SockaddrStorage, connect};
 use tandem_limits::{Rate, TokenBucket};
-use tandem_sip_proto::{
-    Failure, Flow, Framed, Limits, Malformed, Message, PeerName, StreamFramer, Transport,
-};
+use tandem_sip_proto::{Failure, Flow, Framed, Limits, PeerName, StreamFramer, Transport};
 
 use crate::bound::{bind_to, open};
+use crate::received::Received;
 use crate::tls::{TlsLayer, failure_of};
 use crate::websocket::WebSocketLayer;
 use crate::{Advertised, Config, Tls};
@@ -56,13 +55,20 @@ pub(crate) struct Connection {
     /// Octets for the wire, encrypted if the connection uses TLS.
     unsent: Vec<u8>,
     last_read_at: Instant,
-    /// The octets and the messages of the last call of [`Self::read`].
-    pub(crate) last_read: (usize, u32),
+    /// The input of the last call of [`Self::read`].
+    pub(crate) last_read: ReadSize,
     keep_alives: TokenBucket,
     /// The start of the current incomplete message or TLS handshake.
     waiting_since: Option<Instant>,
     /// Set while a connection of ours is being established, including its TLS handshake.
     connecting: Option<Connecting>,
+}
+
+/// How much one read of a connection has brought.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct ReadSize {
+    pub(crate) octets: usize,
+    pub(crate) messages: u32,
 }
 
 struct Connecting {
@@ -71,12 +77,6 @@ struct Connecting {
     is_open: bool,
     /// The flows to notify on failure.
     flows: Vec<Flow>,
-}
-
-/// A message from a connection or datagram.
-pub(crate) enum Received {
-    Message(Message),
-    Malformed(Malformed),
 }
 
 impl Connections {
@@ -100,7 +100,7 @@ impl Connections {
         stream.set_nonblocking(true)?;
         let layer = tls.map(Tls::accepted).transpose()?;
         let listener_port = listener.local_addr()?.port();
-        let id = self.insert((stream, listener_port), peer, PeerName::NONE, now)?;
+        let id = self.insert(stream, listener_port, peer, PeerName::NONE, now)?;
         if let (Some(layer), Some(connection)) = (layer, self.by_id.get_mut(&id)) {
             connection.tls = Some(layer);
             connection.waiting_since = Some(now);
@@ -124,7 +124,7 @@ impl Connections {
             Ok(()) | Err(Errno::EINPROGRESS) => {}
             Err(error) => return Err(error.into()),
         }
-        let id = self.insert((socket.into(), listener.port()), peer, flow.name, now)?;
+        let id = self.insert(socket.into(), listener.port(), peer, flow.name, now)?;
         if let Some(connection) = self.by_id.get_mut(&id) {
             connection.tls = tls;
             connection.connecting = Some(Connecting {
@@ -139,11 +139,13 @@ impl Connections {
 
     fn insert(
         &mut self,
-        (stream, listener_port): (TcpStream, u16),
+        stream: TcpStream,
+        listener_port: u16,
         peer: SocketAddr,
         name: PeerName,
         now: Instant,
     ) -> io::Result<u64> {
+        // Messages are written whole. Nagle's algorithm would hold one back until the previous one is acknowledged.
         stream.set_nodelay(true)?;
         let connection = Connection {
             local: stream.local_addr()?,
@@ -156,7 +158,7 @@ impl Connections {
             tls: None,
             unsent: Vec::new(),
             last_read_at: now,
-            last_read: (0, 0),
+            last_read: ReadSize::default(),
             keep_alives: TokenBucket::default(),
             waiting_since: None,
             connecting: None,
@@ -186,6 +188,7 @@ impl Connections {
         let mut connection = self.by_id.remove(&id)?;
         connection.finish();
         let key = (connection.peer, connection.transport(), connection.name);
+        // A newer connection to the same peer may have taken the entry.
         if self.by_peer.get(&key) == Some(&id) {
             self.by_peer.remove(&key);
         }
@@ -249,6 +252,7 @@ impl Connection {
     /// Completes a connection of ours, or returns the error why the peer did not accept it. Begins the TLS handshake.
     pub(crate) fn complete(&mut self) -> io::Result<()> {
         if let Some(connecting) = self.connecting.as_mut().filter(|one| !one.is_open) {
+            // A socket also becomes writable when its connection has failed. Only `SO_ERROR` tells the two apart.
             self.stream.take_error()?.map_or(Ok(()), Err)?;
             connecting.is_open = true;
             if let Some(tls) = &mut self.tls {
@@ -315,6 +319,7 @@ impl Connection {
             loop {
                 match self.framer.next_frame() {
                     Ok(Some(Framed::Message(message))) => received.push(Received::Message(message)),
+                    // A double CRLF is answered with a single one (RFC 5626 §3.5.1).
                     Ok(Some(Framed::Ping)) if self.keep_alives.take(KEEP_ALIVES, now) => {
                         self.send(b"\r\n")?
                     }
@@ -327,7 +332,10 @@ impl Connection {
                 }
             }
         }
-        self.last_read = (taken, u32::try_from(received.len()).unwrap_or(u32::MAX));
+        self.last_read = ReadSize {
+            octets: taken,
+            messages: u32::try_from(received.len()).unwrap_or(u32::MAX),
+        };
         // Each message has its own time limit, even if every read of a busy connection ends inside one.
         self.waiting_since.take_if(|_| !received.is_empty());
         self.finish_connecting();

@@ -56,10 +56,8 @@ struct Files {
 impl Files {
     fn new() -> Self {
         let directory = tempfile::tempdir().expect("a directory");
-        let (cert, key) = (
-            directory.path().join("cert.pem"),
-            directory.path().join("key.pem"),
-        );
+        let cert = directory.path().join("cert.pem");
+        let key = directory.path().join("key.pem");
         Self {
             _directory: directory,
             cert,
@@ -179,7 +177,8 @@ impl Phone {
         let requests: String = numbers.clone().map(|number| options(own, number)).collect();
         self.0.write_all(requests.as_bytes())?;
         for number in numbers {
-            let (mut text, mut octet) = (String::new(), [0; 1]);
+            let mut text = String::new();
+            let mut octet = [0; 1];
             while !text.ends_with("\r\n\r\n") {
                 self.0.read_exact(&mut octet)?;
                 text.push(char::from(octet[0]));
@@ -246,8 +245,10 @@ fn reloaded_certificate() {
 #[test]
 fn certificate_by_server_name() {
     const OTHER: &str = "sip.example.net";
-    let (usual, other) = (Files::new(), Files::new());
-    let (roots, other_roots) = (usual.write(), other.write_of(OTHER));
+    let usual = Files::new();
+    let other = Files::new();
+    let roots = usual.write();
+    let other_roots = other.write_of(OTHER);
     let tls = TlsFiles {
         others: vec![CertFiles {
             cert: other.cert.clone(),
@@ -297,7 +298,8 @@ fn failed_reload_keeps_certificate() {
 
 #[test]
 fn required_client_certificate() {
-    let (known, unknown) = (Files::new(), Files::new());
+    let known = Files::new();
+    let unknown = Files::new();
     known.write();
     unknown.write();
     let server = Server::asking(TIMEOUT, Some(known.cert.clone()));

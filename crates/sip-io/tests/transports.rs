@@ -116,7 +116,8 @@ fn request(method: &str, transport: &str, sent_by: SocketAddr, number: u32) -> S
 /// Reads from a connection until a message with this status line.
 fn read_status(stream: &mut TcpStream, status: &str) -> String {
     stream.set_read_timeout(Some(TIMEOUT)).expect("set");
-    let (mut text, mut octet) = (String::new(), [0; 1]);
+    let mut text = String::new();
+    let mut octet = [0; 1];
     loop {
         stream.read_exact(&mut octet).expect("an answer comes");
         text.push(char::from(octet[0]));

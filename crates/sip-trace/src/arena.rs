@@ -107,7 +107,8 @@ impl Arena {
     }
 
     fn pieces(&self, run: Run) -> impl Iterator<Item = &[u8]> {
-        let (mut at, mut left) = (run.first, run.length as usize);
+        let mut at = run.first;
+        let mut left = run.length as usize;
         std::iter::from_fn(move || {
             if at == END {
                 return None;

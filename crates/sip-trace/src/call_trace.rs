@@ -10,9 +10,9 @@ pub(crate) const KEPT_FIRST: usize = 16;
 /// The number of recent messages that are compared to find retransmissions.
 const REPEATS_WITHIN: usize = 16;
 /// The most media events of one call. The first few are kept, and the oldest after them is dropped.
-const MOST_FACTS: usize = 64;
+const MAX_FACTS: usize = 64;
 /// The most different flows in one call.
-const MOST_FLOWS: usize = 255;
+const MAX_FLOWS: usize = 255;
 /// The capacity for messages and media events that a reused trace keeps.
 const KEPT_ROOM: usize = 16;
 
@@ -60,7 +60,10 @@ impl CallTrace {
         self.give_back(arena);
         self.call_id = call_id;
         self.generation = self.generation.wrapping_add(1);
-        (self.is_call, self.is_live, self.left_out, self.next_serial) = (false, false, 0, 0);
+        self.is_call = false;
+        self.is_live = false;
+        self.left_out = 0;
+        self.next_serial = 0;
         self.messages.shrink_to(KEPT_ROOM);
         self.facts.clear();
         self.facts.shrink_to(KEPT_ROOM);
@@ -80,7 +83,8 @@ impl CallTrace {
         for stored in self.messages.drain(..) {
             arena.give_back(stored.run);
         }
-        (self.octets, self.arena_octets) = (0, 0);
+        self.octets = 0;
+        self.arena_octets = 0;
     }
 
     /// Octets of memory outside the arena.
@@ -95,7 +99,8 @@ impl CallTrace {
     pub(crate) fn record_message(
         &mut self,
         at: u64,
-        (direction, flow): (Direction, Flow),
+        direction: Direction,
+        flow: Flow,
         octets: &[u8],
         arena: &mut Arena,
     ) {
@@ -122,7 +127,7 @@ impl CallTrace {
     }
 
     pub(crate) fn record_fact(&mut self, at: u64, fact: MediaFact) {
-        if self.facts.len() >= MOST_FACTS {
+        if self.facts.len() >= MAX_FACTS {
             self.facts.remove(KEPT_FIRST);
             self.left_out = self.left_out.saturating_add(1);
         }
@@ -177,29 +182,35 @@ impl CallTrace {
 
     /// Returns the index of a flow, and adds the flow if it is new. A full list of flows may drop old messages.
     fn intern_flow(&mut self, flow: Flow, arena: &mut Arena) -> u8 {
-        let known = self.flows.iter().position(|known| *known == flow);
-        let index = known.unwrap_or_else(|| {
-            if self.flows.len() >= MOST_FLOWS {
-                self.forget_flows(arena);
-            }
-            self.flows.reserve_exact(1);
-            self.flows.push(flow);
-            self.flows.len() - 1
-        });
+        let index = self
+            .flows
+            .iter()
+            .position(|known| *known == flow)
+            .unwrap_or_else(|| {
+                if self.flows.len() >= MAX_FLOWS {
+                    self.forget_flows(arena);
+                }
+                self.flows.reserve_exact(1);
+                self.flows.push(flow);
+                self.flows.len() - 1
+            });
         u8::try_from(index).expect("the flows are bounded")
     }
 
     /// Drops unused flows, and old messages if necessary.
     fn forget_flows(&mut self, arena: &mut Arena) {
-        self.shorten(MOST_FLOWS / 2, usize::MAX, arena);
+        self.shorten(MAX_FLOWS / 2, usize::MAX, arena);
         let old = std::mem::take(&mut self.flows);
         for stored in &mut self.messages {
             let flow = old[usize::from(stored.flow)];
-            let index = self.flows.iter().position(|known| *known == flow);
-            let index = index.unwrap_or_else(|| {
-                self.flows.push(flow);
-                self.flows.len() - 1
-            });
+            let index = self
+                .flows
+                .iter()
+                .position(|known| *known == flow)
+                .unwrap_or_else(|| {
+                    self.flows.push(flow);
+                    self.flows.len() - 1
+                });
             stored.flow = u8::try_from(index).expect("fewer than there were");
         }
     }

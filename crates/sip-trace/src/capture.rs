@@ -1,7 +1,7 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_sip_proto::{Flow, HeaderName, Message, masked};
@@ -9,7 +9,8 @@ use tandem_sip_proto::{Flow, HeaderName, Message, masked};
 use crate::arena::Arena;
 use crate::call_id::call_id;
 use crate::call_trace::CallTrace;
-use crate::hep::{HepQueue, QueuedMessage};
+use crate::clock::Clock;
+use crate::hep_queue::{HepQueue, QueuedMessage};
 use crate::store::{Bounds, Store};
 use crate::{Captured, Direction, Entry, MediaFact, SipMessage, TraceEvent};
 
@@ -98,6 +99,7 @@ impl Capture {
             let lost = trace.messages().len() - raw.len();
             (raw, trace.facts().to_vec(), trace.left_out, lost)
         };
+        // The SIP thread waits for this lock, so masking and sorting happen without it.
         drop(store);
         let left_out = left_out.saturating_add(u32::try_from(lost).unwrap_or(u32::MAX));
         for (_, message) in &mut raw {
@@ -146,7 +148,7 @@ impl Capture {
         self.0.messages.fetch_add(1, Ordering::Relaxed);
         let at = self.nanos(now);
         self.store()
-            .record_message(call_id, at, (direction, flow), octets);
+            .record_message(call_id, at, direction, flow, octets);
         if let Some(hep) = &self.0.hep {
             hep.push(QueuedMessage {
                 direction,
@@ -186,31 +188,4 @@ fn messages(trace: &CallTrace, arena: &Arena) -> impl Iterator<Item = (u64, SipM
         };
         Some((stored.at, message))
     })
-}
-
-/// Both clocks at one moment, to convert monotonic time to wall time.
-#[derive(Clone, Copy)]
-pub(crate) struct Clock {
-    monotonic: Instant,
-    wall: SystemTime,
-}
-
-impl Clock {
-    #[expect(
-        clippy::disallowed_methods,
-        reason = "an adapter's reading of the wall clock"
-    )]
-    pub(crate) fn read() -> Self {
-        Self {
-            monotonic: Instant::now(),
-            wall: SystemTime::now(),
-        }
-    }
-
-    pub(crate) fn wall(self, at: Instant) -> SystemTime {
-        match at.checked_duration_since(self.monotonic) {
-            Some(ahead) => self.wall + ahead,
-            None => self.wall - (self.monotonic - at),
-        }
-    }
 }

@@ -20,7 +20,7 @@ const LINKTYPE_RAW: u32 = 101;
 /// The most octets in a TCP segment.
 const SEGMENT: usize = 1460;
 /// The longest UDP payload over IPv4.
-const LONGEST_DATAGRAM: usize = 65_507;
+const MAX_DATAGRAM_LEN: usize = 65_507;
 /// The first sequence number of each direction.
 const FIRST_SEQUENCE: u32 = 1;
 const HOPS: u8 = 64;
@@ -71,7 +71,7 @@ impl Writer {
     fn packet(&mut self, packet: &Packet<'_>) {
         match packet.transport {
             Transport::Udp | Transport::Tls | Transport::Ws | Transport::Wss => {
-                let octets = &packet.octets[..packet.octets.len().min(LONGEST_DATAGRAM)];
+                let octets = &packet.octets[..packet.octets.len().min(MAX_DATAGRAM_LEN)];
                 self.record(packet, UDP, &datagram(packet, octets));
             }
             Transport::Tcp => {
@@ -84,10 +84,8 @@ impl Writer {
     }
 
     fn segment(&mut self, packet: &Packet<'_>, part: &[u8]) -> Vec<u8> {
-        let (there, back) = (
-            (packet.source, packet.destination),
-            (packet.destination, packet.source),
-        );
+        let there = (packet.source, packet.destination);
+        let back = (packet.destination, packet.source);
         let acknowledged = self.sequences.get(&back).copied();
         let sequence = self.sequences.entry(there).or_insert(FIRST_SEQUENCE);
         let mut segment = Vec::with_capacity(20 + part.len());

@@ -19,7 +19,7 @@ const MAX_DROPPED_AT_ONCE: usize = 64;
 /// The most dropped traces that keep their memory for the next `Call-ID`.
 const MAX_SPARE: usize = 8;
 /// The longest `Call-ID` in octets. Messages with a longer one are not recorded.
-const LONGEST_CALL_ID: usize = 1024;
+const MAX_CALL_ID_LEN: usize = 1024;
 /// Share of each bound for messages outside the gateway's calls, as a divisor: a flood of refused INVITEs displaces
 /// only itself.
 const SHARE_OF_OTHERS: usize = 4;
@@ -143,13 +143,14 @@ impl Store {
         &mut self,
         call_id: &[u8],
         at: u64,
-        way: (Direction, Flow),
+        direction: Direction,
+        flow: Flow,
         octets: &[u8],
     ) {
         let record = |trace: &mut CallTrace, arena: &mut Arena| {
-            trace.record_message(at, way, octets, arena);
+            trace.record_message(at, direction, flow, octets, arena);
         };
-        if way.0 == Direction::Received || !octets.starts_with(b"SIP/") {
+        if direction == Direction::Received || !octets.starts_with(b"SIP/") {
             self.write(call_id, octets.len(), record);
         } else if let Some(index) = self.by_call_id.get(call_id) {
             self.write_at(*index, octets.len(), record);
@@ -163,11 +164,14 @@ impl Store {
         needed_octets: usize,
         change: impl FnOnce(&mut CallTrace, &mut Arena),
     ) {
-        if self.bounds.calls == 0 || call_id.is_empty() || call_id.len() > LONGEST_CALL_ID {
+        if self.bounds.calls == 0 || call_id.is_empty() || call_id.len() > MAX_CALL_ID_LEN {
             return;
         }
-        let known = self.by_call_id.get(call_id).copied();
-        let index = known.unwrap_or_else(|| self.create_trace(call_id));
+        let index = self
+            .by_call_id
+            .get(call_id)
+            .copied()
+            .unwrap_or_else(|| self.create_trace(call_id));
         self.write_at(index, needed_octets, change);
     }
 
@@ -180,7 +184,8 @@ impl Store {
         let most_octets = self.bounds.call_octets.min(self.bounds.octets / 16);
         self.forget_until(index, |store| store.arena.has_room(needed_octets));
         let trace = &mut self.traces[index as usize];
-        let (before, used) = (Usage::of(trace), self.arena.used());
+        let before = Usage::of(trace);
+        let used = self.arena.used();
         change(trace, &mut self.arena);
         trace.shorten(self.bounds.call_messages, most_octets, &mut self.arena);
         trace.arena_octets = trace.arena_octets + self.arena.used() - used;
@@ -272,9 +277,10 @@ impl Store {
             };
             let trace = &mut self.traces[trace_ref.trace as usize];
             if spared == Some(trace_ref.trace) || (trace.is_live && skipped < MAX_SKIPPED) {
-                let queue = match is_call {
-                    true => &mut self.calls,
-                    false => &mut self.others,
+                let queue = if is_call {
+                    &mut self.calls
+                } else {
+                    &mut self.others
                 };
                 queue.push_back(trace_ref);
                 continue;
@@ -311,9 +317,10 @@ impl Store {
     /// Takes the oldest valid reference from a queue. Others refer to traces that were reused, or that have become
     /// calls.
     fn pop_oldest(&mut self, is_call: bool) -> Option<TraceRef> {
-        let queue = match is_call {
-            true => &mut self.calls,
-            false => &mut self.others,
+        let queue = if is_call {
+            &mut self.calls
+        } else {
+            &mut self.others
         };
         loop {
             let trace_ref = queue.pop_front()?;

@@ -168,7 +168,8 @@ fn address(value: &[u8]) -> Parsed {
     let validated = NameAddr::parse(value)?;
     let user = text(validated.uri().user());
     // `rsip` does not find a user with a dot. The escaped form is equivalent (RFC 3261 §19.1.4).
-    let (plain, escaped) = (format!(":{user}"), format!(":{}", user.replace('.', "%2E")));
+    let plain = format!(":{user}");
+    let escaped = format!(":{}", user.replace('.', "%2E"));
     let name = b"Contact";
     let parsed = strict(HeaderField { name, value }).and_then(|strict| {
         let strict = strict.replacen(&plain, &escaped, 1);

@@ -22,7 +22,8 @@ fn chunks(packet: &[u8]) -> BTreeMap<u16, Vec<u8>> {
     let mut chunks = BTreeMap::new();
     while !rest.is_empty() {
         assert_eq!(number(rest), 0, "the generic vendor");
-        let (kind, length) = (number(&rest[2..]), usize::from(number(&rest[4..])));
+        let kind = number(&rest[2..]);
+        let length = usize::from(number(&rest[4..]));
         assert!(chunks.insert(kind, rest[6..length].to_vec()).is_none());
         rest = &rest[length..];
     }

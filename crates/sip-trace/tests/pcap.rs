@@ -40,7 +40,8 @@ fn tshark_reads_all_transports() {
         (Transport::Tcp, "192.0.2.1:15060", "198.51.100.7:49153"),
     ] {
         let address = |text: &str| text.parse::<SocketAddr>().expect("an address");
-        let (ours, theirs) = (address(ours), address(theirs));
+        let ours = address(ours);
+        let theirs = address(theirs);
         let packets = texts.iter().enumerate().map(|(number, octets)| {
             let comes = number % 2 == 0;
             Packet {

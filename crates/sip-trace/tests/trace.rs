@@ -71,7 +71,8 @@ fn order_and_retransmissions() {
         TraceEvent::Media(fact) => (None, Some(*fact)),
     });
     let seen: Vec<_> = seen.collect();
-    let (came, went) = (Direction::Received, Direction::Sent);
+    let came = Direction::Received;
+    let went = Direction::Sent;
     let expected = [
         (Some((came, false)), None),
         (Some((went, false)), None),

@@ -7,7 +7,7 @@ use tandem_limits::{Shares, Source};
 use crate::socket::Socket;
 
 /// The most connections of strangers at one port, however many files may be open.
-const MOST_UNVERIFIED: usize = 2_048;
+const MAX_UNVERIFIED: usize = 2_048;
 
 /// The most connections of one port.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -30,10 +30,10 @@ impl Default for PortLimits {
     fn default() -> Self {
         let files = getrlimit(Resource::RLIMIT_NOFILE)
             .ok()
-            .and_then(|(soft, _)| usize::try_from(soft).ok());
-        let files = files.unwrap_or(usize::MAX);
+            .and_then(|(soft, _)| usize::try_from(soft).ok())
+            .unwrap_or(usize::MAX);
         Self {
-            unverified: (files / 16).min(MOST_UNVERIFIED),
+            unverified: (files / 16).min(MAX_UNVERIFIED),
             unverified_per_source: Self::PER_SOURCE,
             verified: files / 2,
         }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use rtc_stun::message::TransactionId;
 use tokio::time::Instant;
 
-use crate::frame::LONGEST_MESSAGE;
+use crate::frame::MAX_MESSAGE_LEN;
 use crate::relay::Relays;
-use crate::server::Shared;
 use crate::session::{Action, Session};
+use crate::shared::Shared;
 
 /// Executes the actions of a [`Session`], for either transport. Dropping the client deletes its allocation.
 pub(crate) struct Client {
@@ -64,10 +64,11 @@ impl Client {
         let Some(relay) = self.session.relay() else {
             return pending().await;
         };
-        let mut buffer = [0; LONGEST_MESSAGE];
+        let mut buffer = [0; MAX_MESSAGE_LEN];
         loop {
             let received = tokio::select! {
                 biased;
+                // First, so that a steady stream of media cannot keep a revoked allocation alive.
                 () = relay.permit.revoked() => return None,
                 received = relay.socket.recv(&mut buffer) => received,
             };

@@ -8,7 +8,7 @@ use rtc_stun::message::MESSAGE_HEADER_SIZE;
 use crate::Refusal;
 
 /// The longest message in octets. WebRTC keeps its datagrams below 1,500.
-pub(crate) const LONGEST_MESSAGE: usize = 2048;
+pub(crate) const MAX_MESSAGE_LEN: usize = 2048;
 /// The range of RFC 5766, which clients still use. RFC 8656 ends it at 0x4fff.
 pub(crate) const CHANNELS: RangeInclusive<u16> = 0x4000..=0x7fff;
 /// Octets of the channel number and the length.
@@ -58,7 +58,7 @@ pub(crate) fn split_message(stream: &mut BytesMut) -> Result<Option<BytesMut>, R
         }
         Some(_) => return Err(Refusal::BadMessage),
     };
-    if length > LONGEST_MESSAGE {
+    if length > MAX_MESSAGE_LEN {
         return Err(Refusal::BadMessage);
     }
     Ok((stream.len() >= length).then(|| stream.split_to(length)))

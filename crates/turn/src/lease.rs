@@ -69,6 +69,7 @@ impl Leases {
             holder: Arc::downgrade(&holder),
             allocations: VecDeque::new(),
         };
+        tracing::debug!(lease = %name, "a participant may use the TURN server");
         self.state().by_name.insert(name, entry);
         Lease(holder)
     }
@@ -87,9 +88,7 @@ impl Leases {
         }
         if state.allocations >= self.max_total {
             // With less of a lead, the two would take the place from each other in turn.
-            state
-                .revoke_from_largest(held + 2)
-                .ok_or(Failure::InsufficientCapacity)?;
+            state.revoke_from_largest(held + 2)?;
         }
         let revoked = Arc::new(Notify::new());
         let entry = state.by_name.get_mut(name).ok_or(Failure::BadCredentials)?;
@@ -112,20 +111,22 @@ impl Leases {
 }
 
 impl State {
-    /// `None` unless a lease has at least `least` allocations.
-    fn revoke_from_largest(&mut self, least: usize) -> Option<()> {
-        let entries = self.by_name.iter_mut();
-        let (name, largest) = entries.max_by_key(|(_, entry)| entry.allocations.len())?;
-        if largest.allocations.len() < least {
-            return None;
-        }
-        tracing::debug!(
-            lease = name,
-            "a TURN allocation gives way to a smaller user"
-        );
-        largest.allocations.pop_front()?.notify_one();
+    /// Ends the oldest allocation of the lease with the most. Fails unless that lease has at least `least`.
+    fn revoke_from_largest(&mut self, least: usize) -> Result<(), Failure> {
+        let (name, largest) = self
+            .by_name
+            .iter_mut()
+            .max_by_key(|(_, entry)| entry.allocations.len())
+            .filter(|(_, entry)| entry.allocations.len() >= least)
+            .ok_or(Failure::InsufficientCapacity)?;
+        let oldest = largest
+            .allocations
+            .pop_front()
+            .ok_or(Failure::InsufficientCapacity)?;
+        tracing::debug!(lease = %name, "a TURN allocation gives way to a smaller user");
+        oldest.notify_one();
         self.allocations -= 1;
-        Some(())
+        Ok(())
     }
 }
 
@@ -148,6 +149,7 @@ impl Drop for Permit {
         {
             entry.allocations.remove(index);
             state.allocations -= 1;
+            tracing::debug!(lease = %self.name, "a TURN allocation ended");
         }
     }
 }
@@ -158,6 +160,7 @@ impl Drop for Holder {
         let Some(entry) = state.by_name.remove(&self.name) else {
             return;
         };
+        tracing::debug!(lease = %self.name, revoked = entry.allocations.len(), "a TURN lease ended");
         state.allocations -= entry.allocations.len();
         for allocation in entry.allocations {
             allocation.notify_one();

@@ -7,6 +7,7 @@
 
 mod auth;
 mod client;
+mod config;
 mod frame;
 mod lease;
 mod limits;
@@ -15,14 +16,16 @@ mod refusal;
 mod relay;
 mod server;
 mod session;
+mod shared;
 mod stun;
 mod tls;
 mod udp;
 
 pub use auth::Credentials;
+pub use config::TurnConfig;
 pub use lease::Lease;
 pub use refusal::Refusal;
-pub use server::{Turn, TurnConfig, TurnOwner, start};
+pub use server::{Turn, TurnOwner, start};
 
 #[cfg(test)]
 mod tests;

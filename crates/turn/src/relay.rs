@@ -42,11 +42,14 @@ impl MediaPort for Relays {
         client: IpAddr,
         participant: &str,
     ) -> Result<(Relay, SocketAddr), Failure> {
-        let permit = self.leases.acquire(participant)?;
+        let permit = self.leases.acquire(participant).inspect_err(|failure| {
+            tracing::debug!(lease = %participant, ?failure, "a TURN allocation was refused");
+        })?;
         let (socket, local) = self.connect(client).map_err(|error| {
-            tracing::debug!(%error, "cannot open a socket for a TURN allocation");
+            tracing::debug!(lease = %participant, %error, "cannot open a socket for a TURN allocation");
             Failure::InsufficientCapacity
         })?;
+        tracing::debug!(lease = %participant, port = local.port(), "a TURN allocation was created");
         let ip = self.advertised_ip.unwrap_or(local.ip());
         let relay = Relay { socket, permit };
         Ok((relay, SocketAddr::new(ip, local.port())))

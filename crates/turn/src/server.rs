@@ -1,33 +1,18 @@
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_tcp_io::{FairListener, PortLimits};
 use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::Instant;
 use tokio_rustls::TlsAcceptor;
 
-use crate::auth::Authenticator;
-use crate::lease::{Lease, Leases};
+use crate::config::TurnConfig;
+use crate::lease::Lease;
 use crate::limits::Limits;
-use crate::refusal::RefusalCounters;
-use crate::relay::Relays;
+use crate::shared::Shared;
 use crate::{Credentials, Refusal, tls, udp};
-
-/// Settings of the TURN server.
-#[derive(Clone, Debug)]
-pub struct TurnConfig {
-    /// The address for `turn:` over UDP, and for `stun:`. The standard port is 3478.
-    pub udp: Option<SocketAddr>,
-    /// The address for `turns:`. The standard port is 5349, but more firewalls allow 443. ALPN settings are ignored.
-    pub tls: Option<(SocketAddr, Arc<rustls::ServerConfig>)>,
-    /// The bound address of the WebRTC port. Its IP address may be unspecified.
-    pub media: SocketAddr,
-    /// The address in the ICE candidates of a node behind NAT. No datagram is sent to it.
-    pub advertised_ip: Option<IpAddr>,
-}
 
 /// A handle to the running server.
 #[derive(Clone)]
@@ -41,14 +26,6 @@ pub struct Turn {
 pub struct TurnOwner {
     stop: watch::Sender<()>,
     listeners: JoinSet<()>,
-}
-
-pub(crate) struct Shared {
-    pub(crate) started_at: Instant,
-    pub(crate) limits: Limits,
-    pub(crate) auth: Authenticator,
-    pub(crate) relays: Relays,
-    pub(crate) refusals: RefusalCounters,
 }
 
 /// Binds the configured ports, and serves them on the current runtime.
@@ -66,7 +43,8 @@ pub(crate) async fn start_with_limits(
     let shared = Shared::new(&config, limits);
     let stop = watch::Sender::new(());
     let mut listeners = JoinSet::new();
-    let (mut udp_address, mut tls_address) = (None, None);
+    let mut udp_address = None;
+    let mut tls_address = None;
     if let Some(address) = config.udp {
         let socket = UdpSocket::bind(address).await?;
         udp_address = Some(socket.local_addr()?);
@@ -91,22 +69,6 @@ pub(crate) async fn start_with_limits(
         tls_address,
     };
     Ok((turn, TurnOwner { stop, listeners }))
-}
-
-impl Shared {
-    pub(crate) fn new(config: &TurnConfig, limits: Limits) -> Arc<Self> {
-        Arc::new(Self {
-            started_at: Instant::now(),
-            limits,
-            auth: Authenticator::new(&rand::random()),
-            relays: Relays {
-                media: config.media,
-                advertised_ip: config.advertised_ip,
-                leases: Leases::new(limits.allocations, limits.allocations_per_participant),
-            },
-            refusals: RefusalCounters::default(),
-        })
-    }
 }
 
 impl Turn {

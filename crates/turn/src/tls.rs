@@ -13,9 +13,9 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::Refusal;
 use crate::client::Client;
-use crate::frame::{LONGEST_MESSAGE, split_message};
+use crate::frame::{MAX_MESSAGE_LEN, split_message};
 use crate::quota::Quota;
-use crate::server::Shared;
+use crate::shared::Shared;
 
 /// Serves the port until the sender of `stop` is dropped.
 pub(crate) async fn listen(
@@ -45,9 +45,11 @@ pub(crate) async fn listen(
             shared.refusals.add(Refusal::ConnectionLimit);
             continue;
         };
-        let (acceptor, shared) = (acceptor.clone(), Arc::clone(&shared));
+        let acceptor = acceptor.clone();
+        let shared = Arc::clone(&shared);
         tasks.spawn(async move {
             if let Err(refusal) = handshake_and_serve(stream, &acceptor, address, &shared).await {
+                tracing::debug!(reason = refusal.label(), "a TURN connection was closed");
                 shared.refusals.add(refusal);
             }
             drop(permit);
@@ -78,7 +80,8 @@ pub(crate) async fn serve(
     while_allocated: impl Fn(),
 ) -> Result<(), Refusal> {
     let mut client = Client::new(address, Arc::clone(shared));
-    let mut buffer = BytesMut::with_capacity(LONGEST_MESSAGE);
+    let mut buffer = BytesMut::with_capacity(MAX_MESSAGE_LEN);
+    // A connection without an allocation has proved no credentials, so it may hold its place only briefly.
     let allocate_by = Instant::now() + shared.limits.allocate_timeout;
     loop {
         let expires_at = client.expires_at();

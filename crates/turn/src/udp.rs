@@ -12,8 +12,8 @@ use tokio::time::sleep_until;
 
 use crate::Refusal;
 use crate::client::Client;
-use crate::frame::LONGEST_MESSAGE;
-use crate::server::Shared;
+use crate::frame::MAX_MESSAGE_LEN;
+use crate::shared::Shared;
 
 /// The most datagrams that wait for the task of an allocation. The burst of a video key frame must fit.
 const INBOX_BOUND: usize = 256;
@@ -35,7 +35,7 @@ pub(crate) async fn listen(socket: UdpSocket, shared: Arc<Shared>, mut stop: wat
         tasks: JoinSet::new(),
     };
     // Longer datagrams are truncated, and then fail to decode.
-    let mut buffer = [0; LONGEST_MESSAGE];
+    let mut buffer = [0; MAX_MESSAGE_LEN];
     loop {
         tokio::select! {
             _ = stop.changed() => break,
@@ -58,6 +58,7 @@ impl Listener {
         match inbox.map(|inbox| inbox.try_send(datagram.to_vec())) {
             Some(Ok(())) => {}
             Some(Err(TrySendError::Full(_))) => self.shared.refusals.add(Refusal::QueueFull),
+            // A closed inbox belongs to an allocation that has just ended.
             Some(Err(TrySendError::Closed(_))) | None => {
                 self.receive_unallocated(datagram, source).await
             }

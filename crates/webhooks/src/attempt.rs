@@ -35,6 +35,7 @@ impl Attempt {
         limit: Duration,
     ) -> Result<(), Failure> {
         let delivery = self.delivery.clone();
+        // Each attempt is signed anew, because signatures expire.
         let signed = spawn_blocking(move || receivers.target(&delivery)).await;
         let target = signed
             .unwrap_or_else(|error| Err(error.to_string()))
@@ -49,6 +50,7 @@ impl Attempt {
             Ok(status) if is_temporary(status) => {
                 Err(Failure::Temporary(format!("it answers {status}")))
             }
+            // Also for a redirection, which could lead into a network that is not allowed.
             Ok(status) => Err(Failure::Permanent(format!("it answers {status}"))),
             Err(error @ RequestError::Forbidden) => Err(Failure::Permanent(error.to_string())),
             Err(error @ (RequestError::Io(_) | RequestError::Http(_) | RequestError::Body)) => {

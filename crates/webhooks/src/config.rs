@@ -108,11 +108,13 @@ fn authorities(path: &Path) -> Result<RootCertStore, CaError> {
     let mut roots = RootCertStore::empty();
     for certificate in CertificateDer::pem_slice_iter(&text) {
         let certificate = certificate.map_err(|error| fault(io::Error::other(error)))?;
-        let added = roots.add(certificate);
-        added.map_err(|error| fault(io::Error::other(error)))?;
+        roots
+            .add(certificate)
+            .map_err(|error| fault(io::Error::other(error)))?;
     }
-    match roots.is_empty() {
-        true => Err(CaError::Empty(path.to_owned())),
-        false => Ok(roots),
+    if roots.is_empty() {
+        Err(CaError::Empty(path.to_owned()))
+    } else {
+        Ok(roots)
     }
 }

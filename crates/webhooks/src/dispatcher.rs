@@ -12,7 +12,7 @@ use tokio::time::{interval, sleep_until};
 use crate::attempt::{Attempt, Failure};
 use crate::outbox::Displaced;
 use crate::schedule::Schedule;
-use crate::webhooks::Shared;
+use crate::shared::Shared;
 use crate::{DeliveryState, DeliveryStatus, Receivers};
 
 /// The interval of metrics, and of the checks for slow receivers and idle connections.
@@ -58,10 +58,12 @@ impl Dispatcher {
         let mut reports = interval(REPORT_INTERVAL);
         let mut is_stopping = false;
         loop {
-            let (last, now) = (*released.borrow_and_update(), Instant::now());
+            let last = *released.borrow_and_update();
+            let now = Instant::now();
             self.schedule_up_to(last, now);
             self.cancel_displaced();
             self.start_attempts(now);
+            // Deliveries that the writer has not released yet get their first attempt, too.
             if is_stopping
                 && self.attempts.is_empty()
                 && last == self.shared.outbox().last_sequence()
@@ -124,6 +126,7 @@ impl Dispatcher {
                     state.schedule.finish(sequence);
                     continue;
                 };
+                tracing::debug!(event = %delivery.event_id, receiver = %delivery.receiver, "a webhook event is being sent");
                 let attempt = Attempt {
                     sequence,
                     number: status.attempts + 1,
@@ -147,16 +150,27 @@ impl Dispatcher {
             number,
             delivery,
         } = attempt;
-        let receiver = self.state_by_receiver.get_mut(&delivery.receiver);
-        let receiver = receiver.expect("a receiver stays while it has pending deliveries");
+        let receiver = self
+            .state_by_receiver
+            .get_mut(&delivery.receiver)
+            .expect("a receiver stays while it has pending deliveries");
         let (state, error) = match (result, self.shared.config.retries.delay_after(number)) {
             (Ok(()), _) => {
                 receiver.schedule.finish(sequence);
                 instruments::webhooks(WebhookOutcome::Delivered, 1);
+                tracing::debug!(event = %delivery.event_id, receiver = %delivery.receiver, "a webhook event was delivered");
                 (DeliveryState::Delivered, String::new())
             }
             (Err(Failure::Temporary(error)), Some(delay)) => {
                 receiver.schedule.retry(sequence, now + delay);
+                tracing::debug!(
+                    event = %delivery.event_id,
+                    receiver = %delivery.receiver,
+                    attempt = number,
+                    ?delay,
+                    %error,
+                    "a webhook event will be sent again"
+                );
                 (DeliveryState::Pending, error)
             }
             (Err(Failure::Temporary(error) | Failure::Permanent(error)), _) => {
@@ -176,7 +190,8 @@ impl Dispatcher {
     }
 
     fn report(&mut self, now: Instant) {
-        let (mut pending, mut longest_delay) = (0, Duration::ZERO);
+        let mut pending = 0;
+        let mut longest_delay = Duration::ZERO;
         self.state_by_receiver.retain(|receiver, state| {
             let count = state.schedule.pending_count();
             let delay = now - state.schedule.pending_since().unwrap_or(now);
@@ -190,7 +205,8 @@ impl Dispatcher {
         });
         self.http.close_idle(now);
         let mut outbox = self.shared.outbox();
-        let (failed, dropped) = (outbox.failed_count(), outbox.take_dropped());
+        let failed = outbox.failed_count();
+        let dropped = outbox.take_dropped();
         drop(outbox);
         instruments::webhook_backlog(pending, failed, longest_delay);
         if dropped > 0 {

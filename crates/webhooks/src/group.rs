@@ -69,8 +69,11 @@ impl Group {
         if self.all.octets < limit {
             return Admission::Fits;
         }
-        let own = self.by_room.get(charge.room.unwrap_or_default());
-        let own = own.map_or(0, |usage| usage.octets) + charge.octets;
+        let own = self
+            .by_room
+            .get(charge.room.unwrap_or_default())
+            .map_or(0, |usage| usage.octets)
+            + charge.octets;
         let newest = self
             .largest_above(own)
             .and_then(|usage| usage.sequences.last());

@@ -85,7 +85,8 @@ impl Journal {
         let octets = frames.sum::<io::Result<usize>>()?;
         file.sync_data()?;
         fs::rename(temporary, &self.path)?;
-        (self.file, self.octets) = (file, octets);
+        self.file = file;
+        self.octets = octets;
         Ok(())
     }
 

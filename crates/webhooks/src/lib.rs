@@ -18,6 +18,7 @@ mod outbox;
 mod receivers;
 mod record;
 mod schedule;
+mod shared;
 mod turns;
 mod webhooks;
 mod writer;

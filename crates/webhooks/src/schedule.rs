@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn retry_delays_only_its_room_and_call() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         let keys = [
             (None, Some("call")),
             (Some("a"), Some("call")),
@@ -134,7 +135,8 @@ mod tests {
 
     #[test]
     fn concurrency_is_bounded() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         (0..100).for_each(|sequence| schedule.add(sequence, &Delivery::default(), now));
         assert_eq!(attempts(&mut schedule, now).len(), MAX_CONCURRENT);
         schedule.finish(0);

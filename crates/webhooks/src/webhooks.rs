@@ -1,14 +1,15 @@
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_telemetry::instruments::{self, WebhookOutcome};
-use tokio::sync::{Notify, watch};
+use tokio::sync::watch;
 use tokio::task::{JoinSet, spawn_blocking};
 
 use crate::dispatcher::Dispatcher;
 use crate::journal::Journal;
 use crate::outbox::Outbox;
+use crate::shared::Shared;
 use crate::writer::Writer;
 use crate::{Delivery, DeliveryState, DeliveryStatus, Receivers, Subject, WebhooksConfig};
 
@@ -27,17 +28,6 @@ pub struct WebhooksOwner {
     stop_writer: watch::Sender<()>,
 }
 
-pub(crate) struct Shared {
-    pub(crate) config: WebhooksConfig,
-    /// Never locked during I/O.
-    outbox: Mutex<Outbox>,
-    /// Wakes the writer.
-    pub(crate) changed: Notify,
-    /// The last sequence number that the writer has handled. Later deliveries wait: after a crash, their receiver would
-    /// know of a subject that the journal lacks, and never learn of its end.
-    pub(crate) released: watch::Sender<u64>,
-}
-
 impl Webhooks {
     /// Reads the journal, and continues its pending deliveries.
     ///
@@ -53,13 +43,9 @@ impl Webhooks {
             Journal::open(&path, |record| outbox.replay(record)).map(|journal| (journal, outbox))
         });
         let (journal, outbox) = reading.await??;
-        let shared = Arc::new(Shared {
-            config,
-            released: watch::Sender::new(outbox.last_sequence()),
-            outbox: Mutex::new(outbox),
-            changed: Notify::new(),
-        });
-        let (stop_dispatcher, stop_writer) = (watch::Sender::new(()), watch::Sender::new(()));
+        let shared = Arc::new(Shared::new(config, outbox));
+        let stop_dispatcher = watch::Sender::new(());
+        let stop_writer = watch::Sender::new(());
         let dispatcher =
             Dispatcher::new(Arc::clone(&shared), receivers).run(stop_dispatcher.subscribe());
         let writer = Writer::new(Arc::clone(&shared), journal).run(stop_writer.subscribe());
@@ -80,7 +66,17 @@ impl Webhooks {
                 outbox.set_subject(subject);
             }
             for delivery in deliveries {
+                tracing::debug!(
+                    event = %delivery.event_id,
+                    name = %delivery.event,
+                    receiver = %delivery.receiver,
+                    call = delivery.call.as_deref().map(display),
+                    "a webhook event is queued"
+                );
                 if outbox.add(delivery) == DeliveryState::Failed {
+                    tracing::debug!(
+                        "a webhook event was set aside: the queue of its receiver is full"
+                    );
                     instruments::webhooks(WebhookOutcome::Failed, 1);
                 }
             }
@@ -125,6 +121,7 @@ impl Webhooks {
     /// ones, and those for which their receiver's queue has no space.
     pub async fn resend(&self, selects: impl Fn(&Delivery, &DeliveryStatus) -> bool) -> usize {
         let count = self.shared.change(|outbox| outbox.resend(selects));
+        tracing::debug!(count, "webhook events are queued again");
         self.flush().await;
         count
     }
@@ -133,6 +130,7 @@ impl Webhooks {
 impl WebhooksOwner {
     /// Delivers for at most `timeout`, without waiting for retries. The remaining deliveries stay in the journal.
     pub async fn shutdown(mut self, timeout: Duration) {
+        // The dispatcher stops before the writer, which must still store the results of the last attempts.
         self.stop_dispatcher.send_replace(());
         if tokio::time::timeout(timeout, self.dispatcher.join_next())
             .await
@@ -142,18 +140,5 @@ impl WebhooksOwner {
         }
         self.stop_writer.send_replace(());
         self.writer.join_all().await;
-    }
-}
-
-impl Shared {
-    pub(crate) fn outbox(&self) -> MutexGuard<'_, Outbox> {
-        self.outbox.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Changes the outbox, and wakes the writer.
-    pub(crate) fn change<T>(&self, change: impl FnOnce(&mut Outbox) -> T) -> T {
-        let result = change(&mut self.outbox());
-        self.changed.notify_one();
-        result
     }
 }

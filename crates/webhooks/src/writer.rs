@@ -8,7 +8,7 @@ use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{MissedTickBehavior, interval};
 
 use crate::journal::Journal;
-use crate::webhooks::Shared;
+use crate::shared::Shared;
 
 /// The interval of `fsync`, and of new attempts while the disk fails.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
@@ -72,9 +72,11 @@ impl Writer {
 
     fn append(&mut self) -> io::Result<()> {
         let mut outbox = self.shared.outbox();
-        let (records, last) = (outbox.take_unwritten(), outbox.last_sequence());
+        let records = outbox.take_unwritten();
+        let last = outbox.last_sequence();
         drop(outbox);
         let mut result = Ok(());
+        // After a failure the journal has a gap, which only a snapshot can close.
         if !self.has_failed && !records.is_empty() {
             self.needs_sync = true;
             result = self.journal.append(records);

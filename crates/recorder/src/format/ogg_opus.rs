@@ -64,10 +64,9 @@ impl OggOpus {
 
     fn write_held(&mut self, end: PacketWriteEndInfo) {
         if let Some(packet) = self.held.take() {
-            let written = self
-                .writer
-                .write_packet(packet, self.serial, end, self.granule_position);
-            written.expect("a vector takes all octets");
+            self.writer
+                .write_packet(packet, self.serial, end, self.granule_position)
+                .expect("a vector takes all octets");
         }
     }
 }
@@ -107,7 +106,8 @@ impl FileEncoder for OggOpus {
 
 /// The identification header (RFC 7845 §5.1).
 fn opus_head(channels: u8, rate: SampleRate) -> Vec<u8> {
-    let (version, output_gain) = (1, 0_i16);
+    let version = 1;
+    let output_gain = 0_i16;
     // The mapping family; for stereo also the numbers of streams and of coupled ones, and the stream of each channel.
     let mapping: &[u8] = if channels == 1 {
         &[0]

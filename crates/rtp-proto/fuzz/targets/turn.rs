@@ -24,7 +24,7 @@ use rtc_stun::attributes::{ATTR_NONCE, ATTR_REALM, ATTR_USERNAME, AttrType};
 use rtc_stun::message::{MessageType, TransactionId};
 
 use auth::{Authenticator, REALM};
-use frame::{LONGEST_MESSAGE, split_message};
+use frame::{MAX_MESSAGE_LEN, split_message};
 use refusal::Refusal;
 use session::{Action, MediaPort, Session};
 use steps::steps;
@@ -93,7 +93,7 @@ impl Connection {
             }
             assert!(self.has_signed || self.session.relay().is_none(), "an allocation without credentials");
         }
-        assert!(self.buffer.len() < LONGEST_MESSAGE);
+        assert!(self.buffer.len() < MAX_MESSAGE_LEN);
         Ok(())
     }
 

@@ -14,7 +14,8 @@ use crate::bound::Bound;
 use crate::datagram_reader::DatagramReader;
 use crate::icmp;
 use crate::inbox::{Input, TransportEvent};
-use crate::tcp::{Received, canonical};
+use crate::received::Received;
+use crate::tcp::canonical;
 
 /// The most connections or ICMP errors taken from one socket before the others have their turn.
 const SOCKET_BUDGET: usize = 64;
@@ -26,6 +27,7 @@ impl<T: TransactionUser> Shard<T> {
         flags: EpollFlags,
         reader: &mut DatagramReader,
     ) {
+        // The wake-up was its whole purpose: the next round of the loop takes the inbox.
         if token == WAKER {
             return;
         }
@@ -136,6 +138,7 @@ impl<T: TransactionUser> Shard<T> {
             };
             match self.connections.accept(listener, tls, Instant::now()) {
                 Ok(id) => {
+                    tracing::debug!(connection = id, listener = %self.shared.sockets[index].1, "a SIP connection was accepted");
                     let watched = self.connections.get_mut(id).map(|connection| {
                         if let Bound::WebSocket(_, tls) = &self.shared.sockets[index].0 {
                             connection.serve_websocket(tls.as_ref(), &self.shared.config)?;
@@ -143,8 +146,10 @@ impl<T: TransactionUser> Shard<T> {
                         watch(&self.epoll, &connection.stream, id)
                     });
                     if !matches!(watched, Some(Ok(()))) {
+                        tracing::debug!(connection = id, "a SIP connection cannot be served");
                         drop(self.connections.remove(id));
                     }
+
                     self.admit_connection(id, false);
                     self.drain_endpoint(Instant::now());
                 }
@@ -156,6 +161,9 @@ impl<T: TransactionUser> Shard<T> {
                     if !is_refused {
                         return;
                     }
+                    tracing::debug!(
+                        "a SIP connection was refused: the process has no descriptor left"
+                    );
                     self.strangers.closed_connections += 1;
                 }
                 Err(_) => return,
@@ -191,6 +199,13 @@ impl<T: TransactionUser> Shard<T> {
         }
         self.deliver();
         if is_over {
+            // Only the kind, because the text of a WebSocket's error may quote the peer.
+            let error = read.err().map(|error| error.kind());
+            tracing::debug!(
+                connection = id,
+                ?error,
+                "a SIP connection has ended, or its input is malformed"
+            );
             self.close(id, failure, now);
         } else if let Some(connection) = self
             .connections
@@ -212,6 +227,11 @@ impl<T: TransactionUser> Shard<T> {
         let Some(waiting) = self.connections.remove(id) else {
             return false;
         };
+        tracing::debug!(
+            connection = id,
+            waiting_flows = waiting.len(),
+            "a SIP connection was closed"
+        );
         self.connection_shares.remove(id);
         for flow in waiting {
             self.announce(TransportEvent::Unreachable(flow, failure));

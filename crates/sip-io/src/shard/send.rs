@@ -31,6 +31,7 @@ impl<T: TransactionUser> Shard<T> {
                 self.send_on_connection(&transmit)
             }
             Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
+                // The first thread owns all connections.
                 if let Err(unsent) = self.sender.threads.inboxes[0].post(transmit, Input::Transmit)
                 {
                     self.endpoint.handle_unreachable(
@@ -64,7 +65,7 @@ impl<T: TransactionUser> Shard<T> {
         if let [first, _, ..] = run
             && let Some((socket, bound)) = self.udp_socket(&first.flow)
         {
-            sent = datagram::send_many(socket, (bound, first.flow.local.ip()), run);
+            sent = datagram::send_many(socket, bound, first.flow.local.ip(), run);
         }
         // `sendmmsg` does not say why it has stopped.
         for transmit in &run[sent..] {
@@ -88,11 +89,12 @@ impl<T: TransactionUser> Shard<T> {
     /// Sends over UDP. If the kernel drops the datagram, the transaction's timer repeats it; if there is no route, the
     /// transaction fails.
     fn send_datagram(&mut self, transmit: &Transmit) {
-        let (local, peer) = (transmit.flow.local.ip(), transmit.flow.peer);
+        let local = transmit.flow.local.ip();
+        let peer = transmit.flow.peer;
         let Some((socket, bound)) = self.udp_socket(&transmit.flow) else {
             return;
         };
-        let send = || datagram::send(socket, (bound, local), &transmit.bytes, peer);
+        let send = || datagram::send(socket, bound, local, &transmit.bytes, peer);
         let mut sent = send();
         for _ in 0..SEND_AGAIN {
             if sent.as_ref().is_err_and(may_be_of_earlier_datagram) {
@@ -129,7 +131,8 @@ impl<T: TransactionUser> Shard<T> {
         let Some(connection) = self.connections.get_mut(id) else {
             return false;
         };
-        if connection.send(&transmit.bytes).is_err() {
+        if let Err(error) = connection.send(&transmit.bytes) {
+            tracing::debug!(connection = id, error = ?error.kind(), "a SIP connection cannot be written");
             self.remove_connection(id, Failure::Unreachable);
             return false;
         }
@@ -161,6 +164,7 @@ impl<T: TransactionUser> Shard<T> {
         });
         match watched {
             Ok(id) => {
+                tracing::debug!(connection = id, transport = ?flow.transport, "a SIP connection is being opened");
                 self.admit_connection(id, flow.connection == 0);
                 Some(id)
             }
@@ -191,9 +195,10 @@ impl<T: TransactionUser> Shard<T> {
         let fitting = || self.shared.sockets.iter().filter(fits);
         let chosen = fitting().find(has_local_ip).or_else(|| fitting().next());
         let (bound, listener) = chosen.ok_or_else(none)?;
-        let local = match listener.ip().is_unspecified() {
-            true => SocketAddr::new(flow.local.ip(), listener.port()),
-            false => *listener,
+        let local = if listener.ip().is_unspecified() {
+            SocketAddr::new(flow.local.ip(), listener.port())
+        } else {
+            *listener
         };
         let tls = match bound {
             Bound::Udp(_) | Bound::Tcp(_) | Bound::WebSocket(..) => None,

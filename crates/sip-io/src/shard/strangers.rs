@@ -11,6 +11,7 @@ use tandem_sip_proto::{Endpoint, Failure, Flow};
 
 use super::{Shard, TransactionUser};
 use crate::Config;
+use crate::tcp::ReadSize;
 
 /// The memory of all waiting datagrams.
 const MAX_OCTETS: usize = 16 << 20;
@@ -88,7 +89,9 @@ impl Strangers {
     }
 
     fn queue_datagram(&mut self, octets: Bytes, flow: Flow, arrived_at: Instant) {
-        let (sender, size) = (Sender::Datagrams(flow.peer.ip().into()), octets.len());
+        let sender = Sender::Datagrams(flow.peer.ip().into());
+        let size = octets.len();
+        // Checked before the charge, which makes the source a remembered one. So its retransmission finds room.
         let has_room = self.queue.waiting_keys() < CROWD || self.rates.get(&sender).is_some();
         let is_queued = self.charge(sender, as_requests(size), arrived_at)
             && has_room
@@ -122,12 +125,14 @@ fn as_requests(octets: usize) -> u32 {
 impl<T: TransactionUser> Shard<T> {
     /// Routes the datagram of a known peer, and queues or drops that of a stranger.
     pub(super) fn screen_datagram(&mut self, octets: Bytes, flow: Flow, arrived_at: Instant) {
+        // A 503 for overload has no transaction, so its ACK is not worth parsing.
         if Endpoint::acknowledges_overload(&octets) {
             return;
         }
         let sender = Sender::Datagrams(flow.peer.ip().into());
         if self.user.knows(flow.peer.ip()) {
-            let (strangers, size) = (&mut self.strangers, octets.len());
+            let strangers = &mut self.strangers;
+            let size = octets.len();
             if !self.user.lists(flow.peer.ip())
                 && strangers.demotes(sender, as_requests(size), arrived_at)
             {
@@ -152,11 +157,10 @@ impl<T: TransactionUser> Shard<T> {
         let Some(connection) = self.connections.get(id) else {
             return;
         };
-        let (peer, (octets, messages)) = (connection.peer.ip(), connection.last_read);
-        let (sender, requests) = (
-            Sender::Connections(peer.into()),
-            as_requests(octets).max(messages),
-        );
+        let peer = connection.peer.ip();
+        let ReadSize { octets, messages } = connection.last_read;
+        let sender = Sender::Connections(peer.into());
+        let requests = as_requests(octets).max(messages);
         if self.user.knows(peer)
             && (self.user.lists(peer) || !self.strangers.demotes(sender, requests, Instant::now()))
         {
@@ -181,7 +185,8 @@ impl<T: TransactionUser> Shard<T> {
         let Some(connection) = self.connections.get_mut(id) else {
             return;
         };
-        let (peer, now) = (connection.peer.ip(), Instant::now());
+        let peer = connection.peer.ip();
+        let now = Instant::now();
         let knows = |other: IpAddr| (is_own && other == peer) || self.user.knows(other);
         let requests = if connection.transport().is_secure() {
             HANDSHAKE_REQUESTS
@@ -193,11 +198,17 @@ impl<T: TransactionUser> Shard<T> {
             self.strangers
                 .charge(Sender::Connections(peer.into()), requests, now)
         };
-        let excess = match is_within_rate {
-            true => self.connection_shares.insert(id, peer, knows),
-            false => Some(id),
+        let excess = if is_within_rate {
+            self.connection_shares.insert(id, peer, knows)
+        } else {
+            Some(id)
         };
         if let Some(excess) = excess {
+            tracing::debug!(
+                connection = excess,
+                is_within_rate,
+                "a SIP connection exceeds the share of its source"
+            );
             self.strangers.closed_connections += 1;
             self.remove_connection(excess, Failure::Unreachable);
         }
@@ -263,15 +274,17 @@ impl<T: TransactionUser> Shard<T> {
         if self.user.knows(connection.peer.ip()) {
             return;
         }
-        let (sender, now) = (
-            Sender::Connections(connection.peer.ip().into()),
-            Instant::now(),
-        );
-        let (octets, messages) = connection.last_read;
+        let sender = Sender::Connections(connection.peer.ip().into());
+        let now = Instant::now();
+        let ReadSize { octets, messages } = connection.last_read;
         if !self
             .strangers
             .charge(sender, as_requests(octets).max(messages), now)
         {
+            tracing::debug!(
+                connection = id,
+                "a SIP connection exceeds the rate for strangers"
+            );
             self.strangers.closed_connections += 1;
             self.close(id, Failure::Unreachable, now);
         }

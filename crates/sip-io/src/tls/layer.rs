@@ -45,6 +45,7 @@ impl TlsLayer {
             if self.0.read_tls(stream)? == 0 {
                 return Ok(0);
             }
+            // The output is taken even after an error, because it has the alert that tells the peer why.
             let processed = self.0.process_new_packets();
             self.drain(unsent)?;
             if let Err(error) = processed {

@@ -268,11 +268,12 @@ fn pair_fault(files: &CertFiles, source: rustls::Error) -> TlsError {
 }
 
 fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    let read = CertificateDer::pem_file_iter(file).and_then(Iterator::collect);
-    read.map_err(|source| TlsError::File {
-        file: file.to_owned(),
-        source,
-    })
+    CertificateDer::pem_file_iter(file)
+        .and_then(Iterator::collect)
+        .map_err(|source| TlsError::File {
+            file: file.to_owned(),
+            source,
+        })
 }
 
 fn authorities(file: &Path) -> Result<RootCertStore, TlsError> {

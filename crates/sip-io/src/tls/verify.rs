@@ -37,12 +37,13 @@ impl ServerCertVerifier for DomainVerifier {
             return by_dns_name;
         }
         let requested = name.to_str();
-        match domains
+        if domains
             .iter()
             .any(|one| one.eq_ignore_ascii_case(&requested))
         {
-            true => Ok(ServerCertVerified::assertion()),
-            false => Err(CertificateError::NotValidForName.into()),
+            Ok(ServerCertVerified::assertion())
+        } else {
+            Err(CertificateError::NotValidForName.into())
         }
     }
 

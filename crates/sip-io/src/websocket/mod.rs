@@ -13,8 +13,9 @@ use tungstenite::protocol::frame::coding::OpCode;
 use tungstenite::protocol::{Role, WebSocketConfig, WebSocketContext};
 use tungstenite::{Error, Message as Frame};
 
+use crate::received::Received;
+
 pub(crate) use self::handshake::AllowedPages;
-use crate::tcp::Received;
 
 /// The end of an HTTP request head, and the keep-alive of RFC 5626 §3.5.1.
 const DOUBLE_CRLF: &[u8] = b"\r\n\r\n";
@@ -67,6 +68,7 @@ impl WebSocketLayer {
         reply: &mut Vec<u8>,
     ) -> io::Result<usize> {
         self.has_pinged = false;
+        // The end of the head may be split between two reads.
         let searched = self.buffer.len().saturating_sub(DOUBLE_CRLF.len());
         self.buffer.extend_from_slice(octets);
         if !self.is_upgraded {

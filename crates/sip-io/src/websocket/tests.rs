@@ -67,7 +67,8 @@ fn session() -> Vec<u8> {
 
 /// The bodies of the valid messages of a stream that arrives in chunks.
 fn bodies(stream: &[u8], chunk: usize) -> Vec<Vec<u8>> {
-    let (mut layer, mut received) = (layer(), Vec::new());
+    let mut layer = layer();
+    let mut received = Vec::new();
     let _ = stream
         .chunks(chunk)
         .try_for_each(|octets| layer.read(octets, &mut received, &mut Vec::new()).map(drop));

@@ -58,7 +58,8 @@ fn refusing() -> (UdpSocket, OwnedFd) {
         let udp = UdpSocket::bind("127.0.0.1:0").expect("bound");
         udp.connect("127.0.0.1:9").expect("loopback");
         let address = udp.local_addr().expect("an address");
-        let (family, flags) = (AddressFamily::Inet, SockFlag::SOCK_CLOEXEC);
+        let family = AddressFamily::Inet;
+        let flags = SockFlag::SOCK_CLOEXEC;
         let tcp = socket(family, SockType::Stream, flags, None).expect("a socket");
         if bind(tcp.as_raw_fd(), &SockaddrStorage::from(address)).is_ok() {
             return (udp, tcp);

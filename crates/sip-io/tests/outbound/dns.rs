@@ -67,11 +67,10 @@ impl NameServer {
         let tick = Some(Duration::from_millis(50));
         socket.set_read_timeout(tick).expect("set");
         let address = socket.local_addr().expect("an address");
-        let (asked, stop) = (
-            Arc::new(AtomicUsize::new(0)),
-            Arc::new(AtomicBool::new(false)),
-        );
-        let (count, stopped) = (Arc::clone(&asked), Arc::clone(&stop));
+        let asked = Arc::new(AtomicUsize::new(0));
+        let stop = Arc::new(AtomicBool::new(false));
+        let count = Arc::clone(&asked);
+        let stopped = Arc::clone(&stop);
         let thread = std::thread::spawn(move || {
             let mut buffer = [0; 4096];
             while !stopped.load(Ordering::Acquire) {

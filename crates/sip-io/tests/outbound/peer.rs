@@ -39,7 +39,9 @@ pub(crate) fn over_udp(status: u16) -> (SocketAddr, JoinHandle<Vec<String>>) {
     socket.set_read_timeout(Some(TIMEOUT)).expect("set");
     let local = socket.local_addr().expect("an address");
     let thread = std::thread::spawn(move || {
-        let (mut requests, mut known, mut buffer) = (Vec::new(), HashSet::new(), vec![0; 65_536]);
+        let mut requests = Vec::new();
+        let mut known = HashSet::new();
+        let mut buffer = vec![0; 65_536];
         loop {
             let (count, from) = socket.recv_from(&mut buffer).expect("a request comes");
             let request = String::from_utf8_lossy(&buffer[..count]).into_owned();
@@ -94,7 +96,8 @@ pub(crate) fn over_stream_until(
     local: SocketAddr,
     is_last: impl Fn(&str) -> bool,
 ) -> Vec<String> {
-    let (mut requests, mut octets) = (Vec::new(), Vec::new());
+    let mut requests = Vec::new();
+    let mut octets = Vec::new();
     loop {
         let request = read(stream, &mut octets);
         if let Some(answer) = answer(&request, status, local) {

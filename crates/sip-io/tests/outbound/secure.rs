@@ -279,7 +279,8 @@ fn client_certificate() {
 
 #[test]
 fn reloaded_authorities() {
-    let (old, new) = (Authority::new(), Authority::new());
+    let old = Authority::new();
+    let new = Authority::new();
     let tls = old.tls();
     let caller = Caller::over(&[Transport::Tls], Some(tls.clone()));
     let identity = new.identity(&[dns(NAME)]);

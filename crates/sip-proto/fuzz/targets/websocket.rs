@@ -7,7 +7,7 @@
 #[path = "../../../sip-io/src/websocket/mod.rs"]
 mod websocket;
 
-mod tcp {
+mod received {
     #[allow(dead_code)]
     pub(crate) enum Received {
         Message(tandem_sip_proto::Message),
@@ -21,7 +21,7 @@ use libfuzzer_sys::fuzz_target;
 use tandem_limits::LocalSites;
 use tandem_sip_proto::Limits;
 
-use tcp::Received;
+use received::Received;
 use websocket::{AllowedPages, WebSocketLayer};
 
 const UPGRADE: &[u8] = b"GET / HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\

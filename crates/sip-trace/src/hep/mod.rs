@@ -9,14 +9,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
-use crossbeam_channel::{Receiver, Sender, bounded};
-use tandem_sip_proto::{Flow, masked};
+use crossbeam_channel::{Receiver, bounded};
+use packet::Packet;
+use tandem_sip_proto::masked;
 
 use crate::call_id::call_id;
-use crate::capture::Clock;
+use crate::clock::Clock;
+use crate::hep_queue::{HepQueue, QueuedMessage};
 use crate::{Bounds, Capture, Direction};
-use packet::Packet;
 
 /// The most messages that wait to be sent to Homer. More are dropped and counted. With a round every 20 ms, this allows
 /// 400,000 messages a second.
@@ -52,10 +52,7 @@ impl HepOwner {
     pub fn start(bounds: Bounds, config: HepConfig) -> io::Result<(Capture, Self)> {
         let (sender, queue) = bounded(HEP_QUEUE);
         let dropped = Arc::new(AtomicU64::new(0));
-        let hep = HepQueue {
-            sender,
-            dropped: Arc::clone(&dropped),
-        };
+        let hep = HepQueue::new(sender, Arc::clone(&dropped));
         let stop = Arc::new(AtomicBool::new(false));
         let exporter = Exporter {
             config,
@@ -81,32 +78,6 @@ impl HepOwner {
     }
 }
 
-/// The sending side of the queue.
-pub(crate) struct HepQueue {
-    sender: Sender<QueuedMessage>,
-    dropped: Arc<AtomicU64>,
-}
-
-/// A message in the queue.
-pub(crate) struct QueuedMessage {
-    pub(crate) direction: Direction,
-    pub(crate) flow: Flow,
-    pub(crate) octets: Bytes,
-    pub(crate) at: Instant,
-}
-
-impl HepQueue {
-    pub(crate) fn push(&self, queued: QueuedMessage) {
-        if self.sender.try_send(queued).is_err() {
-            self.dropped.fetch_add(1, Ordering::Relaxed);
-        }
-    }
-
-    pub(crate) fn dropped(&self) -> u64 {
-        self.dropped.load(Ordering::Relaxed)
-    }
-}
-
 struct Exporter {
     config: HepConfig,
     queue: Receiver<QueuedMessage>,
@@ -119,6 +90,7 @@ struct Exporter {
 impl Exporter {
     fn run(mut self) {
         loop {
+            // Read before the round, so that all messages from before the shutdown are still sent.
             let is_last = self.stop.load(Ordering::Acquire);
             let clock = Clock::read();
             while let Ok(queued) = self.queue.try_recv() {
@@ -155,7 +127,7 @@ impl Exporter {
         };
         packet
             .encode()
-            .is_some_and(|packet| socket.send_to(&packet, target).is_ok())
+            .is_ok_and(|packet| socket.send_to(&packet, target).is_ok())
     }
 
     /// Looks up the collector, unless the last attempt was recent.
@@ -177,11 +149,14 @@ impl Exporter {
 }
 
 fn connect(address: &str) -> io::Result<(UdpSocket, SocketAddr)> {
-    let target = address.to_socket_addrs()?.next();
-    let target = target.ok_or(io::ErrorKind::NotFound)?;
-    let own: SocketAddr = match target.is_ipv4() {
-        true => ([0, 0, 0, 0], 0).into(),
-        false => (std::net::Ipv6Addr::UNSPECIFIED, 0).into(),
+    let target = address
+        .to_socket_addrs()?
+        .next()
+        .ok_or(io::ErrorKind::NotFound)?;
+    let own: SocketAddr = if target.is_ipv4() {
+        ([0, 0, 0, 0], 0).into()
+    } else {
+        (std::net::Ipv6Addr::UNSPECIFIED, 0).into()
     };
     Ok((UdpSocket::bind(own)?, target))
 }

@@ -43,9 +43,11 @@ pub(super) struct Packet<'a> {
     pub(super) message: &'a [u8],
 }
 
+/// The message does not fit into one packet.
+pub(super) struct TooLong;
+
 impl Packet<'_> {
-    /// Encodes the packet. `None` if the message is too long.
-    pub(super) fn encode(&self) -> Option<Vec<u8>> {
+    pub(super) fn encode(&self) -> Result<Vec<u8>, TooLong> {
         let mut out = b"HEP3\0\0".to_vec();
         let is_ipv4 = self.source.is_ipv4();
         let family = if is_ipv4 { FAMILY_IPV4 } else { FAMILY_IPV6 };
@@ -59,7 +61,8 @@ impl Packet<'_> {
             IpAddr::V4(ip) => put(out, v4, &ip.octets()),
             IpAddr::V6(ip) => put(out, v6, &ip.octets()),
         };
-        let (source, destination) = (self.source.ip(), self.destination.ip());
+        let source = self.source.ip();
+        let destination = self.destination.ip();
         address(&mut out, source, chunk::IPV4_SOURCE, chunk::IPV6_SOURCE)?;
         address(
             &mut out,
@@ -92,21 +95,21 @@ impl Packet<'_> {
         }
         put(&mut out, chunk::CORRELATION_ID, self.call_id)?;
         put(&mut out, chunk::PAYLOAD, self.message)?;
-        let length = u16::try_from(out.len()).ok()?;
+        let length = u16::try_from(out.len()).map_err(|_| TooLong)?;
         out[4..6].copy_from_slice(&length.to_be_bytes());
-        Some(out)
+        Ok(out)
     }
 }
 
 /// Writes a chunk: vendor (0), type, length including these six octets, value.
-fn put(out: &mut Vec<u8>, kind: u16, value: &[u8]) -> Option<()> {
-    let length = u16::try_from(value.len() + 6).ok()?;
+fn put(out: &mut Vec<u8>, kind: u16, value: &[u8]) -> Result<(), TooLong> {
+    let length = u16::try_from(value.len() + 6).map_err(|_| TooLong)?;
     if out.len() + usize::from(length) > MAX_OCTETS {
-        return None;
+        return Err(TooLong);
     }
     out.extend_from_slice(&[0, 0]);
     out.extend_from_slice(&kind.to_be_bytes());
     out.extend_from_slice(&length.to_be_bytes());
     out.extend_from_slice(value);
-    Some(())
+    Ok(())
 }

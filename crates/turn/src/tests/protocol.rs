@@ -43,7 +43,8 @@ struct Fixture {
 
 impl Fixture {
     fn new() -> Self {
-        let (auth, now) = (Authenticator::new(&[1; 32]), Duration::ZERO);
+        let auth = Authenticator::new(&[1; 32]);
+        let now = Duration::ZERO;
         Self {
             session: Session::new(CLIENT),
             credentials: auth.credentials("PA_1", now),
@@ -183,7 +184,8 @@ fn unsupported_requests() {
 
 #[test]
 fn only_the_media_port_is_a_peer() {
-    let (other_host, other_port) = (address("192.0.2.2:7885"), address("192.0.2.1:5060"));
+    let other_host = address("192.0.2.2:7885");
+    let other_port = address("192.0.2.1:5060");
     let mut fixture = Fixture::allocated();
     // The second round has a permission for the media port.
     for _ in 0..2 {
@@ -224,7 +226,8 @@ fn stream_in_chunks_of_any_size() {
     ];
     let octets = messages.concat();
     for size in 1..=octets.len() {
-        let (mut buffer, mut found) = (BytesMut::new(), Vec::new());
+        let mut buffer = BytesMut::new();
+        let mut found = Vec::new();
         for chunk in octets.chunks(size) {
             buffer.extend_from_slice(chunk);
             while let Some(message) = split_message(&mut buffer).expect("TURN") {

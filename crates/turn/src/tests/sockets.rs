@@ -17,8 +17,9 @@ use tokio_rustls::client::TlsStream;
 
 use super::*;
 use crate::limits::Limits;
-use crate::server::{Shared, start_with_limits};
+use crate::server::start_with_limits;
 use crate::session::ALLOCATION_LIFETIME;
+use crate::shared::Shared;
 use crate::{Lease, Turn, TurnConfig, TurnOwner, tls};
 
 /// Timeouts that no slow machine reaches. Tests of timeouts pause the clock.
@@ -184,10 +185,10 @@ impl Client {
                 in_time(socket.recv_buf(&mut message)).await.ok()?;
                 Some(message)
             }
-            Transport::Tls(stream, buffer) => {
-                let message = in_time(tls::read_message(stream, buffer)).await;
-                message.expect("TURN").map(Vec::from)
-            }
+            Transport::Tls(stream, buffer) => in_time(tls::read_message(stream, buffer))
+                .await
+                .expect("TURN")
+                .map(Vec::from),
         }
     }
 
@@ -206,7 +207,8 @@ impl Client {
 
 #[tokio::test]
 async fn relays_only_to_and_from_the_media_port() {
-    let (loopback, any) = ([127, 0, 0, 1].into(), [0; 4].into());
+    let loopback = [127, 0, 0, 1].into();
+    let any = [0; 4].into();
     // The media port does not receive at this address, as behind a NAT without hairpinning.
     let nat = Some([127, 9, 9, 9].into());
     for (bound, advertised_ip) in [(loopback, None), (any, None), (loopback, nat), (any, nat)] {

@@ -1,0 +1,42 @@
+//! The queue from the SIP threads to the thread that sends to Homer.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Instant;
+
+use bytes::Bytes;
+use crossbeam_channel::Sender;
+use tandem_sip_proto::Flow;
+
+use crate::Direction;
+
+/// The sending side of the queue.
+pub(crate) struct HepQueue {
+    sender: Sender<QueuedMessage>,
+    dropped: Arc<AtomicU64>,
+}
+
+impl HepQueue {
+    /// `dropped` counts the messages that do not fit.
+    pub(crate) fn new(sender: Sender<QueuedMessage>, dropped: Arc<AtomicU64>) -> Self {
+        Self { sender, dropped }
+    }
+
+    pub(crate) fn push(&self, queued: QueuedMessage) {
+        if self.sender.try_send(queued).is_err() {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    pub(crate) fn dropped(&self) -> u64 {
+        self.dropped.load(Ordering::Relaxed)
+    }
+}
+
+/// A message in the queue.
+pub(crate) struct QueuedMessage {
+    pub(crate) direction: Direction,
+    pub(crate) flow: Flow,
+    pub(crate) octets: Bytes,
+    pub(crate) at: Instant,
+}

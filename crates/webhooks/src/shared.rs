@@ -1,0 +1,40 @@
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use tokio::sync::{Notify, watch};
+
+use crate::WebhooksConfig;
+use crate::outbox::Outbox;
+
+/// The state that the senders, the writer and the dispatcher share.
+pub(crate) struct Shared {
+    pub(crate) config: WebhooksConfig,
+    /// Never locked during I/O.
+    outbox: Mutex<Outbox>,
+    /// Wakes the writer.
+    pub(crate) changed: Notify,
+    /// The last sequence number that the writer has handled. Later deliveries wait: after a crash, their receiver would
+    /// know of a subject that the journal lacks, and never learn of its end.
+    pub(crate) released: watch::Sender<u64>,
+}
+
+impl Shared {
+    pub(crate) fn new(config: WebhooksConfig, outbox: Outbox) -> Self {
+        Self {
+            config,
+            released: watch::Sender::new(outbox.last_sequence()),
+            outbox: Mutex::new(outbox),
+            changed: Notify::new(),
+        }
+    }
+
+    pub(crate) fn outbox(&self) -> MutexGuard<'_, Outbox> {
+        self.outbox.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Changes the outbox, and wakes the writer.
+    pub(crate) fn change<T>(&self, change: impl FnOnce(&mut Outbox) -> T) -> T {
+        let result = change(&mut self.outbox());
+        self.changed.notify_one();
+        result
+    }
+}
