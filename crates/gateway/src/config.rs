@@ -1,15 +1,20 @@
+//! Settings of a gateway.
+
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::Duration;
 
 use tandem_audio::Sound;
 use tandem_call::AnswerPolicy;
-use tandem_model::TrunkOptions;
+use tandem_limits::LockoutPolicy;
+use tandem_model::{AllowedAddress, OutboundTrunkSpec, TrunkOptions};
+use tandem_registrar::Policy;
 use tandem_sip_io::Advertised;
-pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 use tandem_sip_proto::{Flow, HostName};
 
-use crate::{EdgeConfig, RegistrarConfig, SiprecConfig};
+use crate::sip::next_hop::destination;
+
+pub use tandem_sip_proto::digest::Algorithm as DigestAlgorithm;
 
 /// Settings of a gateway.
 #[derive(Clone, Debug)]
@@ -58,6 +63,18 @@ pub struct GatewayConfig {
 }
 
 impl GatewayConfig {
+    /// The ringing timeout of a call whose trunk or request has this one. Zero counts as none.
+    pub(crate) fn ringing_timeout_with(&self, own: Option<Duration>) -> Duration {
+        own.filter(|time| !time.is_zero())
+            .unwrap_or(self.ringing_timeout)
+    }
+
+    /// The maximum duration of a call whose trunk or request has this one, which can only lower the gateway's.
+    pub(crate) fn max_duration_with(&self, own: Option<Duration>) -> Duration {
+        own.filter(|time| !time.is_zero())
+            .map_or(self.max_duration, |own| own.min(self.max_duration))
+    }
+
     /// The local address of the media socket, and the address to advertise to the peer.
     pub(crate) fn media_ips(&self, flow: Flow) -> (IpAddr, IpAddr) {
         let local = flow.local.ip();
@@ -70,7 +87,7 @@ impl GatewayConfig {
         {
             return (ip, ip);
         }
-        // The call may later be taken over by a peer in another network.
+        // A peer in another network may later replace this one.
         let bind = match local {
             _ if self.advertised_media.is_empty() => local,
             IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
@@ -89,11 +106,12 @@ impl GatewayConfig {
         }
     }
 
-    /// The media address to advertise to a peer that takes over a call. The peer may be in another network.
+    /// The media address to advertise to a peer that replaces the peer of a call. The peer may be in another network.
     pub(crate) fn advertised_media_address(&self, before: SocketAddr, flow: Flow) -> SocketAddr {
-        match self.advertised_media.is_empty() {
-            true => before,
-            false => SocketAddr::new(self.media_ips(flow).1, before.port()),
+        if self.advertised_media.is_empty() {
+            before
+        } else {
+            SocketAddr::new(self.media_ips(flow).1, before.port())
         }
     }
 }
@@ -141,4 +159,84 @@ impl Default for GatewayConfig {
             siprec: None,
         }
     }
+}
+
+impl RedirectPolicy {
+    pub(crate) fn allows(&self, host: &str, trunk: &OutboundTrunkSpec) -> bool {
+        let is_own = destination(trunk).host.eq_ignore_ascii_case(host);
+        is_own
+            || self
+                .hosts
+                .iter()
+                .any(|allowed| match allowed.strip_prefix('.') {
+                    Some(domain) => {
+                        let rest = host.len().checked_sub(domain.len() + 1);
+                        rest.is_some_and(|at| {
+                            host.get(at..)
+                                .is_some_and(|end| end.eq_ignore_ascii_case(allowed))
+                        })
+                    }
+                    None => allowed.eq_ignore_ascii_case(host),
+                })
+    }
+}
+
+/// The treatment of peers that the operator has not named.
+#[derive(Clone, Debug)]
+pub struct EdgeConfig {
+    /// Whether strangers learn the reason of a refusal; off by default.
+    pub has_detailed_refusals: bool,
+    /// Networks that count like the addresses of trunks; none by default.
+    pub trusted_networks: Vec<AllowedAddress>,
+    /// The most calls of a stranger that ring or wait for their ACK; 1,024 by default.
+    pub unconfirmed_calls_per_source: usize,
+    /// The most calls of a source without a password or a listed address; by default, nine tenths of the node's.
+    pub calls_per_source: Option<usize>,
+    /// The limit of wrong passwords.
+    pub lockout: LockoutPolicy,
+}
+
+impl Default for EdgeConfig {
+    fn default() -> Self {
+        Self {
+            has_detailed_refusals: false,
+            trusted_networks: Vec::new(),
+            unconfirmed_calls_per_source: 1024,
+            calls_per_source: None,
+            lockout: LockoutPolicy::default(),
+        }
+    }
+}
+
+/// Settings for the phones of accounts.
+#[derive(Clone, Debug)]
+pub struct RegistrarConfig {
+    /// Limits of registrations.
+    pub policy: Policy,
+    /// The algorithms to offer; only MD5 by default, as baresip 1.0 and Twinkle give up if a challenge has another one.
+    /// SHA-256 is always accepted, and MD5 only if it is offered.
+    pub digests: Vec<DigestAlgorithm>,
+    /// The interval of OPTIONS to phones behind NAT; 25 s by default, as many NATs forget after 30 s. Zero sends none.
+    pub keep_alive: Duration,
+}
+
+impl Default for RegistrarConfig {
+    fn default() -> Self {
+        Self {
+            policy: Policy::default(),
+            digests: vec![DigestAlgorithm::Md5],
+            keep_alive: Duration::from_secs(25),
+        }
+    }
+}
+
+/// The recorder of a gateway.
+#[derive(Clone, Debug)]
+pub struct SiprecConfig {
+    /// The recorder's SIP URI.
+    pub uri: String,
+    /// Whether calls are recorded even if neither rule nor trunk requests it.
+    pub records_all: bool,
+    /// Whether the streams must be encrypted.
+    pub has_srtp: bool,
 }

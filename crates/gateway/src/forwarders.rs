@@ -7,8 +7,8 @@ use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate, RpcReques
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
-use crate::GatewayCommand;
-use crate::live::Slot;
+use crate::command::GatewayCommand;
+use crate::slot::Slot;
 
 /// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
 /// never that large.

@@ -1,156 +1,68 @@
-//! Routes SIP events, commands and timers to calls.
-//!
-//! A slot is the key of a call in this gateway. Other threads know it as a number, the cookie. An owner is a number
-//! that the SIP stack returns with the outcome of our request: it identifies a call, a pending BYE, a recording
-//! session or a task of the trunk monitor. A leg is a call's RTP stream in the media engine.
+//! Routes SIP events, commands and timers to calls, and to the features that have state of their own.
 
-use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;
 use std::sync::{Arc, MutexGuard};
 use std::time::Instant;
 
-use ahash::RandomState;
-use slotmap::SlotMap;
 use tandem_call::Input;
-use tandem_control_plane::ControlPlane;
-use tandem_coordination::Coordination;
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes, CallId, ReasonCode};
-use tandem_rooms::{Cluster, RoomEvent, Rooms, RpcRequest};
-use tandem_rtp_io::{Media, MediaEvent};
-use tandem_sip_io::{CommandSender, LookupResult, Resolver, TransactionUser};
-use tandem_sip_proto::digest::NonceKeeper;
+use tandem_model::ReasonCode;
+use tandem_rooms::Cluster;
+use tandem_sip_io::{CommandSender, Resolver, TransactionUser};
 use tandem_sip_proto::{
-    Deadlines, Endpoint, Event, Flow, Message, Method, RefusedNetworks, Reply, ServerTx,
+    ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx,
 };
-use tandem_sip_trace::Capture;
-use tokio::sync::oneshot;
 
-use crate::GatewayConfig;
-use crate::auth::StaleCredentials;
-
+use crate::auth::guessing::DelayedRequests;
+use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
+use crate::call::failover::{Failover, fence, save};
+use crate::call::inbound::intake;
+use crate::call::outbound::{placing, redirect};
+use crate::call::ringing::revocation::Revocations;
+use crate::call::ringing::{Ringing, revocation};
+use crate::call::room::events;
+use crate::call::table::CallTable;
+use crate::call::transfer::{refer_in, replaces};
+use crate::call::wait::fallback_call;
+use crate::call::wait::fallback_call::FallbackCalls;
+use crate::call::{CallContext, LiveCall, failover, ringing, route};
+use crate::command::GatewayCommand;
+use crate::config::GatewayConfig;
 use crate::edge::Edge;
-use crate::failover::{Failover, FailoverOrder};
-use crate::fallback_call::FallbackCalls;
-use crate::live::{LiveCall, RoomParticipant, Side, Slot};
-use crate::originate::{CallOrder, TransferOrder};
-use crate::outgoing::slot_of;
+use crate::login::Origin;
+use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
-use crate::refer::Referred;
-use crate::relocate::MoveOrder;
-use crate::ringing::{Revocations, RingCommand, Ringing};
+use crate::services::Services;
 use crate::shared::Shared;
+use crate::sip::headers;
+use crate::sip::request::{IncomingRequest, capabilities};
 use crate::siprec::RecordingSessions;
-use crate::take_over::has_replaces;
-use crate::trunk_monitor::{TrunkMonitor, TrunkPlan};
-use crate::unconfirmed::Unconfirmed;
+use crate::siprec::session::ALLOW;
+use crate::slot::Slot;
+use crate::trunks::monitor::TrunkMonitor;
 
 /// The transaction user of one SIP thread, with its calls.
 pub struct Gateway {
-    pub(crate) config: GatewayConfig,
-    pub(crate) services: Services,
-    pub(crate) cluster: Cluster,
-    pub(crate) command_sender: CommandSender<GatewayCommand>,
-    pub(crate) calls: SlotMap<Slot, Box<LiveCall>>,
-    /// Calls by their id, with which our dialog tag begins.
-    pub(crate) slot_by_id: HashMap<CallId, Slot, RandomState>,
-    /// Calls by their received INVITEs and re-INVITEs, until the ACK arrives or times out.
-    pub(crate) slot_by_invite: HashMap<ServerTx, Slot, RandomState>,
-    pub(crate) deadlines: Deadlines<Slot>,
-    pub(crate) shared: Arc<Shared>,
-    pub(crate) stale_credentials: StaleCredentials,
-    /// Calls that have ended, newest first.
-    pub(crate) ended: VecDeque<(Slot, CallId)>,
-    pub(crate) unconfirmed: Unconfirmed,
-    pub(crate) edge: Edge,
-    pub(crate) phones: Phones,
-    pub(crate) byes: PendingByes,
-    pub(crate) failover: Failover,
-    pub(crate) fallback_calls: FallbackCalls,
-    pub(crate) ringing: Ringing,
-    pub(crate) revocations: Revocations,
-    pub(crate) siprec: RecordingSessions,
+    config: Arc<GatewayConfig>,
+    services: Services,
+    cluster: Cluster,
+    command_sender: CommandSender<GatewayCommand>,
+    shared: Arc<Shared>,
     /// Looks up hosts that peers name. Absent until [`GatewayCommand::Resolver`] arrives.
-    pub(crate) resolver: Option<Resolver>,
-    pub(crate) is_draining: bool,
-}
-
-/// The services that a gateway uses.
-#[derive(Clone)]
-pub struct Services {
-    /// Catalog, matcher, secrets and call records.
-    pub plane: ControlPlane,
-    /// Nodes, quotas, phones, ringing and the copies of calls.
-    pub coordination: Coordination,
-    /// Rooms.
-    pub rooms: Rooms,
-    /// Media.
-    pub media: Media,
-    /// Traces of calls.
-    pub capture: Capture,
-    /// Networks that a peer cannot make this node send to.
-    pub refused: RefusedNetworks,
-}
-
-/// A command or an event from another thread. A leading `u64` is the number of the call's slot.
-#[derive(Debug)]
-pub enum GatewayCommand {
-    /// An event of a media leg.
-    Media(u64, MediaEvent),
-    /// An event of a participant.
-    Room(u64, RoomEvent),
-    /// The room of a participant has moved from this node to another.
-    RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
-    /// Play a DTMF key that another participant has sent.
-    Key(u64, char),
-    /// Another participant calls a method of this one.
-    Rpc(u64, Box<RpcRequest>),
-    /// An API client has changed a participant.
-    ParticipantUpdated(u64),
-    /// The last attributes of a participant that is being removed from a room of this node.
-    LastAttributes(u64, Attributes),
-    /// Place a call.
-    Originate(Box<CallOrder>),
-    /// Place the call to the fallback number of a waiting caller.
-    FallbackCall(u64, Box<CallOrder>),
-    /// A step of ringing the phones of accounts.
-    Ring(Box<RingCommand>),
-    /// The looked-up addresses of the SIPREC recorder, for this call.
-    Recorder(CallId, LookupResult),
-    /// The looked-up targets of a redirected call.
-    Redirected(u64, Box<[u8]>, LookupResult),
-    /// The looked-up address of a host name in a peer's SDP.
-    MediaHost(u64, Box<str>, LookupResult),
-    /// The looked-up addresses of host names in the dialog of a call.
-    PeerAddresses(u64, Vec<IpAddr>),
-    /// Another thread has verified the address of this peer.
-    Verified(IpAddr),
-    /// The requester of this call no longer waits for the answer.
-    Abandoned(CallId),
-    /// End a call at an operator's request.
-    HangUp(CallId),
-    /// Ends a call that has reached a limit.
-    CutOff(CallId, ReasonCode),
-    /// Move the participant of a call to another room.
-    Move(Box<MoveOrder>),
-    /// Continue a call of a failed process, or drop calls that another node continues.
-    Failover(Box<FailoverOrder>),
-    /// Transfer the peer of a call.
-    Transfer(Box<TransferOrder>),
-    /// The looked-up targets of a call that a peer requested by REFER.
-    Referred(Box<Referred>),
-    /// Look up hosts that peers name with this resolver.
-    Resolver(Resolver),
-    /// Monitor and register these outbound trunks, and no others. For the first thread only.
-    Trunks(Vec<TrunkPlan>),
-    /// Accept no new calls, and remove all registrations.
-    Drain,
-    /// Refuse new calls, or accept them again, at an operator's request.
-    SetDraining(bool),
-    /// End all calls.
-    HangUpAll,
-    /// Reply when every BYE has its response, or can get none any more.
-    AwaitByes(oneshot::Sender<()>),
+    resolver: Option<Resolver>,
+    is_draining: bool,
+    calls: CallTable,
+    edge: Edge,
+    auth: Authenticator,
+    stale_credentials: StaleCredentials,
+    delayed: DelayedRequests,
+    phones: Phones,
+    byes: PendingByes,
+    failover: Failover,
+    fallback_calls: FallbackCalls,
+    ringing: Ringing,
+    revocations: Revocations,
+    siprec: RecordingSessions,
 }
 
 impl Gateway {
@@ -163,32 +75,7 @@ impl Gateway {
         key: [u8; 32],
     ) -> Self {
         let cluster = Cluster::alone(services.rooms.clone());
-        let trunk_monitor = TrunkMonitor::new(services.coordination.trunk_states().clone());
-        let (edge, lockout) = (Edge::new(&config.edge), config.edge.lockout);
-        Self {
-            phones: Phones::new(&config.registrar, command_sender.thread()),
-            config,
-            services,
-            cluster,
-            command_sender,
-            calls: SlotMap::with_key(),
-            slot_by_id: HashMap::default(),
-            slot_by_invite: HashMap::default(),
-            deadlines: Deadlines::default(),
-            shared: Arc::new(Shared::new(NonceKeeper::new(key), trunk_monitor, lockout)),
-            stale_credentials: StaleCredentials::default(),
-            ended: VecDeque::new(),
-            unconfirmed: Unconfirmed::default(),
-            edge,
-            byes: PendingByes::default(),
-            failover: Failover::default(),
-            fallback_calls: FallbackCalls::default(),
-            ringing: Ringing::default(),
-            revocations: Revocations::new(Instant::now()),
-            siprec: RecordingSessions::default(),
-            resolver: None,
-            is_draining: false,
-        }
+        Self::for_threads(config, services, cluster, key)(command_sender)
     }
 
     /// Lets calls enter the rooms of other nodes, too. By default, all rooms are on this node.
@@ -205,128 +92,251 @@ impl Gateway {
         cluster: Cluster,
         key: [u8; 32],
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
-        let mut of_first = None;
-        move |command_sender| {
-            let mut gateway = Self::new(config.clone(), services.clone(), command_sender, key);
-            gateway.shared = Arc::clone(of_first.get_or_insert(gateway.shared));
-            gateway.in_cluster(cluster.clone())
+        let config = Arc::new(config);
+        let trunk_monitor = TrunkMonitor::new(services.coordination.trunk_states().clone());
+        let shared = Arc::new(Shared::new(trunk_monitor));
+        let shared_auth = Arc::new(SharedAuth::new(key, config.edge.lockout));
+        move |sender| Self {
+            config: Arc::clone(&config),
+            services: services.clone(),
+            cluster: cluster.clone(),
+            command_sender: sender.clone(),
+            shared: Arc::clone(&shared),
+            resolver: None,
+            is_draining: false,
+            calls: CallTable::default(),
+            edge: Edge::new(config.edge.clone(), services.plane.clone(), sender.clone()),
+            auth: Authenticator::new(
+                Arc::clone(&config),
+                services.clone(),
+                Arc::clone(&shared_auth),
+            ),
+            stale_credentials: StaleCredentials::default(),
+            delayed: DelayedRequests::default(),
+            phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
+            byes: PendingByes::default(),
+            failover: Failover::default(),
+            fallback_calls: FallbackCalls::default(),
+            ringing: Ringing::default(),
+            revocations: Revocations::new(Instant::now()),
+            siprec: RecordingSessions::new(Arc::clone(&config), services.clone(), sender),
         }
     }
 
-    /// The id of a new call of this thread.
-    pub(crate) fn new_call_id(&self) -> CallId {
-        self.command_sender
-            .draw_tag(|| CallId::from_random(rand::random()))
+    /// Lends the parts that calls work with, for one event.
+    fn context<'a>(&'a mut self, endpoint: &'a mut Endpoint, now: Instant) -> CallContext<'a> {
+        CallContext {
+            endpoint,
+            now,
+            config: &self.config,
+            services: &self.services,
+            cluster: &self.cluster,
+            command_sender: &self.command_sender,
+            shared: &self.shared,
+            resolver: self.resolver.as_ref(),
+            auth: &self.auth,
+            is_draining: self.is_draining,
+            calls: &mut self.calls,
+            edge: &mut self.edge,
+            stale_credentials: &mut self.stale_credentials,
+            byes: &mut self.byes,
+            failover: &mut self.failover,
+            fallback_calls: &mut self.fallback_calls,
+            ringing: &mut self.ringing,
+            revocations: &mut self.revocations,
+            siprec: &mut self.siprec,
+        }
+    }
+
+    /// Handles a request now, or after the delay that wrong passwords have earned its sender.
+    fn screen_request(
+        &mut self,
+        tx: ServerTx,
+        message: Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let request = IncomingRequest {
+            tx,
+            message: &message,
+            flow,
+        };
+        if self.siprec.take_request(request, endpoint, now) {
+            return;
+        }
+        match self.auth.delay_of(&message, flow.peer.ip(), now) {
+            Some(delay) if self.delayed.has_room() => {
+                self.delayed.insert(now + delay, tx, message, flow)
+            }
+            Some(_) | None => self.serve_request(request, endpoint, now),
+        }
+    }
+
+    /// Handles a request, and forgets a refused one unless its sender is known (RFC 3261 §26.3.2.4).
+    fn serve_request(
+        &mut self,
+        request: IncomingRequest<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.route_request(request, endpoint, now);
+        let message = request.message;
+        let is_probe =
+            message.method() == Method::Options && message.to().is_ok_and(|to| to.tag().is_none());
+        let keeps_transaction = if endpoint.is_refused_at_once(request.tx) {
+            self.edge.keeps_refusal(request.flow, now)
+        } else {
+            !is_probe
+        };
+        if !keeps_transaction {
+            endpoint.abandon(request.tx);
+        }
+    }
+
+    fn route_request(
+        &mut self,
+        request: IncomingRequest<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let message = request.message;
+        let in_dialog = message.to().ok().and_then(|to| to.tag()).is_some();
+        let has_replaces = headers::has_replaces(message);
+        if message.method() != Method::Invite && has_replaces {
+            // Only INVITE may have Replaces (RFC 3891 §3).
+            return endpoint.respond(request.tx, &Reply::new(400), now);
+        }
+        match message.method() {
+            Method::Invite if !in_dialog && has_replaces => {
+                replaces::handle_invite(request, &mut self.context(endpoint, now))
+            }
+            Method::Invite if !in_dialog => {
+                intake::handle_invite(request, &mut self.context(endpoint, now))
+            }
+            Method::Options if !in_dialog => self.answer_probe(request, endpoint, now),
+            Method::Invite
+            | Method::Options
+            | Method::Bye
+            | Method::Update
+            | Method::Notify
+            | Method::Prack
+            | Method::Info
+            | Method::Refer => {
+                route::request(request, &mut self.context(endpoint, now));
+            }
+            Method::Register => {
+                self.phones
+                    .handle_register(request, &self.auth, &mut self.edge, endpoint, now)
+            }
+            Method::Subscribe => {
+                self.phones
+                    .handle_subscribe(request, &self.auth, &mut self.edge, endpoint, now)
+            }
+            Method::Ack | Method::Cancel | Method::Unserved(_) | Method::Unknown(_) => {
+                endpoint.respond(request.tx, &Reply::new(405).header("Allow", ALLOW), now);
+            }
+        }
+    }
+
+    /// Answers OPTIONS outside a dialog, with which peers check this gateway and phones keep their flow alive.
+    fn answer_probe(
+        &mut self,
+        request: IncomingRequest<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.handle_keep_alive(request.flow);
+        let is_available = self.context(endpoint, now).unavailable().is_none();
+        let status = if is_available { 200 } else { 503 };
+        let reply = if self.edge.may_amplify(request.flow) {
+            capabilities(status)
+        } else {
+            Reply::new(status).to_tag("options")
+        };
+        endpoint.respond(request.tx, &reply, now);
+    }
+
+    fn route_response(
+        &mut self,
+        packed: u64,
+        tx: ClientTx,
+        response: Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let owner = Owner::unpack(packed);
+        // A stranger gets a BYE by not confirming its call, which must earn it nothing.
+        if response.status() >= 200 && !matches!(owner, Some(Owner::Bye(_))) {
+            self.edge.verify_source(flow.peer.ip(), now);
+        }
+        match owner {
+            Some(Owner::Call(slot)) => {
+                self.context(endpoint, now).with_call(slot, |call, cx| {
+                    call.handle_response(tx, response, flow, cx)
+                });
+            }
+            Some(Owner::Bye(_)) => {
+                let login_for = |origin: &Origin, response: &Message| {
+                    origin.login_for(response, &self.services, &self.shared)
+                };
+                self.byes
+                    .handle_response(packed, tx, response, login_for, endpoint, now);
+            }
+            Some(Owner::TrunkTask(_)) => self
+                .shared
+                .trunk_monitor()
+                .handle_response(packed, tx, &response, endpoint, now),
+            Some(Owner::Recording(_)) => self
+                .siprec
+                .handle_response(packed, tx, response, flow, endpoint, now),
+            Some(Owner::Subscription(_)) => {
+                self.phones
+                    .handle_notify_status(packed, response.status(), endpoint, now)
+            }
+            None => {}
+        }
+    }
+
+    fn route_failure(
+        &mut self,
+        packed: u64,
+        tx: ClientTx,
+        failure: Failure,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        match Owner::unpack(packed) {
+            Some(Owner::Call(slot)) => {
+                self.context(endpoint, now)
+                    .with_call(slot, |call, cx| call.handle_failure(tx, failure, cx));
+            }
+            Some(Owner::Bye(_)) => self.byes.handle_failure(packed, tx, failure),
+            Some(Owner::TrunkTask(_)) => self
+                .shared
+                .trunk_monitor()
+                .handle_failure(packed, tx, endpoint, now),
+            Some(Owner::Recording(_)) => self
+                .siprec
+                .handle_failure(packed, tx, failure, endpoint, now),
+            Some(Owner::Subscription(_)) => {
+                self.phones
+                    .handle_notify_status(packed, failure.status(), endpoint, now)
+            }
+            None => {}
+        }
+    }
+
+    fn set_draining(&mut self, is_draining: bool) {
+        tracing::debug!(is_draining, "the gateway changes its state");
+        self.is_draining = is_draining;
+        self.phones.set_draining(is_draining);
     }
 
     /// The trunk monitor, on the thread that sends its requests.
     fn own_trunk_monitor(&self) -> Option<MutexGuard<'_, TrunkMonitor>> {
         (self.command_sender.thread() == 0).then(|| self.shared.trunk_monitor())
-    }
-
-    pub(crate) fn handle_request(
-        &mut self,
-        tx: ServerTx,
-        message: &Message,
-        flow: Flow,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        let in_dialog = message.to().ok().and_then(|to| to.tag()).is_some();
-        if message.method() != Method::Invite && has_replaces(message) {
-            // Only INVITE may have Replaces (RFC 3891 §3).
-            return endpoint.respond(tx, &Reply::new(400), now);
-        }
-        match message.method() {
-            Method::Invite if in_dialog => self.handle_reinvite(tx, message, flow, endpoint, now),
-            Method::Invite => self.handle_invite(tx, message, flow, endpoint, now),
-            Method::Bye => self.handle_bye(tx, message, flow, endpoint, now),
-            Method::Options if in_dialog => {
-                // The peer asks whether the call still exists (RFC 3261 §12.2.2).
-                let found = self.find_or_refuse(message, (tx, flow), endpoint, now);
-                if found.is_some() {
-                    endpoint.respond(tx, &Self::capabilities(200), now);
-                }
-            }
-            Method::Options => {
-                self.handle_keep_alive(flow);
-                let status = if self.unavailable().is_some() {
-                    503
-                } else {
-                    200
-                };
-                let reply = match self.may_amplify(flow) {
-                    true => Self::capabilities(status),
-                    false => Reply::new(status).to_tag("options"),
-                };
-                endpoint.respond(tx, &reply, now);
-            }
-            Method::Update => self.handle_reinvite(tx, message, flow, endpoint, now),
-            Method::Notify => self.handle_notify(tx, message, flow, endpoint, now),
-            Method::Prack => self.handle_prack(tx, message, flow, endpoint, now),
-            Method::Info => self.handle_info(tx, message, flow, endpoint, now),
-            Method::Refer => self.handle_refer(tx, message, flow, endpoint, now),
-            Method::Register => self.handle_register(tx, message, flow, endpoint, now),
-            Method::Subscribe => self.handle_subscribe(tx, message, flow, endpoint, now),
-            Method::Ack | Method::Cancel | Method::Unserved(_) | Method::Unknown(_) => {
-                endpoint.respond(
-                    tx,
-                    &Reply::new(405).header("Allow", tandem_sip_proto::ALLOW),
-                    now,
-                );
-            }
-        }
-    }
-
-    /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263
-    /// §4.3).
-    pub(crate) fn unavailable(&self) -> Option<ReasonCode> {
-        if self.is_draining {
-            return Some(ReasonCode::Draining);
-        }
-        (!self.services.plane.has_log()).then_some(ReasonCode::NotReady)
-    }
-
-    fn capabilities(status: u16) -> Reply<'static> {
-        Reply::new(status)
-            .to_tag("options")
-            .header("Allow", tandem_sip_proto::ALLOW)
-            .header("Accept", tandem_sip_proto::SESSION_BODIES)
-            .header("Accept-Encoding", "identity")
-            .header("Accept-Language", "en")
-            .header("Supported", crate::SUPPORTED)
-    }
-
-    /// Handles the ACK of a 200.
-    fn handle_accepted(
-        &mut self,
-        (tx, flow): (ServerTx, Flow),
-        ack: &Message,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        let slot = self.slot_by_invite.get(&tx).copied();
-        let refusal = slot.and_then(|slot| self.handle_ack(slot, ack, flow));
-        self.feed_invite(tx, Input::Acked, endpoint, now);
-        if let (Some(slot), Some(refusal)) = (slot, refusal) {
-            self.feed(slot, refusal, endpoint, now);
-        }
-    }
-
-    pub(crate) fn feed_invite(
-        &mut self,
-        tx: ServerTx,
-        input: Input,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        if let Some(slot) = self.slot_by_invite.get(&tx).copied() {
-            if matches!(input, Input::Acked | Input::AckTimedOut) {
-                self.slot_by_invite.remove(&tx);
-                self.unconfirmed.remove(tx);
-            }
-            self.feed(slot, input, endpoint, now);
-        }
     }
 }
 
@@ -334,216 +344,180 @@ impl TransactionUser for Gateway {
     type Command = GatewayCommand;
 
     fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
-        self.observe_at_edge(&event, endpoint, now);
-        if self.take_subscription_event(&event, endpoint, now) {
-            return;
-        }
-        let Some(event) = self.take_siprec_event(event, endpoint, now) else {
-            return;
-        };
         match event {
             Event::Request { tx, message, flow } => {
                 self.screen_request(tx, message, flow, endpoint, now)
             }
             Event::Cancelled { tx, message } => {
-                if let Some(slot) = self.slot_by_invite.get(&tx).copied() {
-                    self.remember_peer_reason(slot, &message);
-                }
-                self.feed_invite(tx, Input::Cancelled, endpoint, now);
+                self.delayed.cancel(tx, endpoint, now);
+                self.context(endpoint, now)
+                    .with_invited_call(tx, |call, cx| call.handle_cancel(&message, cx));
             }
             Event::Accepted { tx, message, flow } => {
-                self.handle_accepted((tx, flow), &message, endpoint, now)
+                let ack = IncomingRequest {
+                    tx,
+                    message: &message,
+                    flow,
+                };
+                route::ack(ack, &mut self.context(endpoint, now));
             }
-            Event::AckTimedOut { tx } => self.feed_invite(tx, Input::AckTimedOut, endpoint, now),
+            Event::AckTimedOut { tx } => route::ack_timeout(tx, &mut self.context(endpoint, now)),
             Event::ServerFailed { tx } => {
-                self.feed_invite(tx, Input::TransportFailed, endpoint, now)
+                self.delayed.cancel(tx, endpoint, now);
+                self.context(endpoint, now)
+                    .with_invited_call(tx, |call, cx| call.feed(Input::TransportFailed, cx));
             }
-            Event::Declined { owner } => self.declined_answer(owner),
-            Event::Response {
-                tx, owner, message, ..
-            } if PendingByes::owns(owner) => {
-                self.bye_answered((owner, tx), message, endpoint, now);
-            }
-            Event::ClientFailed { tx, owner, failure } if PendingByes::owns(owner) => {
-                self.bye_failed((owner, tx), failure);
-            }
-            Event::Response {
-                tx, owner, message, ..
-            } if TrunkMonitor::owns(owner) => {
-                self.shared
-                    .trunk_monitor()
-                    .handle_response((owner, tx), &message, endpoint, now);
-            }
-            Event::ClientFailed { tx, owner, .. } if TrunkMonitor::owns(owner) => {
-                self.shared
-                    .trunk_monitor()
-                    .handle_failure((owner, tx), endpoint, now);
+            Event::Declined { owner } => {
+                if let Some(Owner::Call(slot)) = Owner::unpack(owner) {
+                    route::declined_answer(slot, &self.context(endpoint, now));
+                }
             }
             Event::Response {
                 tx,
                 owner,
                 message,
                 flow,
-            } => {
-                if let Some(call) = slot_of(owner).and_then(|slot| self.calls.get_mut(slot)) {
-                    self.services.note_repair(&call.id, &message);
-                }
-                self.handle_dialog_response(owner, tx, &message, endpoint, now);
-                self.with_invite(owner, endpoint, now, |invite, endpoint| {
-                    invite.handle_response(tx, message, flow, endpoint, now);
-                });
-            }
+            } => self.route_response(owner, tx, message, flow, endpoint, now),
             Event::ClientFailed { tx, owner, failure } => {
-                self.handle_dialog_failure(owner, tx, failure, endpoint, now);
-                self.with_invite(owner, endpoint, now, |invite, endpoint| {
-                    invite.handle_failure(tx, failure, endpoint, now);
-                });
+                self.route_failure(owner, tx, failure, endpoint, now)
             }
         }
     }
 
     fn handle_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
+        let cx = &mut self.context(endpoint, now);
         match command {
-            GatewayCommand::Media(cookie, event) => {
-                self.handle_media_event(Slot::of(cookie), event, endpoint, now);
+            GatewayCommand::Media(slot, event) => route::media_event(Slot::of(slot), event, cx),
+            GatewayCommand::Room(slot, event) => {
+                cx.with_call(Slot::of(slot), |call, cx| events::handle(call, event, cx))
             }
-            GatewayCommand::Room(cookie, event) => {
-                self.handle_room_event(Slot::of(cookie), event, endpoint, now);
+            GatewayCommand::RoomMoved(slot, checkpoint) => cx
+                .with_call(Slot::of(slot), |call, cx| {
+                    fence::room_moved(call, checkpoint, cx)
+                }),
+            GatewayCommand::Key(slot, key) => {
+                cx.with_call(Slot::of(slot), |call, cx| call.play_key(key, cx))
             }
-            GatewayCommand::RoomMoved(cookie, state) => self.room_moved(Slot::of(cookie), state),
-            GatewayCommand::Key(cookie, key) => self.play_key(Slot::of(cookie), key),
-            GatewayCommand::Rpc(cookie, request) => {
-                self.handle_rpc(Slot::of(cookie), &request, endpoint, now)
+            GatewayCommand::Rpc(slot, request) => cx.with_call(Slot::of(slot), |call, cx| {
+                events::handle_rpc(call, &request, cx)
+            }),
+            GatewayCommand::ParticipantUpdated(slot) => {
+                cx.with_call(Slot::of(slot), events::participant_updated)
             }
-            GatewayCommand::ParticipantUpdated(cookie) => {
-                self.participant_updated(Slot::of(cookie), now)
+            GatewayCommand::LastAttributes(slot, attributes) => cx
+                .with_call(Slot::of(slot), |call, _| {
+                    call.keep_last_attributes(attributes)
+                }),
+            GatewayCommand::Redirected(slot, uri, found) => cx
+                .with_call(Slot::of(slot), |call, cx| {
+                    redirect::follow(call, &uri, found, cx)
+                }),
+            GatewayCommand::MediaHost(slot, name, found) => cx
+                .with_call(Slot::of(slot), |call, cx| {
+                    call.media_host_found(&name, &found, cx)
+                }),
+            GatewayCommand::PeerAddresses(slot, addresses) => cx
+                .with_call(Slot::of(slot), |call, _| {
+                    call.peer_addresses_found(&addresses)
+                }),
+            GatewayCommand::Originate(order) => placing::begin(*order, cx),
+            GatewayCommand::FallbackCall(slot, order) => {
+                fallback_call::begin(Slot::of(slot), *order, cx)
             }
-            GatewayCommand::LastAttributes(cookie, attributes) => {
-                if let Some(call) = self.calls.get_mut(Slot::of(cookie)) {
-                    call.participant = Some(RoomParticipant::Removed(attributes));
+            GatewayCommand::Referred(referred) => refer_in::begin_referred(*referred, cx),
+            GatewayCommand::Recorder(id, found) => route::recorder(&id, found, cx),
+            GatewayCommand::Abandoned(id) => cx.with_call_by_id(&id, placing::abandon),
+            GatewayCommand::HangUp(id) => {
+                cx.with_call_by_id(&id, |call, cx| call.end(ReasonCode::Removed, cx))
+            }
+            GatewayCommand::CutOff(id, reason) => {
+                cx.with_call_by_id(&id, |call, cx| call.end(reason, cx))
+            }
+            GatewayCommand::HangUpAll => {
+                for slot in cx.calls.slots() {
+                    cx.with_call(slot, |call, cx| call.end(ReasonCode::Draining, cx));
                 }
             }
-            GatewayCommand::Originate(order) => self.begin_outbound(*order, endpoint, now),
-            GatewayCommand::FallbackCall(cookie, order) => {
-                self.begin_fallback_call(Slot::of(cookie), *order, endpoint, now);
-            }
-            GatewayCommand::Redirected(cookie, uri, found) => {
-                self.redirect(Slot::of(cookie), &uri, found, endpoint, now)
-            }
-            GatewayCommand::MediaHost(cookie, name, found) => {
-                self.media_host_found(Slot::of(cookie), &name, &found);
-            }
-            GatewayCommand::PeerAddresses(cookie, addresses) => {
-                self.peer_addresses_found(Slot::of(cookie), &addresses);
-            }
-            GatewayCommand::Recorder(id, found) => self.invite_recorder(&id, found, endpoint, now),
+            GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
+            GatewayCommand::Move(order) => route::move_order(*order, cx),
+            GatewayCommand::Transfer(order) => route::transfer_order(*order, cx),
+            GatewayCommand::Failover(order) => failover::handle_order(*order, cx),
             GatewayCommand::Verified(peer) => self.edge.add_verified(peer, now),
-            GatewayCommand::Abandoned(call) => self.abandoned(&call, endpoint, now),
-            GatewayCommand::HangUp(call) => self.end_by_id(&call, endpoint, now),
-            GatewayCommand::CutOff(call, reason) => self.cut_off(&call, reason, endpoint, now),
-            GatewayCommand::Ring(command) => self.handle_ring_command(*command, endpoint, now),
-            GatewayCommand::Move(order) => self.move_call(*order, endpoint, now),
-            GatewayCommand::Failover(order) => self.handle_failover(*order, endpoint, now),
-            GatewayCommand::Transfer(order) => self.begin_transfer(*order, endpoint, now),
-            GatewayCommand::Referred(referred) => self.begin_referred(*referred, endpoint, now),
             GatewayCommand::Resolver(resolver) => self.resolver = Some(resolver),
             GatewayCommand::Trunks(plans) => {
-                let own = (self.services.plane.vault(), &self.config);
+                let vault = self.services.plane.vault();
                 self.shared
                     .trunk_monitor()
-                    .follow(plans, own, endpoint, now);
+                    .follow(plans, vault, &self.config, endpoint, now);
             }
             GatewayCommand::Drain => {
-                self.is_draining = true;
+                self.set_draining(true);
                 if let Some(mut monitor) = self.own_trunk_monitor() {
                     monitor.drain(endpoint, now);
                 }
             }
-            GatewayCommand::SetDraining(is_draining) => self.is_draining = is_draining,
+            GatewayCommand::SetDraining(is_draining) => self.set_draining(is_draining),
             GatewayCommand::AwaitByes(waiter) => self.byes.notify_when_done(waiter),
-            GatewayCommand::HangUpAll => self.hang_up_all(endpoint, now),
         }
     }
 
     fn handle_keep_alive(&mut self, flow: Flow) {
-        self.services
-            .coordination
-            .phones()
-            .with_locations(|locations| locations.handle_keep_alive(flow));
+        let phones = self.services.coordination.phones();
+        phones.with_locations(|locations| locations.handle_keep_alive(flow));
     }
 
     fn handle_connection_lost(&mut self, connection: u64) {
-        self.services
-            .coordination
-            .phones()
-            .with_locations(|locations| locations.handle_connection_lost(connection));
+        let phones = self.services.coordination.phones();
+        phones.with_locations(|locations| locations.handle_connection_lost(connection));
     }
 
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         if let Some(mut monitor) = self.own_trunk_monitor() {
             monitor.handle_timeout(endpoint, now);
         }
-        while let Some(invite) = self.unconfirmed.pop_due(now) {
+        while let Some(invite) = self.calls.unconfirmed().pop_due(now) {
             endpoint.abandon(invite);
-            self.feed_invite(invite, Input::AckTimedOut, endpoint, now);
+            route::ack_timeout(invite, &mut self.context(endpoint, now));
         }
-        self.delayed_requests_due(endpoint, now);
-        self.phones_due(endpoint, now);
-        self.revocations_due(endpoint, now);
-        self.save_due(now);
-        self.siprec_due(endpoint, now);
-        while let Some((_, slot)) = self.deadlines.pop_due(now) {
-            if let Some(call) = self.calls.get_mut(slot) {
-                call.deadline = None;
-                call.state_machine.handle_timeout(now);
-                if call.announcement.handle_timeout(now) {
-                    self.services
-                        .set_attributes(call, &[(ANNOUNCEMENT_ATTRIBUTE, "")]);
-                }
-                if let Side::Outbound(outbound) = &mut call.side {
-                    outbound.handle_timeout(endpoint, now);
-                }
-            }
-            self.reliable_due(slot, endpoint, now);
-            self.transfer_due(slot, now);
-            self.session_due(slot, endpoint, now);
-            self.liveness_due(slot, now);
-            self.drive(slot, endpoint, now);
+        while let Some((tx, message, flow)) = self.delayed.pop_due(now) {
+            let request = IncomingRequest {
+                tx,
+                message: &message,
+                flow,
+            };
+            self.serve_request(request, endpoint, now);
+        }
+        self.phones.handle_timeout(endpoint, now);
+        let cx = &mut self.context(endpoint, now);
+        revocation::end_revoked(cx);
+        save::save_due(cx);
+        cx.siprec.handle_timeout(cx.endpoint, now);
+        while let Some(slot) = cx.calls.pop_due(now) {
+            cx.with_call(slot, LiveCall::handle_timeout);
         }
     }
 
     fn knows(&self, peer: IpAddr) -> bool {
-        self.is_known(peer)
+        self.edge.is_known(peer)
     }
 
     fn lists(&self, peer: IpAddr) -> bool {
-        self.is_listed(peer)
+        self.edge.is_listed(peer)
     }
 
     fn poll_timeout(&self) -> Option<Instant> {
-        let of_calls = self.deadlines.earliest();
         [
-            of_calls,
+            self.calls.poll_timeout(),
             self.phones.poll_timeout(),
             (!self.calls.is_empty()).then(|| self.revocations.due_at()),
             self.failover.poll_timeout(),
             self.siprec.poll_timeout(),
-            self.unconfirmed.poll_timeout(),
-            self.edge.poll_timeout(),
+            self.delayed.poll_timeout(),
             self.own_trunk_monitor()
                 .and_then(|monitor| monitor.poll_timeout()),
         ]
         .into_iter()
         .flatten()
         .min()
-    }
-}
-
-impl Gateway {
-    fn hang_up_all(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        for slot in self.calls.keys().collect::<Vec<_>>() {
-            let input = Input::HangupRequested(ReasonCode::Draining);
-            self.feed(slot, input, endpoint, now);
-        }
     }
 }

@@ -1,13 +1,15 @@
+//! Fills in the records of calls.
+
 use tandem_call_log::{
-    CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
+    CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
 };
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, PhoneNumber, ReasonCode};
 use tandem_rtp_io::LegReport;
-use tandem_sip_proto::{Flow, Message, Transport};
+use tandem_sip_proto::{Flow, Message};
 
-use crate::live::{CallMedia, Facts};
+use crate::facts::Facts;
 
 /// The record of a new or refused inbound call. `decision` is `None` if the matcher was not asked.
 pub(crate) fn record(
@@ -97,28 +99,6 @@ pub(crate) fn begun(id: &CallId, direction: Direction, parties: Parties) -> Call
     }
 }
 
-/// Records the negotiated codec and encryption.
-pub(crate) fn note_offer(record: &mut CallRecord, media: &CallMedia, flow: Flow) {
-    if let Some(stream) = &media.stream {
-        record.codec = Some(stream.codec.name());
-        record.media_encryption = media_encryption(media, flow);
-    }
-    if !media.session.is_regular() {
-        record.notice(ReasonCode::UnusualSdp);
-    }
-}
-
-/// How the keys of encrypted media were exchanged.
-pub(crate) fn media_encryption(media: &CallMedia, flow: Flow) -> Option<KeyExchange> {
-    if media.session.webrtc().is_some() {
-        return Some(KeyExchange::Dtls);
-    }
-    media.stream?.srtp.map(|_| match flow.transport {
-        Transport::Tls | Transport::Wss => KeyExchange::Sdes,
-        Transport::Udp | Transport::Tcp | Transport::Ws => KeyExchange::SdesInClear,
-    })
-}
-
 /// The matcher's decision, for the record.
 pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
     let rule = match &decision.verdict {
@@ -133,16 +113,6 @@ pub(crate) fn verdict_record(decision: &Decision) -> VerdictRecord {
         pin: PinInput::NotAsked,
         is_private: false,
         account: None,
-    }
-}
-
-impl crate::Services {
-    /// Records that a message of the peer had a grammar error in a part that the call does not need.
-    pub(crate) fn note_repair(&self, call: &CallId, message: &Message) {
-        if let Some(reason) = repair(call, message) {
-            let calls = self.plane.calls();
-            calls.update(call, |record| record.notice(reason));
-        }
     }
 }
 

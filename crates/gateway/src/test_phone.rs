@@ -12,8 +12,8 @@ use tandem_rtp_proto::{Signalling, Trust};
 use tandem_sip_io::{Config, Listener, SipIo, StartError, TransactionUser};
 use tandem_sip_proto::{Endpoint, Event, Flow, Message, Method, Reply, Transport};
 
-use crate::live::Slot;
-use crate::offer;
+use crate::sip::offer;
+use crate::slot::Slot;
 
 /// The most calls. A further one takes the media of the oldest.
 const MAX_CALLS: usize = 4;
@@ -55,10 +55,8 @@ impl TestPhone {
             .media
             .reserve(self.address.ip(), self.address.ip())
             .ok()?;
-        let (call_id, answer) = (
-            invite.call_id().ok()?,
-            session.answer(reservation.address())?,
-        );
+        let call_id = invite.call_id().ok()?;
+        let answer = session.answer(reservation.address())?;
         let config = LegConfig {
             stream: Some(stream),
             signalling: Signalling {

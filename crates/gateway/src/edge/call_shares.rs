@@ -1,3 +1,5 @@
+//! Shares the capacity of a node among the sources of inbound calls.
+
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -5,16 +7,16 @@ use ahash::{HashMap, RandomState};
 use slotmap::SecondaryMap;
 use tandem_limits::{Rate, RecentMap, Shares, Source, TokenBucket};
 
-use super::EdgeConfig;
-use crate::live::Slot;
-use crate::unconfirmed::SHORTEST_WAIT;
+use super::unconfirmed::MIN_WAIT;
+use crate::config::EdgeConfig;
+use crate::slot::Slot;
 
 /// Shares of the node's capacity are never smaller than this, so that one peer can fill a small node.
 const MIN_SHARE: usize = 32;
 /// All strangers together may have this many more unconfirmed calls than one.
 const RESERVED_FOR_OTHERS: usize = 256;
 /// A ringing call of a stranger may be replaced after this time.
-const SHORTEST_RING: Duration = Duration::from_secs(10);
+const MIN_RING: Duration = Duration::from_secs(10);
 /// Calls of one stranger that end unconfirmed. Without this limit, CANCEL would free its share at once.
 const WASTED_BY_SOURCE: Rate = Rate::per_second(50, 1200);
 /// The same for all strangers together.
@@ -39,19 +41,19 @@ pub(crate) enum Standing {
 
 /// A call that asks for a share.
 #[derive(Clone, Copy)]
-pub(super) struct NewCall<'a> {
-    pub(super) source: Source,
-    pub(super) standing: Standing,
-    pub(super) sip_call_id: &'a [u8],
-    pub(super) has_connection: bool,
+pub(crate) struct ShareRequest<'a> {
+    pub(crate) source: Source,
+    pub(crate) standing: Standing,
+    pub(crate) sip_call_id: &'a [u8],
+    pub(crate) has_connection: bool,
 }
 
 /// Numbers of calls, inbound and outbound.
 #[derive(Clone, Copy)]
-pub(super) struct Load {
-    pub(super) of_thread: usize,
-    pub(super) of_node: usize,
-    pub(super) capacity: usize,
+pub(crate) struct Load {
+    pub(crate) of_thread: usize,
+    pub(crate) of_node: usize,
+    pub(crate) capacity: usize,
 }
 
 impl Load {
@@ -68,7 +70,7 @@ impl Load {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Admission {
+pub(crate) enum Admission {
     Admit,
     /// Admit the call, and end this unconfirmed one.
     Replace(Slot),
@@ -78,7 +80,7 @@ pub(super) enum Admission {
 }
 
 /// The inbound calls of a thread by their source. A call is unconfirmed from its INVITE to its ACK.
-pub(super) struct CallShares {
+pub(crate) struct CallShares {
     max_unconfirmed: usize,
     max_calls: Option<usize>,
     calls: SecondaryMap<Slot, Share>,
@@ -109,7 +111,7 @@ struct Counts {
 }
 
 impl CallShares {
-    pub(super) fn new(config: &EdgeConfig) -> Self {
+    pub(crate) fn new(config: &EdgeConfig) -> Self {
         Self {
             max_unconfirmed: config.unconfirmed_calls_per_source,
             max_calls: config.calls_per_source,
@@ -127,9 +129,9 @@ impl CallShares {
         }
     }
 
-    pub(super) fn decide(
+    pub(crate) fn decide(
         &mut self,
-        call: NewCall<'_>,
+        call: ShareRequest<'_>,
         load: Load,
         is_answered: impl Fn(Slot) -> bool,
         now: Instant,
@@ -145,22 +147,23 @@ impl CallShares {
             let is_overdue = |(since, slot): &(Instant, Slot)| {
                 now - *since
                     >= if is_answered(*slot) {
-                        SHORTEST_WAIT
+                        MIN_WAIT
                     } else {
-                        SHORTEST_RING
+                        MIN_RING
                     }
             };
             return self.decide_stranger(call, load, is_overdue, now);
         }
-        match load.scale(counts.unconfirmed) < load.share(2) {
-            true => Admission::Admit,
-            false => Admission::Refuse,
+        if load.scale(counts.unconfirmed) < load.share(2) {
+            Admission::Admit
+        } else {
+            Admission::Refuse
         }
     }
 
     fn decide_stranger(
         &mut self,
-        call: NewCall<'_>,
+        call: ShareRequest<'_>,
         load: Load,
         is_overdue: impl Fn(&(Instant, Slot)) -> bool,
         now: Instant,
@@ -187,16 +190,20 @@ impl CallShares {
             .into_iter()
             .chain(self.strangers_by_age.first().copied())
             .find(is_overdue);
-        let exception = match has_room {
-            true => Some(Admission::Admit),
-            false => overdue.map(|(_, slot)| Admission::Replace(slot)),
+        let exception = if has_room {
+            Some(Admission::Admit)
+        } else {
+            overdue.map(|(_, slot)| Admission::Replace(slot))
         };
         let key = self.hasher.hash_one((call.source, call.sip_call_id));
         let is_persistent = call.has_connection || self.ignored.get(&key).is_some();
         self.ignored.entry(key);
-        let exception = exception.filter(|_| match is_persistent {
-            true => self.persistent_exceptions.take(PERSISTENT_EXCEPTIONS, now),
-            false => self.exceptions_of_all.take(EXCEPTIONS, now),
+        let exception = exception.filter(|_| {
+            if is_persistent {
+                self.persistent_exceptions.take(PERSISTENT_EXCEPTIONS, now)
+            } else {
+                self.exceptions_of_all.take(EXCEPTIONS, now)
+            }
         });
         exception.unwrap_or(if call.has_connection {
             Admission::Refuse
@@ -205,7 +212,7 @@ impl CallShares {
         })
     }
 
-    pub(super) fn insert(
+    pub(crate) fn insert(
         &mut self,
         slot: Slot,
         source: Source,
@@ -231,7 +238,7 @@ impl CallShares {
     }
 
     /// Whether this is an unconfirmed call of a stranger.
-    pub(super) fn is_replaceable(&self, slot: Slot) -> bool {
+    pub(crate) fn is_replaceable(&self, slot: Slot) -> bool {
         let since = self
             .calls
             .get(slot)
@@ -240,7 +247,7 @@ impl CallShares {
     }
 
     /// Returns whether the call had been taken for part of a flood.
-    pub(super) fn confirm(&mut self, slot: Slot) -> bool {
+    pub(crate) fn confirm(&mut self, slot: Slot) -> bool {
         self.end_wait(slot);
         self.calls
             .get_mut(slot)
@@ -248,7 +255,7 @@ impl CallShares {
     }
 
     /// Stops counting a call as unconfirmed. Returns its source if that is a stranger.
-    pub(super) fn end_wait(&mut self, slot: Slot) -> Option<Source> {
+    pub(crate) fn end_wait(&mut self, slot: Slot) -> Option<Source> {
         let share = self.calls.get_mut(slot)?;
         let item = (share.unconfirmed_since.take()?, slot);
         self.counts.get_mut(&share.source)?.unconfirmed -= 1;
@@ -259,7 +266,7 @@ impl CallShares {
     }
 
     /// Returns whether the call was part of a flood.
-    pub(super) fn remove(&mut self, slot: Slot, now: Instant) -> bool {
+    pub(crate) fn remove(&mut self, slot: Slot, now: Instant) -> bool {
         if let Some(stranger) = self.end_wait(slot) {
             self.wasted_by_source
                 .entry(stranger)
@@ -304,7 +311,7 @@ mod tests {
 
         fn call(&mut self, host: u32, standing: Standing) -> Option<Slot> {
             let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
-            let call = NewCall {
+            let call = ShareRequest {
                 source,
                 standing,
                 sip_call_id: b"1",
@@ -361,7 +368,7 @@ mod tests {
                 .count(),
             200
         );
-        node.now += SHORTEST_WAIT;
+        node.now += MIN_WAIT;
         assert_eq!(
             (5000..9000)
                 .filter_map(|host| node.call(host, Stranger))
@@ -377,7 +384,7 @@ mod tests {
     fn forged_invites_do_not_keep_the_share_of_an_address() {
         let mut node = Node::new();
         while node.call(1, Stranger).is_some() {}
-        node.now += SHORTEST_WAIT;
+        node.now += MIN_WAIT;
         assert!(node.call(1, Stranger).is_some());
     }
 

@@ -3,76 +3,87 @@
 //! A source is *listed* if the operator has named its address, and *verified* once it has confirmed a call, sent a valid
 //! digest, or answered a request of ours. Both are *known*. All others are *strangers*, whose address may be forged.
 
-mod call_shares;
-mod calls;
-mod config;
-mod guessing;
-mod refusals;
+pub(crate) mod call_shares;
+pub(crate) mod unconfirmed;
 
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
-use tandem_limits::{RecentMap, Source};
-use tandem_sip_proto::{Endpoint, Event};
+use tandem_control_plane::ControlPlane;
+use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
+use tandem_model::{AllowedAddress, InboundTrunk, ReasonCode};
+use tandem_sip_io::CommandSender;
+use tandem_sip_proto::Flow;
 
-use self::call_shares::CallShares;
-pub use self::config::EdgeConfig;
-use self::guessing::DelayedRequests;
-use self::refusals::RefusalBudget;
-use crate::gateway::{Gateway, GatewayCommand};
-use crate::pending_byes::PendingByes;
+use self::call_shares::{CallShares, Standing};
+use crate::command::GatewayCommand;
+use crate::config::EdgeConfig;
 
 /// The most verified sources. The latest half is always kept: enough for 100,000 phones at different addresses.
 const MAX_VERIFIED: usize = 220_000;
 /// The other threads learn of a verified source at most this often.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
+/// Refusals that keep their transaction. Each takes 700 octets and up to ten retransmissions for 32 s.
+const KEPT: Rate = Rate::per_second(100, 1000);
+/// Refusals with a log line and webhooks, for each known source and for all strangers together.
+const REPORTED: Rate = Rate::per_second(10, 500);
+/// The most known sources whose reports are counted.
+const MAX_SOURCES: usize = 4096;
+/// Reasons that show which numbers and users exist.
+const REVEALING: [ReasonCode; 6] = [
+    ReasonCode::NoTrunk,
+    ReasonCode::NoRule,
+    ReasonCode::SourceNotAllowed,
+    ReasonCode::CallerNotAllowed,
+    ReasonCode::WrongPin,
+    ReasonCode::AuthFailed,
+];
 
-/// One thread's accounts of its peers.
+/// The standing of one thread's peers, and their shares of calls and refusals.
 pub(crate) struct Edge {
+    config: EdgeConfig,
+    plane: ControlPlane,
+    command_sender: CommandSender<GatewayCommand>,
     /// With the time of the last announcement.
     verified: RecentMap<Source, Option<Instant>>,
     calls: CallShares,
-    refusals: RefusalBudget,
-    delayed: DelayedRequests,
+    kept_refusals: TokenBucket,
+    /// `None` stands for all strangers.
+    reported_refusals: RecentMap<Option<Source>, TokenBucket>,
 }
 
 impl Edge {
-    pub(crate) fn new(config: &EdgeConfig) -> Self {
+    pub(crate) fn new(
+        config: EdgeConfig,
+        plane: ControlPlane,
+        command_sender: CommandSender<GatewayCommand>,
+    ) -> Self {
         Self {
+            calls: CallShares::new(&config),
+            config,
+            plane,
+            command_sender,
             verified: RecentMap::new(MAX_VERIFIED),
-            calls: CallShares::new(config),
-            refusals: RefusalBudget::default(),
-            delayed: DelayedRequests::default(),
+            kept_refusals: TokenBucket::default(),
+            reported_refusals: RecentMap::new(MAX_SOURCES),
         }
     }
 
-    /// Takes the announcement of another thread.
-    pub(crate) fn add_verified(&mut self, peer: IpAddr, now: Instant) {
-        *self.verified.entry(peer.into()) = Some(now);
-    }
-
-    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.delayed.keys().next().map(|(at, _)| *at)
-    }
-}
-
-impl Gateway {
     pub(crate) fn is_known(&self, peer: IpAddr) -> bool {
-        self.edge.verified.get(&peer.into()).is_some() || self.is_listed(peer)
+        self.verified.get(&peer.into()).is_some() || self.is_listed(peer)
     }
 
     pub(crate) fn is_listed(&self, peer: IpAddr) -> bool {
         self.config
-            .edge
             .trusted_networks
             .iter()
             .any(|network| network.contains(peer))
-            || self.services.plane.matcher().lists_source(peer)
+            || self.plane.matcher().lists_source(peer)
     }
 
     /// Makes a source known on all threads.
     pub(crate) fn verify_source(&mut self, peer: IpAddr, now: Instant) {
-        let announced_at = self.edge.verified.entry(peer.into());
+        let announced_at = self.verified.entry(peer.into());
         if announced_at.is_some_and(|at| now - at < ANNOUNCE_INTERVAL) {
             return;
         }
@@ -89,27 +100,68 @@ impl Gateway {
         }
     }
 
-    /// Updates the accounts, before the event is handled.
-    pub(crate) fn observe_at_edge(&mut self, event: &Event, endpoint: &mut Endpoint, now: Instant) {
-        match event {
-            Event::Accepted { tx, .. } => self.confirm_share(*tx, now),
-            Event::Cancelled { tx, .. } | Event::ServerFailed { tx } => {
-                self.cancel_delayed(*tx, endpoint, now)
-            }
-            // A stranger gets a BYE by not confirming its call, which must earn it nothing.
-            Event::Response {
-                owner,
-                message,
-                flow,
-                ..
-            } if message.status() >= 200 && !PendingByes::owns(*owner) => {
-                self.verify_source(flow.peer.ip(), now);
-            }
-            Event::Request { .. }
-            | Event::Response { .. }
-            | Event::AckTimedOut { .. }
-            | Event::Declined { .. }
-            | Event::ClientFailed { .. } => {}
+    /// Takes the announcement of another thread.
+    pub(crate) fn add_verified(&mut self, peer: IpAddr, now: Instant) {
+        *self.verified.entry(peer.into()) = Some(now);
+    }
+
+    /// Whether responses may be larger and more than their requests. A stranger may have forged the address of a victim.
+    pub(crate) fn may_amplify(&self, flow: Flow) -> bool {
+        self.config.has_detailed_refusals
+            || flow.transport.is_reliable()
+            || self.is_known(flow.peer.ip())
+    }
+
+    /// Whether a peer gets the uniform refusal in place of this reason. A call to an open trunk earns no details.
+    pub(crate) fn hides_reason(
+        &self,
+        reason: ReasonCode,
+        peer: IpAddr,
+        trunk: Option<&InboundTrunk>,
+    ) -> bool {
+        let has_authenticated = reason != ReasonCode::AuthFailed
+            && trunk.is_some_and(|trunk| trunk.spec.auth.password.is_some());
+        REVEALING.contains(&reason)
+            && !(self.config.has_detailed_refusals || has_authenticated || self.is_listed(peer))
+    }
+
+    /// Counts an attempt. Returns whether it belongs to a flood, which must not fill the log, the journal of webhooks or
+    /// the records of other calls.
+    pub(crate) fn is_flood(&mut self, peer: IpAddr, now: Instant) -> bool {
+        let source = self.is_known(peer).then(|| peer.into());
+        !self.reported_refusals.entry(source).take(REPORTED, now)
+    }
+
+    /// Whether a refused request keeps its transaction. That of a stranger is forgotten (RFC 3261 §26.3.2.4).
+    pub(crate) fn keeps_refusal(&mut self, flow: Flow, now: Instant) -> bool {
+        self.may_amplify(flow) && self.kept_refusals.take(KEPT, now)
+    }
+
+    /// How far a caller over this trunk is trusted.
+    pub(crate) fn standing(&self, peer: IpAddr, trunk: Option<&InboundTrunk>) -> Standing {
+        if trunk.is_some_and(|trunk| admits(trunk, peer)) || self.is_listed(peer) {
+            Standing::Admitted
+        } else if self.verified.get(&peer.into()).is_some() {
+            Standing::Verified
+        } else {
+            Standing::Stranger
         }
     }
+
+    /// The inbound calls by their source.
+    pub(crate) fn shares(&mut self) -> &mut CallShares {
+        &mut self.calls
+    }
+}
+
+/// Whether a trunk admits a caller by password or address. A trunk that is open to every address does not count.
+pub(crate) fn admits(trunk: &InboundTrunk, source: IpAddr) -> bool {
+    let spec = &trunk.spec;
+    spec.auth.password.is_some() || lists(&spec.allowed_addresses, source)
+}
+
+/// Whether an address is listed. A list that admits every address identifies nobody.
+pub(crate) fn lists(addresses: &[AllowedAddress], source: IpAddr) -> bool {
+    let mut addresses = addresses.iter();
+    addresses.any(|address| address.network().prefix_len() > 0 && address.contains(source))
 }

@@ -1,15 +1,17 @@
+//! OPTIONS that keep the NAT bindings of phones open.
+
 use std::time::{Duration, Instant};
 
 use tandem_registrar::SHARDS;
 use tandem_sip_proto::Endpoint;
 
-use crate::Gateway;
+use super::Phones;
 
 /// The pause between checks while no phone has ever registered.
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
 
 /// Visits one shard of the bindings at a time, so that the OPTIONS spread evenly over their interval.
-pub(super) struct KeepAliveRound {
+pub(crate) struct KeepAliveRound {
     shard: usize,
     pub(super) due_at: Instant,
 }
@@ -23,10 +25,9 @@ impl KeepAliveRound {
     }
 }
 
-impl Gateway {
+impl Phones {
     pub(super) fn keep_alives_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
         let Some(round) = self
-            .phones
             .keep_alives
             .as_mut()
             .filter(|round| round.due_at <= now)

@@ -1,58 +1,59 @@
-//! Serves the phones of accounts: authentication, REGISTER, SUBSCRIBE and keep-alives.
+//! Serves the phones of accounts: REGISTER, SUBSCRIBE and keep-alives.
 
-mod auth;
 mod keep_alive;
 mod register;
 mod retransmissions;
 mod subscribe;
 
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Instant;
 
-use tandem_registrar::{Package, Policy, Refusal};
-use tandem_sip_proto::{Endpoint, Reply, ServerTx};
+use tandem_registrar::{Package, Refusal};
+use tandem_sip_io::CommandSender;
+use tandem_sip_proto::{Endpoint, ServerTx};
 
-use crate::{DigestAlgorithm, Gateway};
-use keep_alive::KeepAliveRound;
-use retransmissions::AcceptedRequests;
-use subscribe::Subscriptions;
-
-/// Settings for the phones of accounts.
-#[derive(Clone, Debug)]
-pub struct RegistrarConfig {
-    /// Limits of registrations.
-    pub policy: Policy,
-    /// The algorithms to offer; only MD5 by default, as baresip 1.0 and Twinkle give up if a challenge has another one.
-    /// SHA-256 is always accepted, and MD5 only if it is offered.
-    pub digests: Vec<DigestAlgorithm>,
-    /// The interval of OPTIONS to phones behind NAT; 25 s by default, as many NATs forget after 30 s. Zero sends none.
-    pub keep_alive: Duration,
-}
-
-impl Default for RegistrarConfig {
-    fn default() -> Self {
-        Self {
-            policy: Policy::default(),
-            digests: vec![DigestAlgorithm::Md5],
-            keep_alive: Duration::from_secs(25),
-        }
-    }
-}
+use self::keep_alive::KeepAliveRound;
+use self::retransmissions::AcceptedRequests;
+use self::subscribe::Subscriptions;
+use crate::auth::accounts::respond_once;
+use crate::command::GatewayCommand;
+use crate::config::GatewayConfig;
+use crate::services::Services;
 
 /// The state that one SIP thread keeps for phones. Bindings are in `tandem-coordination`.
 pub(crate) struct Phones {
+    config: Arc<GatewayConfig>,
+    services: Services,
+    command_sender: CommandSender<GatewayCommand>,
     accepted: AcceptedRequests,
     subscriptions: Subscriptions,
     /// Only on the first thread.
     keep_alives: Option<KeepAliveRound>,
+    is_draining: bool,
 }
 
 impl Phones {
-    pub(crate) fn new(config: &RegistrarConfig, thread: usize) -> Self {
+    pub(crate) fn new(
+        config: Arc<GatewayConfig>,
+        services: Services,
+        command_sender: CommandSender<GatewayCommand>,
+    ) -> Self {
+        let sends_keep_alives =
+            command_sender.thread() == 0 && !config.registrar.keep_alive.is_zero();
         Self {
+            config,
+            services,
+            command_sender,
             accepted: AcceptedRequests::default(),
             subscriptions: Subscriptions::default(),
-            keep_alives: (thread == 0 && !config.keep_alive.is_zero()).then(KeepAliveRound::new),
+            keep_alives: sends_keep_alives.then(KeepAliveRound::new),
+            is_draining: false,
         }
+    }
+
+    /// A draining gateway takes no new bindings, and sends its subscribers to other gateways.
+    pub(crate) fn set_draining(&mut self, is_draining: bool) {
+        self.is_draining = is_draining;
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
@@ -62,10 +63,8 @@ impl Phones {
             .chain(self.subscriptions.due_at)
             .min()
     }
-}
 
-impl Gateway {
-    pub(crate) fn phones_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
+    pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.keep_alives_due(endpoint, now);
         self.subscriptions_due(endpoint, now);
     }
@@ -87,19 +86,4 @@ impl Gateway {
         };
         respond_once(tx, refusal.reply(), header.as_slice(), endpoint, now);
     }
-}
-
-/// Sends a final response, and keeps no transaction (RFC 3261 §8.2.7).
-fn respond_once(
-    tx: ServerTx,
-    reply: Reply<'_>,
-    headers: &[(&str, String)],
-    endpoint: &mut Endpoint,
-    now: Instant,
-) {
-    let reply = headers
-        .iter()
-        .fold(reply, |reply, (name, value)| reply.header(name, value));
-    endpoint.respond(tx, &reply.to_tag("registrar"), now);
-    endpoint.abandon(tx);
 }

@@ -1,28 +1,38 @@
+//! The registrar (RFC 3261 §10.3).
+
 use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_model::Account;
 use tandem_registrar::{Refusal, Register};
-use tandem_sip_proto::{Endpoint, Flow, Message, Reply, ServerTx};
+use tandem_sip_proto::{Endpoint, Flow, Message, Reply};
 use tandem_telemetry::instruments;
 
-use super::respond_once;
-use crate::Gateway;
+use super::Phones;
+use crate::auth::Authenticator;
+use crate::auth::accounts::respond_once;
+use crate::edge::Edge;
+use crate::sip::request::IncomingRequest;
 
 type Headers = Vec<(&'static str, String)>;
 
-impl Gateway {
+impl Phones {
     /// Answers a REGISTER (RFC 3261 §10.3). Its contacts are not read before it has authenticated.
     pub(crate) fn handle_register(
         &mut self,
-        tx: ServerTx,
-        request: &Message,
-        flow: Flow,
+        incoming: IncomingRequest<'_>,
+        auth: &Authenticator,
+        edge: &mut Edge,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let fingerprint = self.phones.accepted.fingerprint(request, flow.peer);
-        if self.phones.accepted.contains(fingerprint, now)
+        let IncomingRequest {
+            tx,
+            message: request,
+            flow,
+        } = incoming;
+        let fingerprint = self.accepted.fingerprint(request, flow.peer);
+        if self.accepted.contains(fingerprint, now)
             && let Some(headers) = self.repeat_registration(request, flow)
         {
             return respond_once(tx, Reply::new(200), &headers, endpoint, now);
@@ -31,13 +41,13 @@ impl Gateway {
             // The account would be unknown, and its right password would count as a guess.
             return self.refuse_phone(tx, Refusal::UNAVAILABLE, endpoint, now);
         }
-        let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now) else {
+        let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) else {
             return instruments::phone_registration("challenged");
         };
         match self.register(&account, request, flow, endpoint) {
             Ok(headers) => {
                 instruments::phone_registration("accepted");
-                self.phones.accepted.insert(fingerprint, now);
+                self.accepted.insert(fingerprint, now);
                 respond_once(tx, Reply::new(200), &headers, endpoint, now);
             }
             Err(refusal) => {
@@ -70,11 +80,10 @@ impl Gateway {
         if self.is_draining && request.adds_bindings() {
             return Err(Refusal::UNAVAILABLE);
         }
-        let (plane, refused) = (&self.services.plane, endpoint.refused_networks());
-        let (account, now) = (
-            (account, plane.catalog().revision()),
-            tandem_telemetry::now(),
-        );
+        let plane = &self.services.plane;
+        let refused = endpoint.refused_networks();
+        let account = (account, plane.catalog().revision());
+        let now = tandem_telemetry::now();
         let bindings = self
             .services
             .coordination

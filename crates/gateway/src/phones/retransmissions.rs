@@ -1,3 +1,5 @@
+//! Recognises retransmitted REGISTERs.
+
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
@@ -12,7 +14,7 @@ const LIFETIME: Duration = Duration::from_secs(32);
 /// Recognises retransmissions of accepted REGISTERs, whose credentials are used up. A transaction for each would take
 /// more memory than its binding.
 #[derive(Default)]
-pub(super) struct AcceptedRequests {
+pub(crate) struct AcceptedRequests {
     hasher: RandomState,
     /// Fingerprints with their expiry. Empty until the first registration.
     slots: Vec<Option<(u64, Instant)>>,

@@ -1,20 +1,24 @@
+//! Subscriptions of phones to the state of accounts (RFC 6665).
+
 use std::time::{Duration, Instant};
 
 use tandem_model::Account;
 use tandem_registrar::{Cursor, Notifier, Refusal, Subscription};
-use tandem_sip_proto::{Dialog, Endpoint, Event, Flow, Message, ServerTx};
+use tandem_sip_proto::{Dialog, Endpoint, Flow, Message, ServerTx};
 use tandem_telemetry::instruments;
 
-use crate::Gateway;
+use super::Phones;
+use crate::auth::Authenticator;
+use crate::edge::Edge;
+use crate::owner::Owner;
+use crate::sip::request::IncomingRequest;
 
-/// The upper half of the owner of a NOTIFY.
-const OWNER_KIND: u64 = 20;
 /// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The subscriptions of one SIP thread.
 #[derive(Default)]
-pub(super) struct Subscriptions {
+pub(crate) struct Subscriptions {
     notifier: Notifier,
     /// The changes that the notifier knows of.
     cursor: Cursor,
@@ -24,25 +28,28 @@ pub(super) struct Subscriptions {
     reported: i32,
 }
 
-impl Gateway {
+impl Phones {
     pub(crate) fn handle_subscribe(
         &mut self,
-        tx: ServerTx,
-        request: &Message,
-        flow: Flow,
+        incoming: IncomingRequest<'_>,
+        auth: &Authenticator,
+        edge: &mut Edge,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        let IncomingRequest {
+            tx,
+            message: request,
+            flow,
+        } = incoming;
         let outcome = if request.to().is_ok_and(|to| to.tag().is_some()) {
-            self.phones
-                .subscriptions
+            self.subscriptions
                 .notifier
                 .refresh(request, (tx, flow), endpoint, now)
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
-        } else if let Some(account) = self.authenticate_account(request, (tx, flow), endpoint, now)
-        {
-            self.subscribe(&account, request, (tx, flow), endpoint, now)
+        } else if let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) {
+            self.subscribe(&account, request, tx, flow, endpoint, now)
         } else {
             return;
         };
@@ -56,7 +63,8 @@ impl Gateway {
         &mut self,
         subscriber: &Account,
         request: &Message,
-        (tx, flow): (ServerTx, Flow),
+        tx: ServerTx,
+        flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> Result<(), Refusal> {
@@ -77,7 +85,7 @@ impl Gateway {
             subscriber,
             resource.as_deref(),
         )?;
-        let own = &mut self.phones.subscriptions;
+        let own = &mut self.subscriptions;
         if own.due_at.is_none() {
             own.cursor = self
                 .services
@@ -90,33 +98,8 @@ impl Gateway {
             .subscribe(subscription, (request, tx), endpoint, now)
     }
 
-    /// Handles the outcome of a NOTIFY to a subscriber. Returns `false` for other events.
-    pub(crate) fn take_subscription_event(
-        &mut self,
-        event: &Event,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) -> bool {
-        let (owner, status) = if let Event::Response { owner, message, .. } = event {
-            (*owner, message.status())
-        } else if let Event::ClientFailed { owner, failure, .. } = event {
-            (*owner, failure.status())
-        } else {
-            return false;
-        };
-        let is_own = owner >> 32 == OWNER_KIND;
-        if is_own {
-            self.phones
-                .subscriptions
-                .notifier
-                .handle_response(owner, status);
-            self.notify_subscribers(endpoint, now);
-        }
-        is_own
-    }
-
     pub(super) fn subscriptions_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        let own = &mut self.phones.subscriptions;
+        let own = &mut self.subscriptions;
         if own.due_at.is_none_or(|at| at > now) {
             return;
         }
@@ -145,7 +128,8 @@ impl Gateway {
     }
 
     fn notify_subscribers(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        let (plane, is_draining) = (&self.services.plane, self.is_draining);
+        let plane = &self.services.plane;
+        let is_draining = self.is_draining;
         let catalog = plane.catalog();
         let presence = |subscription: &Subscription| {
             let subscriber = catalog.accounts().by_id(subscription.subscriber.as_str());
@@ -161,9 +145,20 @@ impl Gateway {
                 .phones()
                 .presence(&resource.ok_or("noresource")?.id))
         };
-        self.phones
-            .subscriptions
+        self.subscriptions
             .notifier
-            .notify(OWNER_KIND, presence, endpoint, now);
+            .notify(Owner::SUBSCRIPTION_KIND, presence, endpoint, now);
+    }
+
+    /// Handles the outcome of a NOTIFY to a subscriber.
+    pub(crate) fn handle_notify_status(
+        &mut self,
+        owner: u64,
+        status: u16,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.subscriptions.notifier.handle_response(owner, status);
+        self.notify_subscribers(endpoint, now);
     }
 }

@@ -7,8 +7,8 @@ use base64::prelude::BASE64_STANDARD;
 use tandem_model::Timestamp;
 use tandem_sip_proto::HostName;
 
-use crate::invitation::escaped;
-use crate::live::{LiveCall, Side};
+use super::RecordedCall;
+use crate::sip::invitation::escaped;
 
 /// The boundary can be fixed, because no text of a peer begins a line.
 pub(super) const CONTENT_TYPE: &str = "multipart/mixed;boundary=siprec";
@@ -23,16 +23,12 @@ pub(super) fn body(sdp: &str, metadata: &str) -> String {
 }
 
 /// A complete snapshot with two participants: the peer sends stream 1, and our number stream 2.
-pub(super) fn snapshot(call: &LiveCall, now: Timestamp) -> String {
-    let (peer, own) = match call.side {
-        Side::Inbound(_) => (&call.facts.caller, &call.facts.called),
-        Side::Outbound(_) => (&call.facts.called, &call.facts.caller),
+pub(super) fn snapshot(call: &RecordedCall<'_>, now: Timestamp) -> String {
+    let peer = match call.peer_number {
+        Some(number) => address_of_record(number, call.flow.peer.ip()),
+        None => "sip:anonymous@anonymous.invalid".to_owned(),
     };
-    let peer = match call.hides_number() {
-        true => "sip:anonymous@anonymous.invalid".to_owned(),
-        false => address_of_record(peer, call.flow.peer.ip()),
-    };
-    let own = address_of_record(own, call.flow.advertised.ip());
+    let own = address_of_record(call.own_number, call.flow.advertised.ip());
     let time =
         chrono::DateTime::from_timestamp_nanos(i64::try_from(now.unix_nanos).unwrap_or(i64::MAX));
     let time = time.format("%Y-%m-%dT%H:%M:%S%.3fZ");

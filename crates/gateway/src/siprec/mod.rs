@@ -1,66 +1,178 @@
 //! Sends the audio of calls to an external recorder, as a session recording client (RFC 7866).
 //!
-//! A recording session never passes an input to its call, so a failing recorder cannot harm the call.
-//!
-//! An owner is a number that the SIP stack returns with each response or failure of a request. Each session has its
-//! own.
+//! A recording session never passes an input to its call, so a failing recorder cannot harm the call. Each session has
+//! its own packed [`Owner`], by which it is found.
 
 mod metadata;
-mod session;
+pub(crate) mod session;
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::Instant;
 
 use ahash::RandomState;
-use slotmap::SparseSecondaryMap;
-use tandem_model::{CallId, RECORDING_ATTRIBUTE, ReasonCode};
-use tandem_sip_io::LookupResult;
+use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_io::LegId;
+use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Deadlines, Endpoint, Event, Message};
+use tandem_sip_proto::{ClientTx, Deadlines, Endpoint, Failure, Flow, Message};
 use tandem_telemetry::instruments;
 
 use self::session::RecordingSession;
-use crate::gateway::{Gateway, GatewayCommand};
-use crate::live::{LiveCall, Side, Slot};
-use crate::next_hop::MAX_TARGETS;
+use crate::command::GatewayCommand;
+use crate::config::{GatewayConfig, SiprecConfig};
+use crate::owner::Owner;
+use crate::services::Services;
+use crate::sip::next_hop::MAX_TARGETS;
+use crate::sip::request::IncomingRequest;
 
-/// The upper half of the owner of each session (see [`crate::outgoing::owner`]).
-const OWNER_KIND: u64 = 6;
 const TAG_PREFIX: &str = "siprec-";
 
-/// The recorder of a gateway.
-#[derive(Clone, Debug)]
-pub struct SiprecConfig {
-    /// The recorder's SIP URI.
-    pub uri: String,
-    /// Whether calls are recorded even if neither rule nor trunk requests it.
-    pub records_all: bool,
-    /// Whether the streams must be encrypted.
-    pub has_srtp: bool,
+/// The facts of a call that its recorder gets.
+pub(crate) struct RecordedCall<'a> {
+    pub(crate) id: &'a CallId,
+    pub(crate) leg: Option<LegId>,
+    pub(crate) flow: Flow,
+    /// `None` if the number is hidden.
+    pub(crate) peer_number: Option<&'a str>,
+    pub(crate) own_number: &'a str,
 }
 
 /// The recording sessions of a gateway. Each has two RTP ports, which bounds their number.
-#[derive(Default)]
 pub(crate) struct RecordingSessions {
+    config: Arc<GatewayConfig>,
+    services: Services,
+    command_sender: CommandSender<GatewayCommand>,
     by_owner: HashMap<u64, Box<RecordingSession>, RandomState>,
-    /// Kept after a failure, too: a call has one session.
-    owner_by_call: SparseSecondaryMap<Slot, u64>,
+    /// Kept until the call ends, also after a failure: a call has one session.
+    owner_by_call: HashMap<CallId, u64, RandomState>,
     deadlines: Deadlines<u64>,
     count: u32,
 }
 
-/// How a session has ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Outcome {
-    Completed,
-    Unreachable,
-    Refused(u16),
-    BadMedia,
-    Interrupted,
-    NoPort,
-}
-
 impl RecordingSessions {
+    pub(crate) fn new(
+        config: Arc<GatewayConfig>,
+        services: Services,
+        command_sender: CommandSender<GatewayCommand>,
+    ) -> Self {
+        Self {
+            config,
+            services,
+            command_sender,
+            by_owner: HashMap::default(),
+            owner_by_call: HashMap::default(),
+            deadlines: Deadlines::default(),
+            count: 0,
+        }
+    }
+
+    /// Looks up the recorder for a call, once. [`Self::invite`] follows.
+    pub(crate) fn begin(
+        &mut self,
+        call: &CallId,
+        config: &SiprecConfig,
+        resolver: Option<&Resolver>,
+    ) {
+        if self.owner_by_call.contains_key(call) {
+            return;
+        }
+        tracing::debug!(%call, "a SIPREC session begins");
+        self.count = self.count.wrapping_add(1);
+        self.owner_by_call
+            .insert(call.clone(), Owner::Recording(self.count).pack());
+        let (Some(resolver), Ok(recorder)) = (resolver, Destination::of_uri(&config.uri)) else {
+            return self.report(call, Outcome::Unreachable);
+        };
+        let id = call.clone();
+        let command_sender = self.command_sender.clone();
+        resolver.look_up(recorder, move |found| {
+            if command_sender
+                .post(GatewayCommand::Recorder(id, found))
+                .is_err()
+            {
+                tracing::error!("a call is not recorded: the gateway is too busy");
+            }
+        });
+    }
+
+    /// Sends the INVITE. `call` is `None` if the call has ended during the look-up.
+    pub(crate) fn invite(
+        &mut self,
+        id: &CallId,
+        call: Option<&RecordedCall<'_>>,
+        found: LookupResult,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
+        let owner = self.owner_by_call.get(id).copied();
+        let (Some(call), Some(owner), Some(flow)) = (call, owner, targets.first()) else {
+            return self.report(id, Outcome::Unreachable);
+        };
+        let Some(mut session) = RecordingSession::new(self, call, owner, *flow) else {
+            return self.report(id, Outcome::NoPort);
+        };
+        if let Some(invite) = session.invite() {
+            invite.place(targets, endpoint, now);
+        }
+        self.by_owner.insert(owner, Box::new(session));
+        self.drive(owner, endpoint, now, |_, _| {});
+    }
+
+    /// Ends the session of a call that has ended.
+    pub(crate) fn end(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(&owner) = self.owner_by_call.get(call) {
+            self.drive(owner, endpoint, now, |session, endpoint| {
+                session.close(endpoint, now)
+            });
+            self.owner_by_call.remove(call);
+        }
+    }
+
+    /// Answers a request of a recorder. Returns `false` for any other request.
+    pub(crate) fn take_request(
+        &mut self,
+        request: IncomingRequest<'_>,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        let Some(owner) = self.owner_of(request.message) else {
+            return false;
+        };
+        self.drive(owner, endpoint, now, |session, endpoint| {
+            session.handle_request(request.tx, request.message, request.flow, endpoint, now);
+        });
+        true
+    }
+
+    pub(crate) fn handle_response(
+        &mut self,
+        owner: u64,
+        tx: ClientTx,
+        response: Message,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.drive(owner, endpoint, now, |session, endpoint| {
+            session.handle_response(tx, response, flow, endpoint, now);
+        });
+    }
+
+    pub(crate) fn handle_failure(
+        &mut self,
+        owner: u64,
+        tx: ClientTx,
+        failure: Failure,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.drive(owner, endpoint, now, |session, endpoint| {
+            session.handle_failure(tx, failure, endpoint, now);
+        });
+    }
+
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
         self.deadlines.earliest()
     }
@@ -77,144 +189,10 @@ impl RecordingSessions {
             .ok()
             .filter(|owner| self.by_owner.contains_key(owner))
     }
-}
 
-/// Our tag in the dialog of a session.
-fn local_tag(owner: u64) -> String {
-    format!("{TAG_PREFIX}{owner}-{:x}", rand::random::<u64>())
-}
-
-impl Gateway {
-    /// Looks up the recorder, if the call is to be recorded. [`Self::invite_recorder`] follows.
-    pub(crate) fn begin_siprec(&mut self, slot: Slot) {
-        let (Some(config), Some(call)) = (&self.config.siprec, self.calls.get(slot)) else {
-            return;
-        };
-        if self.siprec.owner_by_call.contains_key(slot)
-            || !(config.records_all || self.wants_siprec(call))
-        {
-            return;
-        }
-        self.siprec.count = self.siprec.count.wrapping_add(1);
-        self.siprec
-            .owner_by_call
-            .insert(slot, OWNER_KIND << 32 | u64::from(self.siprec.count));
-        let (Some(resolver), Ok(recorder)) = (&self.resolver, Destination::of_uri(&config.uri))
-        else {
-            return self.report_siprec(&call.id, Outcome::Unreachable);
-        };
-        let (id, command_sender) = (call.id.clone(), self.command_sender.clone());
-        resolver.look_up(recorder, move |found| {
-            if command_sender
-                .post(GatewayCommand::Recorder(id, found))
-                .is_err()
-            {
-                tracing::error!("a call is not recorded: the gateway is too busy");
-            }
-        });
-    }
-
-    /// Whether the rule or the trunk of a call requests a recording.
-    fn wants_siprec(&self, call: &LiveCall) -> bool {
-        let catalog = self.services.plane.catalog();
-        let rule = match &call.side {
-            Side::Inbound(inbound) => Some(&inbound.rule),
-            Side::Outbound(outbound) => outbound
-                .request
-                .rule
-                .as_ref()
-                .and_then(|id| catalog.dispatch_rule(id)),
-        };
-        let attributes = match &call.side {
-            Side::Inbound(inbound) => &inbound.rule.spec.attributes,
-            Side::Outbound(outbound) => &outbound.request.participant.attributes,
-        };
-        let options = rule.and_then(|rule| rule.spec.options.as_ref());
-        let room = rule.and_then(|rule| rule.spec.room.config.as_ref());
-        options.is_some_and(|options| options.recording)
-            || attributes
-                .get(RECORDING_ATTRIBUTE)
-                .is_some_and(|value| &**value == "true")
-            || room.is_some_and(|room| room.egress.is_some())
-            || call.options().is_some_and(|options| options.recording)
-    }
-
-    /// Sends the INVITE, unless the call has ended during the look-up.
-    pub(crate) fn invite_recorder(
-        &mut self,
-        id: &CallId,
-        found: LookupResult,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
-        let slot = self.slot_by_id.get(id.as_str());
-        let call = slot.and_then(|slot| {
-            self.calls
-                .get(*slot)
-                .zip(self.siprec.owner_by_call.get(*slot).copied())
-        });
-        let (Some((call, owner)), Some(flow)) = (call, targets.first()) else {
-            return self.report_siprec(id, Outcome::Unreachable);
-        };
-        let Some(mut session) = RecordingSession::new(self, call, owner, *flow) else {
-            return self.report_siprec(id, Outcome::NoPort);
-        };
-        if let Some(invite) = session.invite() {
-            invite.place(targets, endpoint, now);
-        }
-        self.siprec.by_owner.insert(owner, Box::new(session));
-        self.drive_siprec(owner, endpoint, now, |_, _| {});
-    }
-
-    /// Ends the session of a call that has ended.
-    pub(crate) fn end_siprec(&mut self, slot: Slot, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(owner) = self.siprec.owner_by_call.remove(slot) {
-            self.drive_siprec(owner, endpoint, now, |session, endpoint| {
-                session.close(endpoint, now)
-            });
-        }
-    }
-
-    /// Handles an event that belongs to a session. Returns any other event.
-    pub(crate) fn take_siprec_event(
-        &mut self,
-        event: Event,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) -> Option<Event> {
-        if let Event::Request { tx, message, flow } = &event
-            && let Some(owner) = self.siprec.owner_of(message)
-        {
-            self.drive_siprec(owner, endpoint, now, |session, endpoint| {
-                session.handle_request((*tx, *flow), message, endpoint, now)
-            });
-        } else if let Event::Response {
-            tx,
-            owner,
-            message,
-            flow,
-        } = &event
-            && owner >> 32 == OWNER_KIND
-        {
-            self.drive_siprec(*owner, endpoint, now, |session, endpoint| {
-                session.handle_response((*tx, *flow), message.clone(), endpoint, now)
-            });
-        } else if let Event::ClientFailed { tx, owner, failure } = event
-            && owner >> 32 == OWNER_KIND
-        {
-            self.drive_siprec(owner, endpoint, now, |session, endpoint| {
-                session.handle_failure(tx, failure, endpoint, now)
-            });
-        } else {
-            return Some(event);
-        }
-        None
-    }
-
-    pub(crate) fn siprec_due(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        while let Some((_, owner)) = self.siprec.deadlines.pop_due(now) {
-            self.drive_siprec(owner, endpoint, now, |session, endpoint| {
+    pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        while let Some((_, owner)) = self.deadlines.pop_due(now) {
+            self.drive(owner, endpoint, now, |session, endpoint| {
                 session.deadline = None;
                 if let Some(invite) = session.invite() {
                     invite.handle_timeout(endpoint, now);
@@ -224,30 +202,29 @@ impl Gateway {
     }
 
     /// Passes an input to a session, then sets its timer or removes it.
-    fn drive_siprec(
+    fn drive(
         &mut self,
         owner: u64,
         endpoint: &mut Endpoint,
         now: Instant,
         input: impl FnOnce(&mut RecordingSession, &mut Endpoint),
     ) {
-        let Some(session) = self.siprec.by_owner.get_mut(&owner) else {
+        let Some(session) = self.by_owner.get_mut(&owner) else {
             return;
         };
         input(session, endpoint);
         let outcome = session.poll_outcome(endpoint, now);
         let next = session.invite().and_then(|invite| invite.poll_timeout());
-        self.siprec
-            .deadlines
+        self.deadlines
             .set(owner, std::mem::replace(&mut session.deadline, next), next);
         if let Some(outcome) = outcome
-            && let Some(session) = self.siprec.by_owner.remove(&owner)
+            && let Some(session) = self.by_owner.remove(&owner)
         {
-            self.report_siprec(&session.call, outcome);
+            self.report(&session.call, outcome);
         }
     }
 
-    fn report_siprec(&self, call: &CallId, outcome: Outcome) {
+    fn report(&self, call: &CallId, outcome: Outcome) {
         instruments::siprec_session(match outcome {
             Outcome::Completed => "completed",
             Outcome::Unreachable => "unreachable",
@@ -261,9 +238,25 @@ impl Gateway {
             let calls = self.services.plane.calls();
             calls.update(call, |record| record.notice(ReasonCode::SiprecFailed));
             // The search among ended calls is linear, so running calls skip it.
-            if !self.slot_by_id.contains_key(call.as_str()) {
+            if !self.owner_by_call.contains_key(call) {
                 calls.notice_after_end(call, ReasonCode::SiprecFailed);
             }
         }
     }
+}
+
+/// How a session has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Outcome {
+    Completed,
+    Unreachable,
+    Refused(u16),
+    BadMedia,
+    Interrupted,
+    NoPort,
+}
+
+/// Our tag in the dialog of a session.
+fn local_tag(owner: u64) -> String {
+    format!("{TAG_PREFIX}{owner}-{:x}", rand::random::<u64>())
 }

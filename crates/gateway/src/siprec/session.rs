@@ -1,3 +1,5 @@
+//! The dialog with a recorder.
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -11,18 +13,17 @@ use tandem_sip_proto::{
     ServerTx, Uac, UacEvent, UacPolicy,
 };
 
-use super::{Outcome, local_tag, metadata};
-use crate::gateway::{Gateway, Services};
-use crate::live::LiveCall;
+use super::{Outcome, RecordedCall, RecordingSessions, local_tag, metadata};
+use crate::services::Services;
 
 /// How long a recorder may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Marks our Contact as that of a recording client (RFC 7866 §6.1.1).
 const FEATURES: &str = ";+sip.src";
-const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, UPDATE";
+pub(crate) const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, UPDATE";
 
 /// The dialog with a recorder, for one call. It outlives the call until its BYE is answered.
-pub(super) struct RecordingSession {
+pub(crate) struct RecordingSession {
     pub(super) call: CallId,
     /// The entry in the gateway's timers.
     pub(super) deadline: Option<Instant>,
@@ -47,11 +48,16 @@ enum Stage {
 
 impl RecordingSession {
     /// Reserves two ports, and prepares the INVITE for a recorder at `flow`. `None` without free ports.
-    pub(super) fn new(gateway: &Gateway, call: &LiveCall, owner: u64, flow: Flow) -> Option<Self> {
-        let config = gateway.config.siprec.as_ref()?;
-        let (bind, advertised) = gateway.config.media_ips(flow);
+    pub(super) fn new(
+        sessions: &RecordingSessions,
+        call: &RecordedCall<'_>,
+        owner: u64,
+        flow: Flow,
+    ) -> Option<Self> {
+        let config = sessions.config.siprec.as_ref()?;
+        let (bind, advertised) = sessions.config.media_ips(flow);
         let reserve = || {
-            gateway
+            sessions
                 .services
                 .media
                 .reserve(bind, advertised)
@@ -78,7 +84,7 @@ impl RecordingSession {
             &sdp.description(),
             &metadata::snapshot(call, tandem_telemetry::now()),
         );
-        let host = gateway.config.host_name(None, flow);
+        let host = sessions.config.host_name(None, flow);
         let headers = [
             ("Require", "siprec"),
             ("X-Tandem-Call-Id", call.id.as_str()),
@@ -88,7 +94,7 @@ impl RecordingSession {
             from: format!("<sip:tandem@{}>", host.or_ip(flow.advertised.ip())),
             to: format!("<{}>", config.uri).into(),
             call_id: format!("{:032x}", rand::random::<u128>()),
-            local_tag: gateway.command_sender.draw_tag(|| local_tag(owner)),
+            local_tag: sessions.command_sender.draw_tag(|| local_tag(owner)),
             headers: headers
                 .map(|(name, value)| (name.into(), value.into()))
                 .into(),
@@ -104,12 +110,12 @@ impl RecordingSession {
             call: call.id.clone(),
             deadline: None,
             owner,
-            leg: call.media.leg?,
+            leg: call.leg?,
             ports,
             sdp,
             stage: Stage::Inviting(Box::new(uac.with_features(FEATURES))),
             is_partial: false,
-            services: gateway.services.clone(),
+            services: sessions.services.clone(),
         })
     }
 
@@ -123,8 +129,9 @@ impl RecordingSession {
 
     pub(super) fn handle_response(
         &mut self,
-        (tx, flow): (ClientTx, Flow),
+        tx: ClientTx,
         response: Message,
+        flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -159,8 +166,9 @@ impl RecordingSession {
     /// Answers a request of the recorder.
     pub(super) fn handle_request(
         &mut self,
-        (tx, flow): (ServerTx, Flow),
+        tx: ServerTx,
         request: &Message,
+        flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
@@ -284,8 +292,7 @@ impl RecordingSession {
             stream.remote.set_ip(flow.peer.ip());
         }
         let ip = stream.remote.ip();
-        let is_allowed =
-            ip == flow.peer.ip() || ip.is_unspecified() || !self.services.refused.contains(ip);
+        let is_allowed = self.services.may_send(ip, flow);
         (is_allowed && ip.is_ipv4() == flow.local.is_ipv4()).then_some(stream)
     }
 }

@@ -1,27 +1,22 @@
 //! Protection from toll fraud: allowed destinations and quotas, on every path that leads to a call.
 //!
-//! Every outbound INVITE passes [`Gateway::admit_outbound`]. Redirections and transfers make a peer call a number, and
-//! have their own checks.
+//! Every outbound INVITE to a provider passes [`admit_outbound`]. Redirections and transfers make a peer call a number,
+//! and have their own checks.
 
-mod policy;
+pub(crate) mod policy;
 
-use std::time::Instant;
-
-use tandem_call::Input;
 use tandem_control_plane::ControlPlane;
 use tandem_coordination::outbound::{OutboundRequest, TransferRequest};
 use tandem_coordination::usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
-use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, PhoneNumber, ReasonCode};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, ReasonCode};
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Endpoint, ReferRequest};
 use tandem_telemetry::instruments;
 
 use self::policy::{TollPolicy, check_trunk};
-use crate::gateway::Gateway;
-use crate::intake::Refused;
-use crate::live::{LiveCall, Side};
-use crate::next_hop::destination;
-use crate::{Services, record};
+use crate::record;
+use crate::services::Services;
+use crate::sip::next_hop::destination;
+use crate::sip::request::Refused;
 
 /// Checks a call of the API, and counts it at all nodes. A refusal is recorded.
 pub(crate) async fn reserve(
@@ -60,176 +55,122 @@ pub(crate) fn status_of(denied: &Denied) -> u16 {
         .map_or(403, |one| one.1)
 }
 
-impl Gateway {
-    /// Ends a call that has reached a limit.
-    pub(crate) fn cut_off(
-        &mut self,
-        call: &CallId,
-        reason: ReasonCode,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        if let Some(&slot) = self.slot_by_id.get(call) {
-            self.feed(slot, Input::HangupRequested(reason), endpoint, now);
-        }
+/// Checks and counts an outbound call. A refusal is recorded. A second check does not count the call again.
+pub(crate) fn admit_outbound(
+    services: &Services,
+    request: &OutboundRequest,
+    replaces_own_call: bool,
+) -> Result<(), Denied> {
+    // An attended transfer between two calls of this node reaches no provider, unless a Route leads there.
+    let has_route = || {
+        request
+            .dial
+            .trunk
+            .headers
+            .literal
+            .keys()
+            .any(|name| name.eq_ignore_ascii_case("Route"))
+    };
+    if replaces_own_call && !has_route() {
+        return Ok(());
     }
-
-    /// Checks and counts an outbound call. A refusal is recorded. A second check does not count the call again.
-    pub(crate) fn admit_outbound(
-        &self,
-        request: &OutboundRequest,
-        refer: Option<&ReferRequest>,
-    ) -> Result<(), Denied> {
-        // An attended transfer between two calls of this node reaches no provider, unless a Route leads there.
-        let has_route = || {
-            request
-                .dial
-                .trunk
-                .headers
-                .literal
-                .keys()
-                .any(|name| name.eq_ignore_ascii_case("Route"))
-        };
-        if refer.is_some_and(|refer| self.replaces_own_call(refer)) && !has_route() {
-            return Ok(());
-        }
-        let plane = &self.services.plane;
-        let policy = TollPolicy::of_request(request, &plane.catalog());
-        let admitted = check_request(&policy, request).and_then(|destinations| {
-            self.services
-                .coordination
-                .usage()
-                .admit(&request.call, &policy.budgets())?;
-            self.services
-                .note_destinations(&request.owner, &request.call, &destinations);
-            Ok(())
-        });
-        admitted.inspect_err(|denied| record_refusal(plane, request, denied))
-    }
-
-    /// Counts an inbound call for the quota of its trunk.
-    pub(crate) fn admit_inbound(
-        &self,
-        call: &CallId,
-        trunk: Option<&InboundTrunk>,
-    ) -> Result<(), Refused> {
-        let budget =
-            trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
-        self.services
+    let plane = &services.plane;
+    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let admitted = check_request(&policy, request).and_then(|destinations| {
+        services
             .coordination
             .usage()
-            .admit(call, budget.as_slice())
-            .map_err(|denied| {
-                instruments::call_limited(denied.reason.code());
-                // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 mod sponsor21.5.4).
-                Refused::new(status_of(&denied), denied.reason)
-            })
-    }
+            .admit(&request.call, &policy.budgets())?;
+        note_destinations(services, &request.owner, &request.call, &destinations);
+        Ok(())
+    });
+    admitted.inspect_err(|denied| record_refusal(plane, request, denied))
 }
 
-impl Services {
-    /// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
-    pub(crate) fn may_redirect(&self, request: &OutboundRequest, uri: &[u8]) -> bool {
-        let checked = TollPolicy::of_request(request, &self.plane.catalog()).check_address(uri);
-        self.note_outcome(&request.owner, &request.call, checked)
-            .is_ok()
-    }
+/// Counts an inbound call for the quota of its trunk.
+pub(crate) fn admit_inbound(
+    services: &Services,
+    call: &CallId,
+    trunk: Option<&InboundTrunk>,
+) -> Result<(), Refused> {
+    let budget = trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
+    services
+        .coordination
+        .usage()
+        .admit(call, budget.as_slice())
+        .map_err(|denied| {
+            instruments::call_limited(denied.reason.code());
+            // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
+            Refused::new(status_of(&denied), denied.reason)
+        })
+}
 
-    /// Checks the target of a transfer, which the provider bills to the trunk, and counts it as one call. Its minutes
-    /// cannot be counted, because it does not pass this node.
-    pub(crate) fn admit_transfer(
-        &self,
-        call: &LiveCall,
-        transfer: &TransferRequest,
-    ) -> Result<(), Denied> {
-        let policy = self.toll_policy(call, &transfer.owner);
-        let checked = policy.check_trunk().and_then(|()| {
-            let destination = policy.check_address(transfer.to.as_bytes())?;
-            let mut budgets = policy.budgets();
-            for budget in &mut budgets {
-                // The new call takes the place of the transferred one.
-                budget.quota.calls_at_once = 0;
-            }
-            let (usage, id) = (
-                self.coordination.usage(),
-                CallId::from_random(rand::random()),
-            );
-            usage.admit(&id, &budgets)?;
-            usage.end(&id);
-            Ok(destination)
-        });
-        self.note_outcome(&transfer.owner, &call.id, checked)
-    }
+/// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
+pub(crate) fn may_redirect(services: &Services, request: &OutboundRequest, uri: &[u8]) -> bool {
+    let checked = TollPolicy::of_request(request, &services.plane.catalog()).check_address(uri);
+    note_outcome(services, &request.owner, &request.call, checked).is_ok()
+}
 
-    /// Goes on counting a call that this process has taken over.
-    pub(crate) fn resume_usage(&self, call: &LiveCall) {
-        let budgets = self.toll_policy(call, &call.call_owner()).budgets();
-        self.coordination.usage().resume(&call.id, &budgets);
-    }
-
-    fn toll_policy<'a>(&self, call: &'a LiveCall, owner: &'a CallOwner) -> TollPolicy<'a> {
-        match &call.side {
-            Side::Outbound(outbound) => TollPolicy {
-                owner,
-                ..TollPolicy::of_request(&outbound.request, &self.plane.catalog())
-            },
-            Side::Inbound(inbound) => TollPolicy {
-                trunk: inbound.trunk.as_ref().map(|trunk| &trunk.id),
-                options: call.options(),
-                owner,
-                account: None,
-                home: PhoneNumber::new(&call.facts.called).country(),
-                caller_country: None,
-            },
+/// Checks the target of a transfer, which the provider bills to the trunk, and counts it as one call. Its minutes
+/// cannot be counted, because it does not pass this node.
+pub(crate) fn admit_transfer(
+    services: &Services,
+    policy: &TollPolicy<'_>,
+    transfer: &TransferRequest,
+) -> Result<(), Denied> {
+    let checked = policy.check_trunk().and_then(|()| {
+        let destination = policy.check_address(transfer.to.as_bytes())?;
+        let mut budgets = policy.budgets();
+        for budget in &mut budgets {
+            // The new call takes the place of the transferred one.
+            budget.quota.calls_at_once = 0;
         }
-    }
+        let usage = services.coordination.usage();
+        let id = CallId::from_random(rand::random());
+        usage.admit(&id, &budgets)?;
+        usage.end(&id);
+        Ok(destination)
+    });
+    note_outcome(services, &transfer.owner, &transfer.call, checked)
+}
 
-    fn note_outcome(
-        &self,
-        owner: &CallOwner,
-        call: &CallId,
-        checked: Result<Option<String>, Denied>,
-    ) -> Result<(), Denied> {
-        let destination = checked.inspect_err(|denied| {
-            report(call, owner, denied);
-            self.plane
-                .calls()
-                .update(call, |record| record.notice(denied.reason));
-        })?;
-        self.note_destinations(owner, call, destination.as_slice());
-        Ok(())
-    }
+fn note_outcome(
+    services: &Services,
+    owner: &CallOwner,
+    call: &CallId,
+    checked: Result<Option<String>, Denied>,
+) -> Result<(), Denied> {
+    let destination = checked.inspect_err(|denied| {
+        report(call, owner, denied);
+        services
+            .plane
+            .calls()
+            .update(call, |record| record.notice(denied.reason));
+    })?;
+    note_destinations(services, owner, call, destination.as_slice());
+    Ok(())
+}
 
-    fn note_destinations(&self, owner: &CallOwner, call: &CallId, destinations: &[String]) {
-        let quota_owner = match &owner.account {
-            Some(account) => QuotaOwner::Account(account.clone()),
-            None if owner.key.is_empty() => return,
-            None => QuotaOwner::Key(owner.key.clone()),
-        };
-        for destination in destinations {
-            self.coordination.usage().note_destination(NewDestination {
+fn note_destinations(
+    services: &Services,
+    owner: &CallOwner,
+    call: &CallId,
+    destinations: &[String],
+) {
+    let quota_owner = match &owner.account {
+        Some(account) => QuotaOwner::Account(account.clone()),
+        None if owner.key.is_empty() => return,
+        None => QuotaOwner::Key(owner.key.clone()),
+    };
+    for destination in destinations {
+        services
+            .coordination
+            .usage()
+            .note_destination(NewDestination {
                 owner: &quota_owner,
                 destination,
                 call,
             });
-        }
-    }
-}
-
-impl LiveCall {
-    /// The owner of calls that the peer requests by REFER. Otherwise the holder of a limited key could call an
-    /// accomplice, who refers the call anywhere.
-    pub(crate) fn call_owner(&self) -> CallOwner {
-        match &self.side {
-            Side::Outbound(outbound) => outbound.request.owner.clone(),
-            Side::Inbound(_) => CallOwner {
-                narrowed: self
-                    .options()
-                    .map(|options| options.limits.destinations.clone())
-                    .unwrap_or_default(),
-                ..CallOwner::default()
-            },
-        }
     }
 }
 
@@ -238,7 +179,8 @@ fn check_request(
     policy: &TollPolicy<'_>,
     request: &OutboundRequest,
 ) -> Result<Vec<String>, Denied> {
-    let (dial, own) = (&request.dial, &request.dial.own);
+    let dial = &request.dial;
+    let own = &request.dial.own;
     if dial.phones.is_some() {
         // Registered phones cost nothing, whatever their numbers.
         return check_trunk(policy.owner, Some(ACCOUNTS_TRUNK)).map(|()| Vec::new());
@@ -294,5 +236,11 @@ fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Deni
 
 fn report(call: &CallId, owner: &CallOwner, denied: &Denied) {
     instruments::call_limited(denied.reason.code());
-    tracing::info!(%call, key = &*owner.key, reason = %denied.reason, why = %denied, "a limit stopped a call");
+    tracing::info!(
+        %call,
+        key = &*owner.key,
+        reason = %denied.reason,
+        why = %denied,
+        "a limit stopped a call"
+    );
 }

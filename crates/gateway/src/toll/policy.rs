@@ -1,10 +1,12 @@
+//! The destinations and quotas that apply to one call.
+
 use std::sync::Arc;
 
 use tandem_coordination::outbound::OutboundRequest;
 use tandem_coordination::usage::{Budget, CallOwner, Denied};
 use tandem_model::{
-    Account, AllowedDestinations, CountryCode, DialledNumber, PhoneNumber, ReasonCode, TrunkId,
-    TrunkOptions, international, international_prefix,
+    Account, AllowedDestinations, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
+    ReasonCode, TrunkId, TrunkOptions, international, international_prefix,
 };
 use tandem_provisioning::Catalog;
 use tandem_sip_proto::NameAddr;
@@ -100,10 +102,8 @@ impl<'a> TollPolicy<'a> {
     }
 
     fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
-        let (default, of_key) = (
-            AllowedDestinations::default(),
-            &self.owner.limits.destinations,
-        );
+        let default = AllowedDestinations::default();
+        let of_key = &self.owner.limits.destinations;
         let of_trunk = self
             .options
             .map_or(&default, |options| &options.limits.destinations);
@@ -128,10 +128,31 @@ impl<'a> TollPolicy<'a> {
         }
         Ok(())
     }
+
+    /// The policy for a transfer of a caller that has dialled `called` over this trunk.
+    pub(crate) fn of_inbound(
+        trunk: Option<&'a InboundTrunk>,
+        called: &str,
+        owner: &'a CallOwner,
+    ) -> Self {
+        Self {
+            trunk: trunk.map(|trunk| &trunk.id),
+            options: trunk.and_then(|trunk| trunk.spec.options.as_deref()),
+            owner,
+            account: None,
+            home: PhoneNumber::new(called).country(),
+            caller_country: None,
+        }
+    }
+
+    /// The same policy with the limits of another owner.
+    pub(crate) fn with_owner(self, owner: &'a CallOwner) -> Self {
+        Self { owner, ..self }
+    }
 }
 
 /// Checks that an owner may use the trunk with this id.
-pub(super) fn check_trunk(owner: &CallOwner, id: Option<&str>) -> Result<(), Denied> {
+pub(crate) fn check_trunk(owner: &CallOwner, id: Option<&str>) -> Result<(), Denied> {
     let allowed = &owner.trunks;
     if allowed.is_empty() || allowed.iter().any(|one| Some(one.as_str()) == id) {
         return Ok(());

@@ -28,7 +28,8 @@ fn forged_bye() {
         ("f1", "SCL_guessed"),
         ("f1", ""),
     ] {
-        (thief.own_tag, thief.to_tag) = (own.to_owned(), to.to_owned());
+        thief.own_tag = own.to_owned();
+        thief.to_tag = to.to_owned();
         let answer = thief.ask("BYE", 7, "", "");
         assert_eq!(
             status_and_reason(&answer),

@@ -1,0 +1,191 @@
+//! Requests inside a dialog: those of the peer, and the responses to ours.
+
+mod outcomes;
+mod reinvite;
+pub(super) mod sender;
+
+use std::time::Instant;
+
+use tandem_call::Input;
+use tandem_model::ReasonCode;
+use tandem_sip_proto::{
+    ClientTx, DialogError, DialogRequest, Endpoint, Failure, Flow, ForkingUac, Message, Method,
+    Reply,
+};
+use tandem_telemetry::spans;
+
+use super::media::dtmf;
+use super::transfer::{refer_in, refer_out};
+use super::{CallContext, LiveCall, Side};
+use crate::pending_byes::PendingBye;
+use crate::services::Services;
+use crate::sip::headers;
+use crate::sip::request::{IncomingRequest, Refused, capabilities};
+
+impl LiveCall {
+    /// Handles a request that has our tag.
+    pub(super) fn handle_request(
+        &mut self,
+        request: IncomingRequest<'_>,
+        cx: &mut CallContext<'_>,
+    ) {
+        let method = request.message.method();
+        tracing::debug!(call = %self.id, ?method, "a request has arrived in a dialog");
+        if !self.accept_or_refuse(request, cx) {
+            return;
+        }
+        match method {
+            Method::Bye => self.handle_bye(request, cx),
+            Method::Invite | Method::Update => reinvite::handle(self, request, cx),
+            // The peer asks whether the call still exists (RFC 3261 §12.2.2).
+            Method::Options => cx.endpoint.respond(request.tx, &capabilities(200), cx.now),
+            Method::Prack => self.handle_prack(request, cx),
+            Method::Info => dtmf::handle_info(self, request, cx),
+            Method::Notify => refer_out::handle_notify(self, request, cx),
+            Method::Refer => refer_in::handle_refer(self, request, cx),
+            // The gateway answers these without a call.
+            Method::Ack
+            | Method::Cancel
+            | Method::Register
+            | Method::Subscribe
+            | Method::Unserved(_)
+            | Method::Unknown(_) => {}
+        }
+    }
+
+    /// Adopts the CSeq and the connection of a request. Refuses it if it fits no dialog of the call, or does not come
+    /// from the call's peer.
+    fn accept_or_refuse(&mut self, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) -> bool {
+        if self.dialog_of(request.message).is_some() && !sender::verify_or_refuse(self, request, cx)
+        {
+            return false;
+        }
+        if let Err(error) = self.accept(request.message, request.flow) {
+            // The request is forged, or the peer has lost its tag: worth a notice in the record.
+            let refused = Refused::from(error);
+            cx.services.notice(&self.id, refused.reason);
+            self.refuse_request(request, &refused, cx.endpoint, cx.now);
+            return false;
+        }
+        self.media.liveness_mut().signalled(cx.now);
+        cx.services.note_repair(&self.id, request.message);
+        true
+    }
+
+    pub(super) fn refuse_request(
+        &self,
+        request: IncomingRequest<'_>,
+        refused: &Refused,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        tracing::debug!(
+            call = %self.id,
+            status = refused.status,
+            reason = %refused.reason,
+            "a request in a dialog is refused"
+        );
+        request.refuse(refused, endpoint, now);
+    }
+
+    /// Handles BYE, which ends the call even before the answer (RFC 3261 §15.1.2).
+    fn handle_bye(&mut self, bye: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+        let _ending = spans::bye(self.spans.call(), "peer");
+        cx.endpoint.respond(bye.tx, &Reply::new(200), cx.now);
+        self.remember_peer_reason(bye.message, cx.services);
+        self.feed(Input::Bye, cx);
+    }
+
+    pub(crate) fn handle_cancel(&mut self, cancel: &Message, cx: &mut CallContext<'_>) {
+        self.remember_peer_reason(cancel, cx.services);
+        self.feed(Input::Cancelled, cx);
+    }
+
+    /// Records the peer's reason for ending a call.
+    fn remember_peer_reason(&self, message: &Message, services: &Services) {
+        if let Some(said) = headers::peer_reason(message) {
+            services
+                .plane
+                .calls()
+                .update(&self.id, |record| record.peer_reason = Some(said));
+        }
+    }
+
+    /// Handles the ACK of our 200.
+    pub(super) fn handle_ack(&mut self, ack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+        self.confirm_source(cx);
+        cx.services.note_repair(&self.id, ack.message);
+        self.media_confirmed(cx.services);
+        let answered = reinvite::take_answer_of_ack(self, ack, cx.services);
+        // The state machine sends no BYE before it knows of the ACK (RFC 3261 §15).
+        self.feed(Input::Acked, cx);
+        if let Err(reason) = answered {
+            self.end(reason, cx);
+        }
+    }
+
+    /// Sends BYE, if the call has a dialog. The BYE outlives the call, so that a challenge to it is still answered.
+    pub(super) fn send_bye(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        let fields = self.closing_fields(cx.services);
+        let bye = DialogRequest {
+            method: Method::Bye,
+            headers: headers::with_reason(fields, headers::reason(200, reason)),
+            body: None,
+        };
+        let Some(dialog) = self.dialog().cloned() else {
+            return;
+        };
+        let owner = cx.byes.next_owner();
+        let span = spans::bye(self.spans.call(), "tandem");
+        let pending = PendingBye::new(dialog, self.requests.successor(owner), self.origin(), span);
+        cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
+    }
+
+    /// Handles a response to a request in the dialog, or to the INVITE of an outbound call. Both have one owner, and
+    /// each ignores the transactions of the other.
+    pub(crate) fn handle_response(
+        &mut self,
+        tx: ClientTx,
+        response: Message,
+        flow: Flow,
+        cx: &mut CallContext<'_>,
+    ) {
+        tracing::debug!(call = %self.id, status = response.status(), "a response has arrived");
+        cx.services.note_repair(&self.id, &response);
+        outcomes::handle_response(self, tx, &response, cx);
+        if let Some(invite) = self.pending_invite() {
+            invite.handle_response(tx, response, flow, cx.endpoint, cx.now);
+            self.drive(cx);
+        }
+    }
+
+    /// Handles a request of ours that got no final response.
+    pub(crate) fn handle_failure(
+        &mut self,
+        tx: ClientTx,
+        failure: Failure,
+        cx: &mut CallContext<'_>,
+    ) {
+        tracing::debug!(call = %self.id, ?failure, "a request has got no response");
+        outcomes::handle_failure(self, tx, failure, cx);
+        if let Some(invite) = self.pending_invite() {
+            invite.handle_failure(tx, failure, cx.endpoint, cx.now);
+            self.drive(cx);
+        }
+    }
+
+    fn pending_invite(&mut self) -> Option<&mut ForkingUac> {
+        match &mut self.side {
+            Side::Inbound(_) => None,
+            Side::Outbound(outbound) => outbound.invite(),
+        }
+    }
+
+    /// Checks a request that has our tag, and adopts its CSeq and connection.
+    fn accept(&mut self, request: &Message, flow: Flow) -> Result<(), DialogError> {
+        let dialog = self.dialog_of(request).ok_or(DialogError::Elsewhere)?;
+        dialog.accept(request)?;
+        dialog.follow_connection(flow);
+        Ok(())
+    }
+}

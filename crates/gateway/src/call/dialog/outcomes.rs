@@ -1,0 +1,117 @@
+//! Passes the outcome of our request in a dialog to the part of the call that has sent it.
+
+use std::time::Instant;
+
+use tandem_call::{Input, TransferInput};
+use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
+
+use crate::call::failover::resume;
+use crate::call::transfer::{refer_in, refer_out};
+use crate::call::{CallContext, LiveCall, Side, session_timer};
+
+pub(super) fn handle_response(
+    call: &mut LiveCall,
+    tx: ClientTx,
+    response: &Message,
+    cx: &mut CallContext<'_>,
+) {
+    if call.requests.has_no_login()
+        && let Some(origin) = call.origin()
+        && let Some(login) = origin.login_for(response, cx.services, cx.shared)
+    {
+        call.requests.log_in(login);
+    }
+    call.media.liveness_mut().signalled(cx.now);
+    let dialog = match &mut call.side {
+        Side::Inbound(inbound) => Some(&mut inbound.dialog),
+        Side::Outbound(outbound) => outbound.dialog(),
+    };
+    let outcome = dialog.and_then(|dialog| {
+        call.requests
+            .handle_response(tx, response.clone(), dialog, cx.endpoint, cx.now)
+    });
+    let Some(RequestOutcome::Answered { method, message }) = outcome else {
+        return;
+    };
+    match method {
+        Method::Refer => refer_out::handle_response(call, &message, cx),
+        Method::Update | Method::Invite => refreshed(call, method, &message, cx),
+        Method::Notify => refer_in::handle_notify_response(call, Some(message.status()), cx),
+        // Every status shows that the peer is there, except these two: the peer does not know the call.
+        Method::Options if matches!(message.status(), 408 | 481) => {
+            call.handle_input(Input::MediaTimedOut, cx.now)
+        }
+        Method::Options => {}
+        Method::Ack
+        | Method::Bye
+        | Method::Cancel
+        | Method::Prack
+        | Method::Info
+        | Method::Register
+        | Method::Subscribe
+        | Method::Unserved(_)
+        | Method::Unknown(_) => return,
+    }
+    call.drive(cx);
+}
+
+pub(super) fn handle_failure(
+    call: &mut LiveCall,
+    tx: ClientTx,
+    failure: Failure,
+    cx: &mut CallContext<'_>,
+) {
+    let Some(RequestOutcome::Failed { method, .. }) = call.requests.handle_failure(tx, failure)
+    else {
+        return;
+    };
+    match method {
+        Method::Refer => refer_out::step(call, TransferInput::Unanswered, cx),
+        Method::Update | Method::Invite => refresh_failed(call, method, failure, cx.now),
+        Method::Notify => refer_in::handle_notify_response(call, None, cx),
+        // OPTIONS has a shorter timeout of its own, in `Liveness`.
+        Method::Options
+        | Method::Ack
+        | Method::Bye
+        | Method::Cancel
+        | Method::Prack
+        | Method::Info
+        | Method::Register
+        | Method::Subscribe
+        | Method::Unserved(_)
+        | Method::Unknown(_) => return,
+    }
+    call.drive(cx);
+}
+
+/// Handles the final response to our UPDATE or re-INVITE, which refreshes the session or follows a take-over.
+fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &CallContext<'_>) {
+    if method == Method::Invite {
+        let session = call.media.session_mut();
+        if (200..300).contains(&response.status())
+            && let Ok(stream) =
+                session.take_answer(&response.session_description().unwrap_or_default())
+        {
+            call.apply_stream(stream, cx.services);
+        } else {
+            call.media.session_mut().withdraw();
+        }
+        if resume::handle_response(call, response, cx.now, cx.services) {
+            return;
+        }
+    }
+    let is_caller = call.dialog().is_some_and(|dialog| dialog.is_caller());
+    if call.session.handle_response(response, is_caller, cx.now) {
+        session_timer::expire(call, cx.now);
+    }
+}
+
+fn refresh_failed(call: &mut LiveCall, method: Method<'_>, failure: Failure, now: Instant) {
+    if method == Method::Invite {
+        call.media.session_mut().withdraw();
+        call.failover.reinvite_failed(now);
+    }
+    if call.session.handle_failure(failure, now) {
+        session_timer::expire(call, now);
+    }
+}

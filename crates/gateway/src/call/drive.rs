@@ -1,0 +1,275 @@
+//! Passes inputs to a call's state machine, and carries out its outputs.
+
+use std::time::Instant;
+
+use tandem_call::{CallStatus, Input, Output};
+use tandem_call_log::{CallEvent, CallState};
+use tandem_coordination::phones::{DialogRole, DialogState};
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ReasonCode};
+use tandem_rtp_io::LegReport;
+use tandem_sip_proto::Reliable;
+use tandem_telemetry::instruments;
+
+use super::dialog::sender;
+use super::failover::resume;
+use super::outbound::{placing, responses};
+use super::transfer::refer_out;
+use super::wait::fallback_call;
+use super::{CallContext, LiveCall, Side, recording, ringing, session_timer, trace, wait};
+use crate::record;
+use crate::services::Services;
+
+impl LiveCall {
+    /// Passes an input to the state machine, and carries out the outputs.
+    pub(crate) fn feed(&mut self, input: Input, cx: &mut CallContext<'_>) {
+        self.handle_input(input, cx.now);
+        self.drive(cx);
+    }
+
+    /// Ends the call with BYE, CANCEL or a refusal, whichever its state allows.
+    pub(crate) fn end(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        self.feed(Input::HangupRequested(reason), cx);
+    }
+
+    /// Passes an input to the state machine. [`Self::drive`] must follow.
+    pub(super) fn handle_input(&mut self, input: Input, now: Instant) {
+        if matches!(input, Input::Digit(_)) {
+            // The key may be part of a PIN or of a card number.
+            tracing::debug!(call = %self.id, input = %"Digit", "a call gets an input");
+        } else {
+            tracing::debug!(call = %self.id, ?input, "a call gets an input");
+        }
+        self.state_machine.handle_input(input, now);
+    }
+
+    pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
+        self.deadline = None;
+        self.state_machine.handle_timeout(cx.now);
+        if self.announcement.handle_timeout(cx.now) {
+            self.set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
+        }
+        if let Side::Outbound(outbound) = &mut self.side {
+            outbound.handle_timeout(cx.endpoint, cx.now);
+        }
+        self.reliable_due(cx);
+        refer_out::handle_timeout(self, cx);
+        session_timer::handle_timeout(self, cx);
+        if self.media.liveness_mut().handle_timeout(cx.now) {
+            self.handle_input(Input::MediaTimedOut, cx.now);
+        }
+        self.drive(cx);
+    }
+
+    /// Carries out the outputs of the call until there are none, then sets its timer.
+    pub(super) fn drive(&mut self, cx: &mut CallContext<'_>) {
+        if self.is_finished || cx.failover.awaits_lease(self, cx.services, cx.now) {
+            return;
+        }
+        resume::advance(self, cx);
+        while !self.is_finished {
+            if let Some(output) = self.state_machine.poll_output() {
+                if let Some(input) = self.carry_out(output, cx) {
+                    self.handle_input(input, cx.now);
+                }
+            } else if let Some(inputs) = responses::next_inputs(self, cx) {
+                for input in inputs {
+                    self.handle_input(input, cx.now);
+                }
+            } else {
+                return self.settle(cx);
+            }
+        }
+    }
+
+    /// Follows up on whatever an event may have changed, so that no handler has to remember it.
+    fn settle(&mut self, cx: &mut CallContext<'_>) {
+        self.media.find_host(self.slot, self.flow, cx);
+        sender::find_peer_addresses(self, cx);
+        cx.failover.save_soon(self, cx.services, cx.now);
+        self.follow_hold(cx);
+        let next = self.poll_timeout().filter(|_| self.closing.is_none());
+        cx.calls.set_deadline(self, next);
+    }
+
+    fn poll_timeout(&self) -> Option<Instant> {
+        let of_invite = match &self.side {
+            Side::Inbound(inbound) => inbound.reliable.as_ref().and_then(Reliable::poll_timeout),
+            Side::Outbound(outbound) => outbound.poll_timeout(),
+        };
+        [
+            self.state_machine.poll_timeout(),
+            of_invite,
+            self.transfer
+                .as_ref()
+                .and_then(|transfer| transfer.poll_timeout()),
+            self.session.poll_timeout(),
+            self.media.poll_timeout(),
+            self.failover.poll_timeout(),
+            self.announcement.poll_timeout(),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
+    }
+
+    /// Carries out one output. Returns the resulting input, if it is known at once.
+    fn carry_out(&mut self, output: Output, cx: &mut CallContext<'_>) -> Option<Input> {
+        if matches!(output, Output::CheckPin(_)) {
+            // This output has the PIN in clear.
+            tracing::debug!(call = %self.id, output = %"CheckPin", "a call carries out an output");
+        } else {
+            tracing::debug!(call = %self.id, ?output, "a call carries out an output");
+        }
+        match output {
+            Output::Ring => self.ring(cx),
+            Output::Enter => return self.enter(cx),
+            Output::Answer => self.answer(cx),
+            Output::Refuse { status, reason } => self.refuse(status, reason, cx),
+            Output::Hangup(reason) => self.send_bye(reason, cx),
+            Output::Play(prompt) => self.media.play(prompt, cx.services),
+            Output::CheckPin(pin) => {
+                return Some(Input::PinChecked(self.check_pin(pin.as_deref(), cx)));
+            }
+            Output::Status(status) => self.set_status(status, cx),
+            Output::BeginWait => wait::begin(self, cx),
+            Output::EndWait => wait::end(self, cx),
+            Output::FallBack => wait::fall_back(self, cx),
+            Output::Invite => placing::send_invite(self, cx),
+            Output::Cancel(reason) => placing::cancel(self, reason, cx),
+            Output::RingCallees => return ringing::ring_callees(self, cx),
+            Output::ReportOutcome => {
+                if let Side::Outbound(outbound) = &mut self.side {
+                    outbound.report_outcome();
+                }
+            }
+            Output::StartEarly => self.media.start_early(cx.services),
+            Output::Start => {
+                self.media.start_answered(cx.services);
+                self.remember_answer(cx.now, cx.services);
+                cx.ringing.report_connected(self);
+            }
+            Output::SendDtmf => return placing::send_dtmf(self, cx),
+            Output::Release(reason) => self.release(reason, cx),
+        }
+        None
+    }
+
+    fn set_status(&mut self, status: CallStatus, cx: &mut CallContext<'_>) {
+        if status == CallStatus::Active {
+            self.announcement.call_activated(cx.now);
+            // First, so that no greeting is released for a peer that has answered on hold.
+            self.follow_hold(cx);
+        }
+        self.set_attributes(&[("sip.callStatus", status.as_str())], cx.services);
+        if status == CallStatus::Ringing {
+            cx.services.plane.calls().tell(&self.id, CallEvent::Rings);
+        }
+        if let (CallStatus::Active, Side::Outbound(outbound)) = (status, &mut self.side) {
+            outbound.report_active();
+        }
+        // Not at the answer: the tones of a PIN must not be recorded.
+        if status == CallStatus::Active {
+            recording::begin(self, cx);
+        }
+    }
+
+    /// Records that the call was answered.
+    pub(super) fn remember_answer(&mut self, now: Instant, services: &Services) {
+        self.spans.answered();
+        services.coordination.usage().answer(&self.id);
+        self.report_dialog(DialogState::Confirmed, services);
+        instruments::call_answered(now.elapsed() + (now - self.began));
+        services.plane.calls().update(&self.id, |record| {
+            record.state = CallState::Active;
+            record.times.answered = Some(tandem_telemetry::now());
+            record.final_status = Some(200);
+        });
+    }
+
+    /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
+    /// statistics.
+    pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        cx.failover.end_copies(self, cx.services);
+        cx.siprec.end(&self.id, cx.endpoint, cx.now);
+        fallback_call::end(self, reason, cx);
+        ringing::end(self, cx);
+        cx.calls.release(self);
+        cx.services.coordination.usage().end(&self.id);
+        refer_out::end(self, cx.services);
+        let mut referrer = None;
+        match &mut self.side {
+            Side::Inbound(inbound) => {
+                if let Some(invite) = inbound.invite.take() {
+                    cx.calls.end_ack_wait(invite);
+                }
+            }
+            Side::Outbound(outbound) => {
+                referrer = outbound.take_referrer();
+                outbound.end(reason);
+            }
+        }
+        self.depart(reason, cx.services);
+        self.closing = Some(reason);
+        if !self.media.close(cx.services) {
+            self.finish(None, cx);
+        }
+        if let Some((referrer, status)) = referrer {
+            cx.with_call(referrer, |referrer, cx| {
+                referrer.notify_referrer(status, cx)
+            });
+        }
+    }
+
+    /// Removes a released call and completes its record.
+    pub(super) fn finish(&mut self, report: Option<LegReport>, cx: &mut CallContext<'_>) {
+        if std::mem::replace(&mut self.is_finished, true) {
+            return;
+        }
+        cx.calls.remove(self.slot);
+        cx.shared.remove_call();
+        let reason = self.closing.unwrap_or(ReasonCode::Internal);
+        instruments::call_ended(reason.code(), self.final_status);
+        if let Some((report, mos)) = report.and_then(|report| Some((report, report.mos()?))) {
+            instruments::call_jitter(std::time::Duration::from_micros(report.jitter_us));
+            instruments::call_mos(mos);
+        }
+        if let Some(below) = report.and_then(|report| report.level_below) {
+            instruments::call_level(below);
+        }
+        self.spans.ended(self.final_status, reason, report.as_ref());
+        trace::ended(self, report.as_ref(), cx.services);
+        let now = tandem_telemetry::now();
+        let calls = cx.services.plane.calls();
+        let complete =
+            |entry: &mut _| record::ended(entry, self.final_status, reason, report.as_ref());
+        let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
+        if reason == ReasonCode::TakenOver {
+            calls.hand_over(&self.id);
+        } else if is_flood {
+            calls.end_in_flood(&self.id, now, complete);
+        } else {
+            calls.end(&self.id, now, complete);
+        }
+        tracing::debug!(call = %self.id, %reason, status = self.final_status, "a call ended");
+    }
+
+    /// Shows a call in the presence of its account, if it has one.
+    pub(super) fn report_dialog(&self, state: DialogState, services: &Services) {
+        if let Some(account) = &self.facts.account {
+            let role = match self.side {
+                Side::Inbound(_) => DialogRole::Initiator,
+                Side::Outbound(_) => DialogRole::Recipient,
+            };
+            services
+                .coordination
+                .phones()
+                .set_dialog(&account.id, &self.id, role, state);
+        }
+    }
+
+    /// The account's phone is no longer the peer of the call.
+    pub(super) fn release_account(&mut self, services: &Services) {
+        self.report_dialog(DialogState::Terminated, services);
+        self.facts.account = None;
+    }
+}

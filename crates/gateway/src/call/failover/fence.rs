@@ -1,0 +1,84 @@
+//! Keeps a gateway that was paused or cut off from ending calls that another node has taken over.
+
+use std::time::Instant;
+
+use tandem_model::{CallId, ReasonCode};
+use tandem_rooms::Checkpoint;
+use tandem_telemetry::instruments;
+
+use super::Failover;
+use crate::call::room::events;
+use crate::call::{CallContext, LiveCall};
+use crate::services::Services;
+
+impl Failover {
+    /// Whether the outputs of a call must wait for the next lease. Its audio goes on meanwhile.
+    pub(crate) fn awaits_lease(
+        &mut self,
+        call: &mut LiveCall,
+        services: &Services,
+        now: Instant,
+    ) -> bool {
+        let Some(lease) = self.lease else {
+            return false;
+        };
+        if now > lease {
+            self.suspend(call, services);
+        }
+        call.failover.is_suspended
+    }
+
+    /// Holds back the outputs of a call until the other nodes have said whether they have taken it over.
+    pub(crate) fn suspend(&mut self, call: &mut LiveCall, services: &Services) {
+        if call.failover.has_copy && self.lease.is_some() && !call.failover.is_suspended {
+            tracing::debug!(call = %call.id, "a call waits for the next lease");
+            call.failover.is_suspended = true;
+            self.suspended.push(call.slot);
+            services.coordination.copies().request_survey();
+        }
+    }
+}
+
+/// Follows a room only after a survey: this call must not displace its successor, which may be there already.
+pub(crate) fn room_moved(
+    call: &mut LiveCall,
+    checkpoint: Box<Checkpoint>,
+    cx: &mut CallContext<'_>,
+) {
+    cx.failover.suspend(call, cx.services);
+    if call.failover.is_suspended {
+        call.failover.room_move = Some(checkpoint);
+    } else {
+        events::follow_room(call, *checkpoint, cx);
+    }
+}
+
+/// Drops the calls that other nodes have taken over, and lets the others go on until `lease`.
+pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<'_>) {
+    for id in superseded {
+        cx.with_call_by_id(id, |call, cx| {
+            instruments::failover_call("fenced");
+            drop_call(call, ReasonCode::TakenOver, cx);
+        });
+    }
+    cx.failover.lease = Some(lease);
+    if cx.now > lease {
+        return;
+    }
+    for slot in std::mem::take(&mut cx.failover.suspended) {
+        cx.with_call(slot, |call, cx| {
+            call.failover.is_suspended = false;
+            if let Some(checkpoint) = call.failover.room_move.take() {
+                events::follow_room(call, *checkpoint, cx);
+            }
+            call.drive(cx);
+        });
+    }
+}
+
+/// Removes a call without a BYE. At once, so that no late event reaches its state machine.
+pub(super) fn drop_call(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    call.failover.reinvite = None;
+    call.release(reason, cx);
+    call.finish(None, cx);
+}

@@ -1,0 +1,86 @@
+//! Calls that outlive their gateway.
+//!
+//! `save.rs` passes the facts of answered calls to `tandem-coordination`, which copies them and decides on take-overs.
+//! `restore.rs` rebuilds a call from its facts, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
+//! calls that another node has taken over.
+
+pub(crate) mod fence;
+mod restore;
+pub(super) mod resume;
+pub(crate) mod save;
+
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use tandem_dispatch::Entry;
+use tandem_rooms::Checkpoint;
+
+use self::resume::Reinvite;
+use super::CallContext;
+use crate::command::{FailoverOrder, Order};
+use crate::slot::Slot;
+
+/// The failover state of a SIP thread. Each call is at most once in each list.
+#[derive(Default)]
+pub(crate) struct Failover {
+    /// Calls with the time of their first unsaved change, oldest first.
+    unsaved: VecDeque<(Instant, Slot)>,
+    /// After this instant, another node may have taken over calls. `None` without a cluster.
+    lease: Option<Instant>,
+    /// Calls that wait for the next lease.
+    suspended: Vec<Slot>,
+}
+
+/// The failover state of a call.
+#[derive(Default)]
+pub(crate) struct CallFailover {
+    has_copy: bool,
+    is_unsaved: bool,
+    is_suspended: bool,
+    /// The move of the call's room, while the call is suspended.
+    room_move: Option<Box<Checkpoint>>,
+    /// Whether the participant has left the room of its rule.
+    has_moved: bool,
+    /// Present until the peer has moved to this process.
+    reinvite: Option<Box<Reinvite>>,
+    /// The participant of a resumed call, until it enters its room.
+    entry: Option<Box<Entry>>,
+}
+
+impl CallFailover {
+    pub(super) fn has_moved(&self) -> bool {
+        self.has_moved
+    }
+
+    /// Notes that the participant has left the room of its rule.
+    pub(super) fn note_move(&mut self) {
+        self.has_moved = true;
+    }
+
+    /// Whether the call is a resumed one that has yet to enter its former room.
+    pub(super) fn is_reentering(&self) -> bool {
+        self.entry.is_some()
+    }
+
+    pub(super) fn take_entry(&mut self) -> Option<Box<Entry>> {
+        self.entry.take()
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        Some(self.reinvite.as_ref()?.attempts.poll_timeout())
+    }
+
+    /// A re-INVITE of the call got no response.
+    pub(super) fn reinvite_failed(&mut self, now: Instant) {
+        if let Some(reinvite) = &mut self.reinvite {
+            reinvite.attempts.failed(now);
+        }
+    }
+}
+
+pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
+    match order.0 {
+        Order::Resume(saved, flow) => restore::restore(*saved, flow, cx),
+        Order::Fence(superseded, lease) => fence::fence(&superseded, lease, cx),
+    }
+}

@@ -1,0 +1,186 @@
+//! Rebuilds a call from its saved facts.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
+use tandem_coordination::phones::DialogState;
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
+use tandem_rtp_io::Reservation;
+use tandem_rtp_proto::sdp;
+use tandem_sip_proto::Flow;
+use tandem_telemetry::instruments;
+use tracing::Span;
+
+use super::resume::Reinvite;
+use super::{CallFailover, fence};
+use crate::call::inbound::intake;
+use crate::call::media::CallMedia;
+use crate::call::outbound::Outbound;
+use crate::call::session_timer::SessionRefresh;
+use crate::call::spans::CallSpans;
+use crate::call::{CallContext, Inbound, NewCall, Side, trace};
+use crate::login::outbound_login;
+use crate::resumer::abandon;
+use crate::saved_call::SavedCall;
+
+/// Adds the call, and sends its re-INVITE.
+pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>) {
+    let id = saved.record.id.clone();
+    cx.with_call_by_id(&id, |stale, cx| {
+        // The call returns before this node has learned that it was away. The copy is that of the new epoch.
+        stale.failover.has_copy = false;
+        fence::drop_call(stale, ReasonCode::TakenOver, cx);
+    });
+    let Some(side) = restore_side(&saved, flow, cx) else {
+        return abandon(&cx.services.coordination, &id, Some(saved.record));
+    };
+    let account = saved
+        .record
+        .verdict
+        .as_ref()
+        .and_then(|verdict| verdict.account.as_ref());
+    saved.facts.account = account.and_then(|id| {
+        cx.services
+            .plane
+            .catalog()
+            .accounts()
+            .by_id(id.as_str())
+            .cloned()
+    });
+    let is_account_deleted = account.is_some() && saved.facts.account.is_none();
+    let request = saved.request.as_ref().filter(|_| saved.has_login);
+    let login =
+        request.and_then(|request| outbound_login(request, cx.services.plane.vault()).ok()?);
+    cx.services.plane.calls().resume(saved.record.clone());
+    instruments::call_began();
+    tracing::debug!(call = %id, "a call of another process is taken over");
+    let failover = CallFailover {
+        has_copy: true,
+        has_moved: saved.has_moved,
+        reinvite: Some(Box::new(Reinvite {
+            attempts: Resumption::new(
+                cx.services.coordination.replication().is_contested(&id),
+                cx.now,
+            ),
+            session: saved.session.clone(),
+            session_expires: saved.session_expires.take(),
+        })),
+        entry: saved.entry.take().map(Box::new),
+        ..CallFailover::default()
+    };
+    let peer_addresses = std::mem::take(&mut saved.peer_addresses);
+    let call = restore_call(saved, side, flow, cx);
+    cx.add_call(call, |call, cx| {
+        call.failover = failover;
+        call.final_status = 200;
+        call.peer_addresses.extend(&peer_addresses);
+        call.pin_dialog_of_phone();
+        if let Some(login) = login {
+            call.requests.log_in(login);
+        }
+        trace::begun(call, cx.services);
+        call.report_dialog(DialogState::Confirmed, cx.services);
+        // The responses of the peer must not queue behind a flood.
+        cx.edge.verify_source(flow.peer.ip(), cx.now);
+        call.open_leg(cx);
+        call.drive(cx);
+        cx.revocations.reset();
+        if is_account_deleted {
+            call.end(ReasonCode::AccountDisabled, cx);
+        }
+    });
+}
+
+fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<Side> {
+    let dialog = saved
+        .dialog
+        .clone()
+        .resume(flow)
+        .with_refused_networks(cx.endpoint.refused_networks());
+    if let Some(request) = saved.request.clone() {
+        let host = cx
+            .config
+            .host_name(request.dial.trunk.options.as_deref(), flow);
+        let outbound =
+            Outbound::resumed(request, dialog.with_host_name(host), cx.resolver.cloned()?);
+        return Some(Side::Outbound(Box::new(outbound)));
+    }
+    let catalog = cx.services.plane.catalog();
+    let verdict = saved.record.verdict.as_ref()?;
+    let trunk = verdict
+        .trunk
+        .as_ref()
+        .and_then(|id| catalog.inbound_trunk(id));
+    let rule = verdict.rule.as_ref().and_then(|id| {
+        catalog
+            .dispatch_rule(id)
+            .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
+    });
+    let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
+    Some(Side::Inbound(Box::new(Inbound {
+        dialog: dialog.with_host_name(cx.config.host_name(options, flow)),
+        invite: None,
+        reliable: None,
+        trunk: trunk.cloned(),
+        rule: rule.cloned().unwrap_or_else(blank_rule),
+        pending_join: None,
+    })))
+}
+
+fn restore_call(saved: SavedCall, side: Side, flow: Flow, cx: &CallContext<'_>) -> NewCall {
+    let age = tandem_telemetry::now()
+        .unix_nanos
+        .saturating_sub(saved.record.times.started.unix_nanos);
+    let began = cx
+        .now
+        .checked_sub(Duration::from_nanos(age))
+        .unwrap_or(cx.now);
+    let ends_at = began + saved.max_duration;
+    let (state_machine, direction) = match &side {
+        Side::Inbound(_) => (
+            Call::Inbound(InboundCall::resumed(
+                intake::call_config(None, false, flow, cx),
+                ends_at,
+            )),
+            "inbound",
+        ),
+        Side::Outbound(_) => (Call::Outbound(OutboundCall::resumed(ends_at)), "outbound"),
+    };
+    let media = restore_media(&saved, flow, cx);
+    NewCall {
+        spans: CallSpans::new(&saved.record.id, direction, &Span::none()),
+        id: saved.record.id,
+        state_machine,
+        side,
+        flow,
+        facts: saved.facts,
+        media,
+        session: SessionRefresh::default(),
+        began,
+    }
+}
+
+/// A full gateway reserves no port. The call then ends with a BYE.
+fn restore_media(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> CallMedia {
+    let (bind, advertised) = cx.config.media_ips(flow);
+    let has_room = !cx.is_full();
+    let reservation = has_room
+        .then(|| cx.services.media.reserve(bind, advertised).ok())
+        .flatten();
+    let session = sdp::Session::new(saved.session.policy.clone(), saved.session.seed.clone());
+    let local = reservation
+        .as_ref()
+        .map_or(flow.local, Reservation::address);
+    CallMedia::new(session, reservation, local, saved.trust)
+}
+
+/// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved facts.
+fn blank_rule() -> Arc<DispatchRule> {
+    // A built-in rule has no settings, and only its id gives it a meaning.
+    let mut rule = DispatchRule::clone(BuiltInRule::Account.rule());
+    rule.id = DispatchRuleId::from_random(0);
+    rule.spec.hide_phone_number = true;
+    Arc::new(rule)
+}

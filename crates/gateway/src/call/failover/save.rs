@@ -1,0 +1,140 @@
+//! Saves the facts of answered calls.
+
+use std::time::{Duration, Instant};
+
+use tandem_call_log::CallRecord;
+use tandem_dispatch::Entry;
+use tandem_rtp_proto::Trust;
+
+use super::Failover;
+use crate::call::room::RoomParticipant;
+use crate::call::{CallContext, LiveCall, Side};
+use crate::saved_call::{SavedCall, to_wire};
+use crate::services::Services;
+
+/// A change is saved after one to two times this delay, together with others. Shorter calls are never saved.
+const SAVE_DELAY: Duration = Duration::from_millis(20);
+
+impl Failover {
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        self.unsaved
+            .front()
+            .map(|(changed_at, _)| *changed_at + 2 * SAVE_DELAY)
+    }
+
+    /// Notes that a call may have changed. Calls without an ACK are not saved, because their source may be forged.
+    pub(crate) fn save_soon(&mut self, call: &mut LiveCall, services: &Services, now: Instant) {
+        if call.media.trust() != Trust::Unconfirmed
+            && call.state_machine.is_answered()
+            && call.closing.is_none()
+            && services.coordination.copies().is_enabled()
+            && !std::mem::replace(&mut call.failover.is_unsaved, true)
+        {
+            self.unsaved.push_back((now, call.slot));
+        }
+    }
+
+    /// Removes the copies of a call that is being released.
+    pub(crate) fn end_copies(&mut self, call: &mut LiveCall, services: &Services) {
+        // Saves the thread a wake-up after a short call.
+        if self
+            .unsaved
+            .back()
+            .is_some_and(|(_, last)| *last == call.slot)
+        {
+            self.unsaved.pop_back();
+        }
+        if call.failover.has_copy {
+            let copies = services.coordination.copies();
+            if call.failover.reinvite.take().is_some() {
+                // A BYE has ended the dialog during the take-over, for the former owner too.
+                copies.confirm(&call.id);
+            }
+            copies.end(&call.id);
+        }
+    }
+}
+
+/// Saves the calls whose changes are old enough.
+pub(crate) fn save_due(cx: &mut CallContext<'_>) {
+    while let Some(&(changed_at, slot)) = cx.failover.unsaved.front()
+        && cx.now >= changed_at + SAVE_DELAY
+    {
+        cx.failover.unsaved.pop_front();
+        cx.with_call(slot, |call, cx| {
+            if let Some(saved) = take_unsaved(call, cx) {
+                call.failover.has_copy = true;
+                cx.services
+                    .coordination
+                    .copies()
+                    .save(&call.id, to_wire::call(saved));
+            }
+        });
+    }
+}
+
+/// `None` if the call has ended, or has no agreed media.
+fn take_unsaved(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<SavedCall> {
+    if call.closing.is_some() {
+        return None;
+    }
+    call.failover.is_unsaved = false;
+    let session = call.media.session().save(call.media.local())?;
+    let dialog = call.dialog()?.save();
+    let record = cx.services.plane.calls().get(&call.id)?;
+    let (request, targets) = match &call.side {
+        Side::Inbound(_) => (None, &[][..]),
+        Side::Outbound(outbound) => (Some(outbound.request().clone()), outbound.addresses()),
+    };
+    let mut peer_addresses = [targets, call.peer_addresses.as_slice()].concat();
+    peer_addresses.sort_unstable();
+    peer_addresses.dedup();
+    Some(SavedCall {
+        entry: match &call.participant {
+            Some(participant) => Some(current_entry(call, participant, &record, cx)?),
+            None => None,
+        },
+        record,
+        facts: call.facts.clone(),
+        dialog,
+        session,
+        trust: call.media.trust(),
+        has_moved: call.failover.has_moved,
+        request,
+        max_duration: call.state_machine.ends_at() - call.began,
+        session_expires: call.session.expires_value(),
+        tls_name: cx
+            .resolver
+            .and_then(|resolver| resolver.locals().tls_name(call.flow.name)),
+        peer_addresses,
+        has_login: !call.requests.has_no_login(),
+    })
+}
+
+/// `None` if the participant was removed.
+fn current_entry(
+    call: &LiveCall,
+    participant: &RoomParticipant,
+    record: &CallRecord,
+    cx: &CallContext<'_>,
+) -> Option<Entry> {
+    let (name, metadata, attributes) = match participant {
+        RoomParticipant::Local(handle) => {
+            let info = cx.services.rooms.participant_of(handle)?;
+            (info.name, info.metadata, info.attributes)
+        }
+        RoomParticipant::Remote(handle) => {
+            let key = cx.services.plane.vault().pseudonym_key();
+            let first = call.first_entry(cx.cluster, key)?;
+            (first.name, first.metadata, handle.attributes())
+        }
+        RoomParticipant::Removed(_) => return None,
+    };
+    Some(Entry {
+        room: record.room.clone()?,
+        identity: record.identity.clone()?,
+        name,
+        metadata,
+        attributes,
+    })
+}

@@ -1,0 +1,191 @@
+//! Calls on hold, and the music that a peer hears in place of its room.
+//!
+//! An application's hold is not signalled to the peer. After a re-INVITE with `sendonly`, many carriers would play their own
+//! music in place of ours, or nothing.
+
+use tandem_audio::Sound;
+use tandem_call_log::CallEvent;
+use tandem_model::{Attributes, CallId, Hold, ReasonCode, SEND_ONLY_ATTRIBUTE, WaitPolicy};
+use tandem_rtp_io::Music;
+use tandem_rtp_proto::sdp::Direction;
+
+use super::{CallContext, LiveCall};
+use crate::services::Services;
+
+/// The hold state of one call.
+#[derive(Default)]
+pub(crate) struct CallHold {
+    /// The state that the participant's attributes show.
+    peer: Peer,
+    /// The sound of an application's hold.
+    music: Option<Box<str>>,
+    /// The hold that record and webhooks have last reported.
+    reported: Option<Hold>,
+    is_waiting: bool,
+    playing: Playing,
+}
+
+/// Whether the peer accepts audio.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+enum Peer {
+    #[default]
+    Unanswered,
+    Listening,
+    /// The call has been `sendonly` since its answer. Its audio is a message, and not the music of a hold.
+    SendOnly,
+    Holding,
+}
+
+impl Peer {
+    fn of(attributes: &Attributes) -> Self {
+        if attributes.contains_key(Hold::PEER_ATTRIBUTE) {
+            Self::Holding
+        } else if attributes.contains_key(SEND_ONLY_ATTRIBUTE) {
+            Self::SendOnly
+        } else {
+            Self::Listening
+        }
+    }
+
+    /// The state after a negotiation. `direction` is ours.
+    fn after(self, direction: Direction) -> Self {
+        if direction.sends() {
+            Self::Listening
+        } else if direction.receives() && matches!(self, Self::Unanswered | Self::SendOnly) {
+            Self::SendOnly
+        } else {
+            Self::Holding
+        }
+    }
+
+    /// The attribute that is `true` in this state.
+    fn attribute(self) -> Option<&'static str> {
+        match self {
+            Self::Unanswered | Self::Listening => None,
+            Self::SendOnly => Some(SEND_ONLY_ATTRIBUTE),
+            Self::Holding => Some(Hold::PEER_ATTRIBUTE),
+        }
+    }
+}
+
+/// The audio that replaces the room.
+#[derive(Clone, PartialEq, Eq, Default)]
+enum Playing {
+    #[default]
+    Nothing,
+    WaitPolicy,
+    Hold(Box<str>),
+}
+
+impl CallHold {
+    /// Takes the attributes with which the call enters its room. A resumed call has reported its hold before.
+    pub(super) fn enter(&mut self, attributes: &Attributes, is_resumed: bool) {
+        if is_resumed {
+            self.peer = Peer::of(attributes);
+        }
+        self.take_request(attributes);
+        self.reported = self.current().filter(|_| is_resumed);
+    }
+
+    /// Takes the attributes after an application has changed them.
+    pub(super) fn take_request(&mut self, attributes: &Attributes) {
+        self.music = Hold::music(attributes).map(Box::from);
+    }
+
+    pub(super) fn set_waiting(&mut self, is_waiting: bool) {
+        self.is_waiting = is_waiting;
+    }
+
+    pub(super) fn reported(&self) -> Option<Hold> {
+        self.reported
+    }
+
+    fn current(&self) -> Option<Hold> {
+        let by_application = self.music.as_ref().map(|_| Hold::ByApplication);
+        by_application.or((self.peer == Peer::Holding).then_some(Hold::ByPeer))
+    }
+
+    fn wanted(&self) -> Playing {
+        match &self.music {
+            Some(name) => Playing::Hold(name.clone()),
+            None if self.is_waiting => Playing::WaitPolicy,
+            None => Playing::Nothing,
+        }
+    }
+
+    /// Takes the negotiated direction, which is ours. Returns the attributes that change; an empty value removes one.
+    fn follow_direction(&mut self, direction: Direction) -> Vec<(&'static str, &'static str)> {
+        let former = self.peer.attribute();
+        self.peer = self.peer.after(direction);
+        let current = self.peer.attribute();
+        if former == current {
+            return Vec::new();
+        }
+        let removed = former.map(|name| (name, ""));
+        let added = current.map(|name| (name, "true"));
+        removed.into_iter().chain(added).collect()
+    }
+
+    /// Shows a change of the hold in the record and by webhook.
+    fn report(&mut self, call: &CallId, services: &Services) {
+        let hold = self.current();
+        if self.reported != hold {
+            self.reported = hold;
+            tracing::debug!(%call, ?hold, "the hold of a call has changed");
+            let calls = services.plane.calls();
+            calls.update(call, |record| record.hold = hold);
+            calls.tell(call, CallEvent::Hold);
+        }
+    }
+}
+
+impl LiveCall {
+    /// Shows a change of the hold state in the room, in the record and by webhook, and starts or stops the music.
+    pub(super) fn follow_hold(&mut self, cx: &CallContext<'_>) {
+        let wanted = self.hold.wanted();
+        if let Some(leg) = self.media.leg()
+            && wanted != self.hold.playing
+        {
+            cx.services.media.set_music(leg, music(self, &wanted, cx));
+            self.hold.playing = wanted;
+        }
+        // Before the answer, `sendonly` is early media.
+        if !self.state_machine.is_answered() || self.participant.is_none() {
+            return;
+        }
+        if let Some(stream) = self.media.stream() {
+            let changes = self.hold.follow_direction(stream.direction);
+            if !changes.is_empty() {
+                self.set_attributes(&changes, cx.services);
+            }
+        }
+        self.hold.report(&self.id, cx.services);
+    }
+}
+
+/// The sounds for a state. A built-in one replaces each that this node does not have.
+fn music(call: &LiveCall, playing: &Playing, cx: &CallContext<'_>) -> Option<Music> {
+    let sound = |name: &str, built_in: fn() -> Sound| {
+        let own = cx.config.sounds.get(name).cloned();
+        if own.is_none() && name != WaitPolicy::BUILT_IN_SOUND {
+            cx.services.notice(&call.id, ReasonCode::UnknownSound);
+        }
+        own.unwrap_or_else(built_in)
+    };
+    match playing {
+        Playing::Nothing => None,
+        Playing::Hold(name) => Some(Music {
+            intro: None,
+            repeated: sound(name, Sound::music),
+        }),
+        // Without music, a caller that is answered hears ringback.
+        Playing::WaitPolicy => call.wait_policy().map(|policy| Music {
+            intro: policy
+                .announcement
+                .map(|name| sound(&name, Sound::please_hold)),
+            repeated: policy
+                .music
+                .map_or_else(Sound::ringback, |name| sound(&name, Sound::music)),
+        }),
+    }
+}

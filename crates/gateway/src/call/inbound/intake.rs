@@ -1,0 +1,478 @@
+//! Admits or refuses INVITEs outside a dialog.
+
+mod account;
+mod claim;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use tandem_call::{Call, CallConfig, InboundCall, Input};
+use tandem_call_log::CallRecord;
+use tandem_coordination::phones::DialogState;
+use tandem_dispatch::{
+    Attempt, Decision, HiddenParty, PinInput, Verdict, header_rules, merged_media,
+};
+use tandem_model::{Auth, CallId, DispatchRule, InboundTrunk, ReasonCode, TrunkId};
+use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx};
+use tandem_telemetry::{instruments, spans};
+use tracing::Span;
+
+use crate::auth::CredentialCheck;
+use crate::call::media::CallMedia;
+use crate::call::session_timer::SessionRefresh;
+use crate::call::spans::{CallSpans, note_decision};
+use crate::call::{CallContext, Inbound, NewCall, Side, trace};
+use crate::config::GatewayConfig;
+use crate::edge::call_shares::{Admission, Load, ShareRequest, Standing};
+use crate::facts::Facts;
+use crate::services::Services;
+use crate::sip::header_filter::HeaderFilter;
+use crate::sip::headers;
+use crate::sip::offer::{accept_offer, account_media, session};
+use crate::sip::remote_headers::RemoteHeaders;
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::slot::Slot;
+use crate::{record, toll};
+
+/// The one refusal that strangers get.
+const UNIFORM_STATUS: u16 = 403;
+/// Proxies need a provisional response every minute (RFC 3261 §13.3.1.1).
+const MAX_RING_INTERVAL: Duration = Duration::from_secs(60);
+
+/// An INVITE that is not admitted or refused yet.
+pub(crate) struct Intake<'a> {
+    tx: ServerTx,
+    invite: &'a Message,
+    flow: Flow,
+    id: CallId,
+    facts: Facts,
+    began: Instant,
+    spans: CallSpans,
+}
+
+/// The parts of an admitted call.
+struct Prepared {
+    media: CallMedia,
+    dialog: Dialog,
+    session: SessionRefresh,
+}
+
+/// Handles an INVITE that would begin a call.
+pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    let mut intake = Intake::new(invite, cx);
+    intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
+    let overloaded = || cx.is_full().then_some(ReasonCode::Overloaded);
+    if let Some(reason) = cx.unavailable().or_else(overloaded) {
+        return intake.refuse(None, &try_later(reason, cx.config), cx);
+    }
+    let decision = intake.decide(None, cx.services);
+    if intake.needs_account(&decision, cx) {
+        return intake.admit_account(&decision, cx);
+    }
+    match &decision.trunk {
+        Some(trunk) if decision.verdict == Verdict::Challenge => {
+            if intake.authenticate(Some(&decision), &trunk.spec.auth, Some(&trunk.id), cx) {
+                let decision = intake.decide(Some(&trunk.id), cx.services);
+                intake.admit(&decision, cx);
+            }
+        }
+        Some(_) | None => intake.admit(&decision, cx),
+    }
+}
+
+impl<'a> Intake<'a> {
+    /// Gives an INVITE the id of its call or of its refusal.
+    pub(crate) fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
+        let id = cx.new_call_id();
+        tracing::debug!(
+            call = %id,
+            transport = invite.flow.transport.as_str(),
+            "an INVITE has arrived"
+        );
+        Self {
+            tx: invite.tx,
+            invite: invite.message,
+            flow: invite.flow,
+            id,
+            facts: Facts::of_invite(invite.message),
+            began: cx.now,
+            spans: CallSpans::none(),
+        }
+    }
+
+    pub(crate) fn request(&self) -> IncomingRequest<'a> {
+        IncomingRequest {
+            tx: self.tx,
+            message: self.invite,
+            flow: self.flow,
+        }
+    }
+}
+
+impl Intake<'_> {
+    /// Asks the matcher. `authenticated` is the trunk whose password the INVITE has proved.
+    fn decide(&self, authenticated: Option<&TrunkId>, services: &Services) -> Decision {
+        let begun = Instant::now();
+        let matching = spans::matching(self.spans.call());
+        let decision = services
+            .plane
+            .matcher()
+            .evaluate(&self.attempt(authenticated))
+            .cloned();
+        instruments::call_decided(decision.verdict.code(), begun.elapsed());
+        note_decision(&self.id, &matching, &decision);
+        decision
+    }
+
+    /// Reads the session timer.
+    pub(crate) fn session_timer(&self, config: &GatewayConfig) -> Result<SessionRefresh, Refused> {
+        SessionRefresh::of_invite(self.invite, config.session_interval, self.began)
+            .map_err(Refused::session_too_short)
+    }
+
+    /// Checks the credentials. Unless they are valid, sends a challenge or refuses the INVITE.
+    pub(crate) fn authenticate(
+        &self,
+        decision: Option<&Decision>,
+        auth: &Auth,
+        trunk: Option<&TrunkId>,
+        cx: &mut CallContext<'_>,
+    ) -> bool {
+        let source = self.flow.peer.ip();
+        let is_stale = match cx
+            .auth
+            .check_credentials(self.invite, auth, trunk, source, cx.edge)
+        {
+            CredentialCheck::Valid => return true,
+            CredentialCheck::Wrong => {
+                let refused = Refused::new(403, ReasonCode::AuthFailed);
+                self.refuse(decision, &refused, cx);
+                return false;
+            }
+            CredentialCheck::Missing => false,
+            CredentialCheck::Stale => true,
+        };
+        tracing::debug!(call = %self.id, is_stale, "an INVITE is challenged");
+        let challenges = cx
+            .auth
+            .challenges(auth, self.invite, self.flow, is_stale, cx.edge);
+        let mut reply = Reply::new(407)
+            .reason("Unauthorized")
+            .to_tag(self.id.as_str());
+        for challenge in &challenges {
+            reply = reply.header("Proxy-Authenticate", challenge);
+        }
+        let why = headers::reason(407, ReasonCode::StaleProof);
+        if is_stale {
+            reply = reply.header("Reason", &why);
+            let call_id = self.invite.call_id().unwrap_or_default();
+            cx.stale_credentials.remember(call_id);
+        }
+        cx.endpoint.respond(self.tx, &reply, cx.now);
+        false
+    }
+
+    /// Carries out the matcher's verdict.
+    fn admit(self, decision: &Decision, cx: &mut CallContext<'_>) {
+        let (rule, asks_pin) = match &decision.verdict {
+            Verdict::Enter(rule) => (rule, false),
+            Verdict::AskPin(rule) => (rule, true),
+            Verdict::Refuse(refusal) => {
+                let status = if cx.config.hide_unmatched && self.facts.account.is_none() {
+                    Refused::NO_RESPONSE
+                } else {
+                    refusal.status()
+                };
+                let refused = Refused::new(status, refusal.reason());
+                return self.refuse(Some(decision), &refused, cx);
+            }
+            Verdict::Challenge => {
+                // The catalog has changed since the credentials were checked, so the peer must try again.
+                let refused = Refused::new(403, ReasonCode::AuthFailed);
+                return self.refuse(Some(decision), &refused, cx);
+            }
+        };
+        if !self.check_share(decision, cx) {
+            return;
+        }
+        match self.prepare(decision.trunk.as_ref(), rule, cx) {
+            Ok(prepared) => self.begin(decision, rule, asks_pin, prepared, cx),
+            Err(refused) => self.refuse(Some(decision), &refused, cx),
+        }
+    }
+
+    /// Reads offer and session timer, creates the dialog, and reserves an RTP port.
+    fn prepare(
+        &self,
+        trunk: Option<&Arc<InboundTrunk>>,
+        rule: &DispatchRule,
+        cx: &CallContext<'_>,
+    ) -> Result<Prepared, Refused> {
+        let session_timer = self.session_timer(cx.config)?;
+        let media = merged_media(trunk.map(|trunk| &**trunk), rule);
+        let media = account_media(media, self.facts.account.as_deref());
+        let mut session = session(&media, self.flow.transport);
+        let stream = match self.invite.session_description() {
+            None => None,
+            Some(offer) => Some(accept_offer(&mut session, &offer)?),
+        };
+        let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
+        let tag = cx.services.tags().of(self.id.as_str());
+        let dialog = Dialog::uas(self.invite, &tag, self.flow)
+            .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
+            .with_host_name(cx.config.host_name(options, self.flow));
+        toll::admit_inbound(cx.services, &self.id, trunk.map(|trunk| &**trunk))?;
+        // Last, so that a refused INVITE takes no port.
+        let ips = cx.config.media_ips(self.flow);
+        let reservation = cx
+            .services
+            .media
+            .reserve_for(ips, stream.as_ref(), self.flow.peer.ip())
+            .map_err(|_| {
+                cx.services.coordination.usage().cancel(&self.id);
+                try_later(ReasonCode::NoPort, cx.config)
+            })?;
+        Ok(Prepared {
+            media: CallMedia::inbound(session, stream, reservation),
+            dialog,
+            session: session_timer,
+        })
+    }
+
+    /// The attributes that the INVITE gives its participant.
+    fn attributes(
+        &self,
+        services: &Services,
+        trunk: Option<&InboundTrunk>,
+        rule: &DispatchRule,
+    ) -> Vec<(Box<str>, Box<str>)> {
+        let is_hidden = self.facts.is_private || rule.spec.hide_phone_number;
+        let hidden = || HiddenParty::new(&self.facts.caller, self.invite.all_headers());
+        let filter = HeaderFilter::new(services.tags(), is_hidden.then(hidden));
+        let rules = header_rules(trunk, rule);
+        let mut attributes = Vec::from_iter(filter.attributes(self.invite, rules.as_deref()));
+        let sip_call_id = self.invite.call_id().unwrap_or_default();
+        let tag = self.invite.from().ok().and_then(|from| from.tag());
+        attributes.extend(filter.dialog_attributes(sip_call_id, tag.unwrap_or_default()));
+        attributes.push(headers::time_attribute("lk.sip.inviteTime"));
+        attributes
+    }
+
+    fn attempt<'a>(&'a self, authenticated: Option<&'a TrunkId>) -> Attempt<'a> {
+        Attempt {
+            called: &self.facts.called,
+            caller: &self.facts.caller,
+            is_private: self.facts.is_private,
+            source: self.flow.peer.ip(),
+            pin: PinInput::NotAsked,
+            authenticated,
+            account: self.facts.account_id(),
+        }
+    }
+
+    /// Turns the admitted INVITE into a call.
+    fn begin(
+        self,
+        decision: &Decision,
+        rule: &Arc<DispatchRule>,
+        asks_pin: bool,
+        prepared: Prepared,
+        cx: &mut CallContext<'_>,
+    ) {
+        let sip_call_id = self.invite.call_id().unwrap_or_default();
+        let trunk = decision.trunk.as_deref();
+        let peer = self.flow.peer.ip();
+        let standing = cx.edge.standing(peer, trunk);
+        let facts = Facts {
+            from_headers: self.attributes(cx.services, trunk, rule),
+            remote_headers: RemoteHeaders::of(self.invite),
+            ..self.facts
+        };
+        let mut entry = record::record(&self.id, sip_call_id, &facts, self.flow, Some(decision));
+        prepared.media.note_offer(&mut entry, self.flow);
+        if cx.stale_credentials.take(sip_call_id) {
+            entry.notice(ReasonCode::StaleProof);
+        }
+        tracing::debug!(call = %self.id, ?standing, codec = entry.codec, "an INVITE is admitted");
+        cx.services.plane.calls().begin(entry);
+        cx.services.note_repair(&self.id, self.invite);
+        instruments::call_began();
+        let config = call_config(trunk, asks_pin, self.flow, cx);
+        let call = NewCall {
+            id: self.id,
+            state_machine: Call::Inbound(InboundCall::new(config, cx.now)),
+            side: Side::Inbound(Box::new(Inbound {
+                dialog: prepared
+                    .dialog
+                    .with_refused_networks(cx.endpoint.refused_networks()),
+                invite: Some(self.tx),
+                reliable: Reliable::of(self.invite, rand::random()),
+                trunk: decision.trunk.clone(),
+                rule: Arc::clone(rule),
+                pending_join: None,
+            })),
+            flow: self.flow,
+            facts,
+            media: prepared.media,
+            session: prepared.session,
+            began: self.began,
+            spans: self.spans,
+        };
+        cx.add_call(call, |call, cx| {
+            call.pin_dialog_of_phone();
+            let is_flood = standing == Standing::Stranger && cx.edge.is_flood(peer, cx.now);
+            cx.edge
+                .shares()
+                .insert(call.slot, peer.into(), standing, is_flood, cx.now);
+            // Until its ACK, a call of a flood has only the trace of a refused INVITE.
+            if !is_flood {
+                trace::begun(call, cx.services);
+            }
+            call.report_dialog(DialogState::Early, cx.services);
+            cx.calls.await_ack(self.tx, call.slot);
+            call.drive(cx);
+        });
+    }
+
+    /// Makes room for a call within the share of its source. Otherwise refuses the call, and returns `false`.
+    fn check_share(&self, decision: &Decision, cx: &mut CallContext<'_>) -> bool {
+        let call = ShareRequest {
+            source: self.flow.peer.ip().into(),
+            standing: cx
+                .edge
+                .standing(self.flow.peer.ip(), decision.trunk.as_deref()),
+            sip_call_id: self.invite.call_id().unwrap_or_default(),
+            has_connection: self.flow.transport.is_reliable(),
+        };
+        let load = Load {
+            of_thread: cx.calls.len(),
+            of_node: cx.shared.calls(),
+            capacity: cx.config.max_calls,
+        };
+        let is_answered = |slot| {
+            cx.calls
+                .get(slot)
+                .is_some_and(|call| call.final_status == 200)
+        };
+        let status = match cx.edge.shares().decide(call, load, is_answered, cx.now) {
+            Admission::Admit => return true,
+            Admission::Replace(slot) => {
+                end_unconfirmed(slot, cx);
+                return true;
+            }
+            Admission::Refuse => 503,
+            Admission::Ignore => Refused::NO_RESPONSE,
+        };
+        let refused = Refused::new(status, ReasonCode::SourceLimit).with("Retry-After", "1");
+        self.refuse(Some(decision), &refused, cx);
+        false
+    }
+
+    /// Records and counts a refused INVITE, although it becomes no call.
+    fn remember_refused(
+        &self,
+        decision: Option<&Decision>,
+        refused: &Refused,
+        cx: &mut CallContext<'_>,
+    ) {
+        let status = refused.status;
+        let reason = refused.reason;
+        self.spans.ended(status, reason, None);
+        instruments::call_refused(reason.code(), status);
+        let sip_call_id = self.invite.call_id().unwrap_or_default();
+        let entry = record::record(&self.id, sip_call_id, &self.facts, self.flow, decision);
+        let notice = record::repair(&self.id, self.invite);
+        let now = tandem_telemetry::now();
+        let complete = |entry: &mut CallRecord| {
+            notice.into_iter().for_each(|notice| entry.notice(notice));
+            record::ended(entry, status, reason, None);
+        };
+        if cx.edge.is_flood(self.flow.peer.ip(), self.began) {
+            tracing::debug!(call = %self.id, status, %reason, "a call of a flood was rejected");
+            return cx
+                .services
+                .plane
+                .calls()
+                .refuse_in_flood(entry, now, complete);
+        }
+        tracing::info!(call = %self.id, status, %reason, "a call was rejected");
+        cx.services.plane.calls().refuse(entry, now, complete);
+    }
+
+    /// Sends and records a refusal. Only the record has a reason that a stranger must not learn.
+    pub(crate) fn refuse(
+        &self,
+        decision: Option<&Decision>,
+        refused: &Refused,
+        cx: &mut CallContext<'_>,
+    ) {
+        if refused.status == Refused::NO_RESPONSE {
+            cx.endpoint.abandon(self.tx);
+            return self.remember_refused(decision, refused, cx);
+        }
+        let trunk = decision.and_then(|decision| decision.trunk.as_deref());
+        if self.facts.account.is_none()
+            && cx
+                .edge
+                .hides_reason(refused.reason, self.flow.peer.ip(), trunk)
+        {
+            cx.endpoint
+                .refuse_uniformly(self.tx, UNIFORM_STATUS, cx.now);
+            return self.remember_refused(
+                decision,
+                &Refused::new(UNIFORM_STATUS, refused.reason),
+                cx,
+            );
+        }
+        self.remember_refused(decision, refused, cx);
+        let reason = headers::reason(refused.status, refused.reason);
+        let mut reply = Reply::new(refused.status)
+            .to_tag(self.id.as_str())
+            .header("Reason", &reason);
+        for (name, value) in &refused.fields {
+            reply = reply.header(name, value);
+        }
+        cx.endpoint.respond(self.tx, &reply, cx.now);
+    }
+}
+
+/// The settings of an inbound call's state machine.
+pub(crate) fn call_config(
+    trunk: Option<&InboundTrunk>,
+    asks_pin: bool,
+    flow: Flow,
+    cx: &CallContext<'_>,
+) -> CallConfig {
+    let limits = trunk.map(|trunk| trunk.spec.limits).unwrap_or_default();
+    CallConfig {
+        answer: cx.config.answer,
+        asks_pin,
+        // A stranger's address may be forged, and its victim would get every 180.
+        ring_interval: if cx.edge.may_amplify(flow) {
+            cx.config.ring_interval
+        } else {
+            MAX_RING_INTERVAL
+        },
+        ringing_timeout: cx.config.ringing_timeout_with(limits.ringing_timeout),
+        ringing_timeout_status: limits.ringing_timeout_status.unwrap_or(480),
+        max_duration: cx.config.max_duration_with(limits.max_call_duration),
+        digit_timeout: cx.config.digit_timeout,
+    }
+}
+
+/// Ends an unconfirmed call to make room for a new one.
+fn end_unconfirmed(slot: Slot, cx: &mut CallContext<'_>) {
+    cx.edge.shares().end_wait(slot);
+    cx.with_call(slot, |call, cx| {
+        let invite = call.invite();
+        call.feed(Input::AckTimedOut, cx);
+        if let Some(invite) = invite {
+            cx.endpoint.abandon(invite);
+        }
+    });
+}
+
+/// The refusal after which a peer tries another gateway.
+fn try_later(reason: ReasonCode, config: &GatewayConfig) -> Refused {
+    Refused::new(503, reason).with("Retry-After", &config.retry_after_s.to_string())
+}

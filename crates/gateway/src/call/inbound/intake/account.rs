@@ -1,0 +1,106 @@
+//! Admits the calls that the phones of accounts place.
+
+use tandem_coordination::phones::Binding;
+use tandem_dispatch::{Decision, Verdict};
+use tandem_sip_proto::Uri;
+
+use super::Intake;
+use super::claim::Origin;
+use crate::auth::Authenticator;
+use crate::call::CallContext;
+use crate::sip::headers;
+use crate::sip::request::Refused;
+
+impl Intake<'_> {
+    /// Whether an INVITE must bring the credentials of an account. `decision` is the one without them.
+    pub(super) fn needs_account(&self, decision: &Decision, cx: &CallContext<'_>) -> bool {
+        let matcher = cx.services.plane.matcher();
+        if matcher.accounts().is_empty() {
+            return false;
+        }
+        let trunk = decision.trunk.as_ref();
+        let challenging = trunk.filter(|_| decision.verdict == Verdict::Challenge);
+        let trunk_auth = challenging.map(|trunk| &trunk.spec.auth);
+        // A trunk may have the same realm as accounts.
+        let trunk_realm = trunk_auth.map(|auth| cx.auth.realm(auth).as_bytes());
+        if Authenticator::account_credentials(self.invite)
+            .is_some_and(|credentials| Some(credentials.realm()) != trunk_realm)
+        {
+            return true;
+        }
+        // Any trunk counts, because a call to an unknown number has none.
+        let is_listed = matcher.lists_source(self.flow.peer.ip());
+        let is_refused = matches!(decision.verdict, Verdict::Refuse(_));
+        if is_refused && !is_listed && !cx.config.hide_unmatched {
+            // Whichever user it names, so that a refusal does not show which users exist.
+            return true;
+        }
+        let from_user = &*self.facts.caller;
+        // A PBX writes the username of its trunk into From.
+        if trunk_auth.is_some_and(|auth| &*auth.username == from_user) {
+            return false;
+        }
+        matcher
+            .accounts()
+            .dialled(from_user)
+            .is_some_and(|account| {
+                let is_carrier = is_listed || trunk_auth.is_some();
+                let origin = origin(
+                    self,
+                    &cx.services.coordination.phones().bindings(&account.id),
+                    is_carrier,
+                );
+                origin.claims(&account.spec, from_user)
+            })
+    }
+
+    /// Challenges the INVITE, or decides it again for its account.
+    pub(super) fn admit_account(mut self, decision: &Decision, cx: &mut CallContext<'_>) {
+        let Some(account) =
+            cx.auth
+                .authenticate_account(self.request(), cx.edge, cx.endpoint, cx.now)
+        else {
+            tracing::debug!(call = %self.id, "an INVITE is challenged for an account");
+            return self.remember_challenged(decision, cx);
+        };
+        tracing::debug!(call = %self.id, account = %account.id, "an INVITE has proved its account");
+        // A phone can write anything into From.
+        self.facts.caller = account.spec.caller_id().into();
+        self.facts.account = Some(account);
+        let uri = Uri::parse(self.invite.request_uri()).ok();
+        self.facts.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
+        let decision = self.decide(None, cx.services);
+        self.admit(&decision, cx);
+    }
+
+    /// Records a refusal that the challenge hides, so that operators can explain the calls of a new provider.
+    fn remember_challenged(&self, decision: &Decision, cx: &mut CallContext<'_>) {
+        let is_phone = cx
+            .services
+            .plane
+            .matcher()
+            .accounts()
+            .dialled(&self.facts.caller)
+            .is_some();
+        if let Verdict::Refuse(refusal) = decision.verdict
+            && !is_phone
+        {
+            self.remember_refused(Some(decision), &Refused::new(401, refusal.reason()), cx);
+        }
+    }
+}
+
+fn origin(intake: &Intake<'_>, bindings: &[Binding], is_carrier: bool) -> Origin {
+    let source = intake.flow.peer;
+    let from_host = &*intake.facts.caller_host;
+    let is_dialled_domain = Uri::parse(intake.invite.request_uri())
+        .is_ok_and(|uri| uri.host().eq_ignore_ascii_case(from_host.as_bytes()));
+    let mut registered = bindings.iter().map(|binding| binding.flow.peer);
+    Origin {
+        is_carrier,
+        // A carrier on this node's host writes its own address, which is ours too.
+        has_our_domain: is_dialled_domain && from_host.parse() != Ok(source.ip()),
+        has_registered_address: registered.clone().any(|peer| peer.ip() == source.ip()),
+        has_registered_flow: registered.any(|peer| peer == source),
+    }
+}

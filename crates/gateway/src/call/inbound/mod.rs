@@ -1,0 +1,210 @@
+//! Inbound calls: `intake.rs` admits or refuses an INVITE, and this module sends the responses of an admitted call.
+
+pub(crate) mod intake;
+
+use std::time::Instant;
+
+use tandem_call::{Input, PinCheck};
+use tandem_call_log::VerdictRecord;
+use tandem_dispatch::{PinInput, Verdict};
+use tandem_model::ReasonCode;
+use tandem_sip_proto::{ALLOW, Endpoint, Reliable, ReliableDue, Reply, Transport};
+use tandem_telemetry::spans;
+
+use super::spans::note_decision;
+use super::{CallContext, LiveCall, Side, trace};
+use crate::record;
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::{SUPPORTED, headers};
+
+impl LiveCall {
+    /// Sends 180. A reliable one is only sent when the last one was acknowledged.
+    pub(super) fn ring(&mut self, cx: &mut CallContext<'_>) {
+        match self.reliable().map(|reliable| reliable.next(cx.now)) {
+            None => self.respond_ringing(None, cx.endpoint, cx.now),
+            Some(Some(number)) => self.respond_ringing(Some(number), cx.endpoint, cx.now),
+            Some(None) => {}
+        }
+    }
+
+    /// Retransmits an unacknowledged 180, or ends the call (RFC 3262 §3).
+    pub(super) fn reliable_due(&mut self, cx: &mut CallContext<'_>) {
+        let Some(reliable) = self.reliable() else {
+            return;
+        };
+        let number = reliable.last();
+        match reliable.handle_timeout(cx.now) {
+            None => {}
+            Some(ReliableDue::Repeat) => self.respond_ringing(Some(number), cx.endpoint, cx.now),
+            Some(ReliableDue::GaveUp) => self.handle_input(Input::AckTimedOut, cx.now),
+        }
+    }
+
+    /// Handles PRACK, which acknowledges a 180 (RFC 3262 §3).
+    pub(super) fn handle_prack(&mut self, prack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+        if self
+            .reliable()
+            .is_some_and(|reliable| reliable.confirm(prack.message))
+        {
+            cx.endpoint.respond(prack.tx, &Reply::new(200), cx.now)
+        } else {
+            self.refuse_request(
+                prack,
+                &Refused::new(481, ReasonCode::NoDialog),
+                cx.endpoint,
+                cx.now,
+            );
+        }
+        self.drive(cx);
+    }
+
+    pub(super) fn answer(&mut self, cx: &mut CallContext<'_>) {
+        self.open_leg(cx);
+        let Some(invite) = self.invite() else { return };
+        let fields = self.fields(true, cx.services);
+        let timer = self.session.begin(cx.now);
+        let tag = self.local_tag();
+        let contact = self.contact();
+        let described = self.media.first_description();
+        let mut reply = Reply::new(200)
+            .to_tag(&tag)
+            .header("Contact", &contact)
+            .header("Allow", ALLOW)
+            .header("Supported", SUPPORTED)
+            .body("application/sdp", described.as_bytes());
+        for (name, value) in &timer {
+            reply = reply.header(name, value);
+        }
+        for (name, value) in &fields {
+            reply = reply.header(name, value);
+        }
+        // The source may be forged, and its victim would get every retransmission.
+        if self.flow.transport == Transport::Udp && !self.is_admitted() {
+            reply = reply.repeated_rarely();
+        }
+        cx.endpoint.respond(invite, &reply, cx.now);
+        self.final_status = 200;
+        if !cx.edge.shares().is_replaceable(self.slot) {
+            cx.calls.unconfirmed().insert(invite, cx.now);
+        }
+        if let Some(reliable) = self.reliable() {
+            reliable.settle();
+        }
+        // If the 200 has our offer, media starts with the answer in the ACK.
+        if let Some(leg) = self.media.leg().filter(|_| self.media.stream().is_some()) {
+            cx.services.media.start(leg);
+        }
+        self.remember_answer(cx.now, cx.services);
+    }
+
+    pub(super) fn refuse(&mut self, status: u16, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        let Some(invite) = self.invite() else { return };
+        let fields = self.closing_fields(cx.services);
+        let fields = headers::with_reason(fields, headers::reason(status, reason));
+        let tag = self.local_tag();
+        let mut reply = Reply::new(status).to_tag(&tag);
+        for (name, value) in &fields {
+            reply = reply.header(name, value);
+        }
+        cx.endpoint.respond(invite, &reply, cx.now);
+        self.final_status = status;
+    }
+
+    /// Asks the matcher again, now with the PIN.
+    pub(super) fn check_pin(&mut self, pin: Option<&str>, cx: &CallContext<'_>) -> PinCheck {
+        let pin = pin.map_or(PinInput::Skipped, |pin| {
+            PinInput::Entered(cx.services.plane.vault().pin_tag(pin))
+        });
+        let Side::Inbound(inbound) = &self.side else {
+            return PinCheck::Failed(ReasonCode::Internal);
+        };
+        let matcher = cx.services.plane.matcher();
+        let attempt = self.attempt(inbound, pin);
+        let matching = spans::matching(self.spans.call());
+        let decision = matcher.evaluate(&attempt).cloned();
+        note_decision(&self.id, &matching, &decision);
+        cx.services.plane.calls().update(&self.id, |record| {
+            record.verdict = Some(VerdictRecord {
+                pin,
+                is_private: attempt.is_private,
+                account: attempt.account.cloned(),
+                ..record::verdict_record(&decision)
+            });
+        });
+        match (decision.verdict, &mut self.side) {
+            (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {
+                inbound.rule = rule;
+                inbound.trunk = decision.trunk;
+                // The rule of this PIN may hide a number that the first rule would have shown.
+                let filter = self.header_filter(cx.services);
+                let from_headers = &mut self.facts.from_headers;
+                from_headers.retain(|(name, value)| !filter.hides_attribute(name, value));
+                self.facts
+                    .from_headers
+                    .push(headers::time_attribute("lk.sip.pinEnteredTime"));
+                PinCheck::Opens
+            }
+            (Verdict::Refuse(_) | Verdict::Challenge, _) | (_, Side::Outbound(_)) => {
+                PinCheck::Wrong
+            }
+        }
+    }
+
+    /// The provisional responses to its INVITE, if they are reliable.
+    fn reliable(&mut self) -> Option<&mut Reliable> {
+        match &mut self.side {
+            Side::Inbound(inbound) => inbound.reliable.as_mut(),
+            Side::Outbound(_) => None,
+        }
+    }
+
+    /// The tag of the responses to its INVITE.
+    fn local_tag(&mut self) -> Box<str> {
+        let tag = self
+            .dialog()
+            .map(|dialog| headers::text(dialog.local_tag()));
+        tag.unwrap_or_default()
+    }
+
+    /// Sends 180, with this `RSeq` if it is reliable.
+    fn respond_ringing(&mut self, number: Option<u32>, endpoint: &mut Endpoint, now: Instant) {
+        let Some(invite) = self.invite() else { return };
+        let contact = self.contact();
+        let number = number.map(|number| number.to_string());
+        let tag = self.local_tag();
+        let mut reply = Reply::new(180).to_tag(&tag).header("Contact", &contact);
+        // UPDATE may follow a reliable response only (RFC 3311 §5.1).
+        if let Some(number) = &number {
+            let reliable = reply.header("Allow", ALLOW).header("Require", "100rel");
+            reply = reliable.header("RSeq", number);
+        }
+        endpoint.respond(invite, &reply, now);
+    }
+
+    /// Counts the call as confirmed. The ACK has our random tag, which only the INVITE's source has received. The ACK's
+    /// own source proves nothing.
+    pub(super) fn confirm_source(&self, cx: &mut CallContext<'_>) {
+        let was_flood = cx.edge.shares().confirm(self.slot);
+        if was_flood {
+            trace::begun(self, cx.services);
+        }
+        cx.edge.verify_source(self.flow.peer.ip(), cx.now);
+    }
+
+    /// Takes the first media of an account's phone for its ACK. pyVoIP writes a random tag into that, so its calls would
+    /// end after 32 s. Other callers need the real ACK, which proves their address.
+    pub(super) fn confirm_by_media(&mut self, cx: &mut CallContext<'_>) {
+        if self.facts.account.is_some()
+            && self.final_status == 200
+            && !self.media.session().is_offering()
+            && let Some(invite) = self.invite()
+            && cx.calls.awaits_first_ack(self)
+        {
+            self.media_confirmed(cx.services);
+            cx.endpoint.abandon(invite);
+            cx.calls.end_ack_wait(invite);
+            self.confirm_source(cx);
+            self.feed(Input::Acked, cx);
+        }
+    }
+}

@@ -1,0 +1,431 @@
+//! The audio of a call: its SDP session, its leg in the media engine, and the address that its packets go to.
+//!
+//! A leg is a call's RTP stream in the media engine.
+
+pub(super) mod dtmf;
+pub(super) mod events;
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::time::Instant;
+
+use tandem_audio::{Prompt, Ringback, Signal};
+use tandem_call::{Liveness, PinPrompt};
+use tandem_call_log::{CallRecord, KeyExchange};
+use tandem_model::{Dialtone, ReasonCode};
+use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
+use tandem_rtp_proto::sdp::AudioStream;
+use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
+use tandem_sip_io::{LookupError, LookupResult};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{Flow, Transport};
+
+use super::{CallContext, LiveCall, trace};
+use crate::command::GatewayCommand;
+use crate::forwarders::media_cookie;
+use crate::services::Services;
+use crate::slot::Slot;
+
+/// The audio of a call.
+pub(crate) struct CallMedia {
+    session: sdp::Session,
+    /// The negotiated stream. Absent while our offer has no answer.
+    stream: Option<AudioStream>,
+    /// Our offer, if the peer's INVITE had none.
+    first_offer: Option<String>,
+    /// The RTP port, until the leg is opened.
+    reservation: Option<Reservation>,
+    /// Our media address, as advertised to the peer.
+    local: SocketAddr,
+    /// How far the media address in the peer's SDP is trusted.
+    trust: Trust,
+    /// The host name in the peer's SDP, if it has no IP address.
+    host: Option<MediaHost>,
+    leg: Option<LegId>,
+    /// Checks whether a peer that sends no media is still there.
+    liveness: Liveness,
+}
+
+/// The host name that a peer's SDP has in place of an IP address.
+struct MediaHost {
+    name: Box<str>,
+    /// Absent until the resolver has found one.
+    ip: Option<IpAddr>,
+}
+
+impl CallMedia {
+    /// Media without an agreed stream.
+    pub(super) fn new(
+        session: sdp::Session,
+        reservation: Option<Reservation>,
+        local: SocketAddr,
+        trust: Trust,
+    ) -> Self {
+        Self {
+            session,
+            stream: None,
+            first_offer: None,
+            reservation,
+            local,
+            trust,
+            host: None,
+            leg: None,
+            liveness: Liveness::default(),
+        }
+    }
+
+    /// The media of an inbound call. `stream` is the result of the INVITE's offer.
+    pub(super) fn inbound(
+        session: sdp::Session,
+        stream: Option<AudioStream>,
+        reservation: Reservation,
+    ) -> Self {
+        let local = reservation.address();
+        let mut media = Self::new(session, Some(reservation), local, Trust::Unconfirmed);
+        media.stream = stream;
+        // An INVITE without an offer gets ours in the 200 (RFC 3261 §13.2.1).
+        if stream.is_none() {
+            media.first_offer = media.offer();
+        }
+        media
+    }
+
+    pub(super) fn leg(&self) -> Option<LegId> {
+        self.leg
+    }
+
+    pub(super) fn stream(&self) -> Option<&AudioStream> {
+        self.stream.as_ref()
+    }
+
+    pub(super) fn local(&self) -> SocketAddr {
+        self.local
+    }
+
+    pub(super) fn trust(&self) -> Trust {
+        self.trust
+    }
+
+    pub(super) fn session(&self) -> &sdp::Session {
+        &self.session
+    }
+
+    pub(super) fn session_mut(&mut self) -> &mut sdp::Session {
+        &mut self.session
+    }
+
+    pub(super) fn liveness_mut(&mut self) -> &mut Liveness {
+        &mut self.liveness
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        self.liveness.poll_timeout()
+    }
+
+    /// Makes a new offer. `None` while another one is pending.
+    pub(super) fn offer(&mut self) -> Option<String> {
+        self.session.offer(self.local).ok()
+    }
+
+    /// Answers the offer that the session has accepted.
+    pub(super) fn answer(&mut self) -> Option<String> {
+        self.session.answer(self.local)
+    }
+
+    /// The SDP of the 200 to an inbound call's INVITE.
+    pub(super) fn first_description(&mut self) -> String {
+        self.first_offer
+            .clone()
+            .or_else(|| self.answer())
+            .unwrap_or_default()
+    }
+
+    /// Continues with a new peer at `flow`, which has yet to confirm its address by an ACK.
+    pub(super) fn replace_peer(
+        &mut self,
+        session: sdp::Session,
+        local: SocketAddr,
+        flow: Flow,
+        services: &Services,
+    ) {
+        self.trust = Trust::Unconfirmed;
+        self.trust_peer(flow, services);
+        self.session = session;
+        self.first_offer = None;
+        self.local = local;
+    }
+
+    /// Forgets the stream of a former peer.
+    pub(super) fn await_answer(&mut self) {
+        self.stream = None;
+    }
+
+    /// Acts on the leg, if it is open.
+    pub(super) fn with_leg(&self, services: &Services, act: impl FnOnce(&Media, LegId)) {
+        if let Some(leg) = self.leg {
+            act(&services.media, leg);
+        }
+    }
+
+    pub(super) fn play(&self, prompt: PinPrompt, services: &Services) {
+        let prompt = match prompt {
+            PinPrompt::EnterPin => Prompt::EnterPin,
+            PinPrompt::WrongPin => Prompt::WrongPin,
+            PinPrompt::Joining => Prompt::Joining,
+        };
+        self.with_leg(services, |media, leg| media.play(leg, prompt));
+    }
+
+    /// Plays early media of the callee's side into the room in place of our ringback.
+    pub(super) fn start_early(&self, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.signal(leg, Toward::Room, None);
+            media.start_early(leg);
+        });
+    }
+
+    /// Ends our ringback, and connects a callee that has answered.
+    pub(super) fn start_answered(&self, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.signal(leg, Toward::Room, None);
+            media.start(leg);
+        });
+    }
+
+    /// Frees the port. Returns whether a leg will still report its statistics.
+    pub(super) fn close(&mut self, services: &Services) -> bool {
+        self.reservation = None;
+        self.with_leg(services, Media::close);
+        self.leg.take().is_some()
+    }
+
+    /// Tells the media leg how far the peer's address is trusted.
+    pub(super) fn trust_peer(&self, flow: Flow, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.trust(leg, self.signalling(flow))
+        });
+    }
+
+    /// The host of the peer's SIP, and how far signalling has verified the peer.
+    fn signalling(&self, flow: Flow) -> Signalling {
+        Signalling {
+            host: flow.peer.ip(),
+            trust: self.trust,
+        }
+    }
+
+    /// A stream with the addresses that its media is sent to.
+    ///
+    /// If the SDP has no address that this node can reach, media goes to its port at the host of the peer's SIP. If the
+    /// address is in a refused network, no media is sent until packets arrive, and then it goes to their source.
+    fn reachable(&self, stream: AudioStream, flow: Flow, services: &Services) -> AudioStream {
+        let host = self.host.as_ref().and_then(|host| host.ip);
+        let named = if stream.has_address {
+            Some(stream.remote.ip())
+        } else {
+            host
+        };
+        let ip = match named {
+            Some(ip) if ip.is_unspecified() => ip,
+            Some(ip) if self.reaches(ip) && services.may_send(ip, flow) => ip,
+            Some(ip) if self.reaches(ip) => unspecified(ip),
+            Some(_) | None => flow.peer.ip(),
+        };
+        AudioStream {
+            remote: SocketAddr::new(ip, stream.remote.port()),
+            remote_rtcp: SocketAddr::new(ip, stream.remote_rtcp.port()),
+            ..stream
+        }
+    }
+
+    /// Passes the stream and the settings of ICE and DTLS to the leg, if the call has WebRTC media.
+    fn update_webrtc(&self, stream: Option<AudioStream>, services: &Services) {
+        if let (Some(leg), Some(parameters)) = (self.leg, self.session.webrtc()) {
+            services
+                .media
+                .update_webrtc(leg, stream, parameters.clone());
+        }
+    }
+
+    /// Looks up the host name in the peer's SDP, once for each name.
+    pub(super) fn find_host(&mut self, slot: Slot, flow: Flow, cx: &CallContext<'_>) {
+        // At the start of a node, calls may come before the resolver. The look-up then waits for the next event of the call.
+        let Some(resolver) = cx.resolver else {
+            return;
+        };
+        let name = self.session.peer_host();
+        if name == self.host.as_ref().map(|host| &*host.name) {
+            return;
+        }
+        let name: Option<Box<str>> = name.map(Box::from);
+        self.host = name.clone().map(|name| MediaHost { name, ip: None });
+        let Some(name) = name else {
+            return;
+        };
+        let destination = Destination {
+            host: name.to_string(),
+            // With a port, only addresses are looked up (RFC 3263 §4.2).
+            port: self.stream.map(|stream| stream.remote.port()),
+            transport: Some(flow.transport),
+            is_secure: false,
+        };
+        let command_sender = cx.command_sender.clone();
+        resolver.look_up(destination, move |found| {
+            if command_sender
+                .post(GatewayCommand::MediaHost(slot.number(), name, found))
+                .is_err()
+            {
+                tracing::error!("the address of a media host was lost");
+            }
+        });
+    }
+
+    /// Whether packets can be sent there: the leg's socket has one address family.
+    fn reaches(&self, ip: IpAddr) -> bool {
+        ip.is_ipv4() == self.local.is_ipv4()
+    }
+
+    /// Records the codec and the encryption that the INVITE's offer has led to.
+    pub(super) fn note_offer(&self, record: &mut CallRecord, flow: Flow) {
+        if let Some(stream) = &self.stream {
+            record.codec = Some(stream.codec.name());
+            record.media_encryption = self.key_exchange(flow);
+        }
+        if !self.session.is_regular() {
+            record.notice(ReasonCode::UnusualSdp);
+        }
+    }
+
+    /// How the keys of encrypted media were exchanged.
+    fn key_exchange(&self, flow: Flow) -> Option<KeyExchange> {
+        if self.session.webrtc().is_some() {
+            return Some(KeyExchange::Dtls);
+        }
+        self.stream?.srtp.map(|_| match flow.transport {
+            Transport::Tls | Transport::Wss => KeyExchange::Sdes,
+            Transport::Udp | Transport::Tcp | Transport::Ws => KeyExchange::SdesInClear,
+        })
+    }
+}
+
+impl LiveCall {
+    /// Opens the media leg, once.
+    pub(super) fn open_leg(&mut self, cx: &CallContext<'_>) {
+        let Some(reservation) = self.media.reservation.take() else {
+            return;
+        };
+        let options = self.media_options();
+        let config = LegConfig {
+            stream: self
+                .media
+                .stream
+                .filter(|_| self.media.session.webrtc().is_none())
+                .map(|stream| self.media.reachable(stream, self.flow, cx.services)),
+            signalling: self.media.signalling(self.flow),
+            media_timeout: options.media_timeout,
+            detects_dtmf: options.inband_dtmf.unwrap_or_default(),
+            drops_audio_during_dtmf: options.drop_audio_during_dtmf,
+            cookie: media_cookie(self.slot, cx.command_sender),
+        };
+        self.media.leg = Some(cx.services.media.open(reservation, config));
+        self.media.update_webrtc(self.media.stream, cx.services);
+    }
+
+    /// Applies the negotiated stream to the media leg, the trace and the record.
+    pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
+        if !self.media.session.is_regular() {
+            services.notice(&self.id, ReasonCode::UnusualSdp);
+        }
+        // An ICE restart leaves the stream as it is.
+        self.media.update_webrtc(Some(stream), services);
+        if self.media.stream.replace(stream) == Some(stream) {
+            return;
+        }
+        if let Some(leg) = self.media.leg
+            && self.media.session.webrtc().is_none()
+        {
+            services
+                .media
+                .update(leg, self.media.reachable(stream, self.flow, services));
+        }
+        trace::agreed(self, &stream, services);
+        let codec = stream.codec.name();
+        tracing::debug!(
+            call = %self.id,
+            codec,
+            direction = stream.direction.as_str(),
+            "offer and answer have agreed on a stream"
+        );
+        services.plane.calls().update(&self.id, |record| {
+            record.codec = Some(codec);
+            record.media_encryption = self.media.key_exchange(self.flow);
+        });
+    }
+
+    /// The peer has confirmed our answer by its ACK, which only a host that has received the answer can send.
+    pub(super) fn media_confirmed(&mut self, services: &Services) {
+        if self.media.trust == Trust::Unconfirmed {
+            self.media.trust = if self.is_admitted() {
+                Trust::Admitted
+            } else {
+                Trust::Confirmed
+            };
+            self.media.trust_peer(self.flow, services);
+        }
+    }
+
+    /// Handles the result of the look-up. Without an address, media still goes to the host of the peer's SIP.
+    pub(crate) fn media_host_found(
+        &mut self,
+        name: &str,
+        found: &LookupResult,
+        cx: &CallContext<'_>,
+    ) {
+        let flows = found.iter().flatten();
+        let ip = flows
+            .map(|flow| flow.peer.ip())
+            .find(|ip| self.media.reaches(*ip));
+        match &mut self.media.host {
+            Some(host) if *host.name == *name => host.ip = ip,
+            // The peer has sent another host name since.
+            Some(_) | None => return,
+        }
+        let notice = match (ip, found) {
+            (Some(ip), _) if cx.services.may_send(ip, self.flow) => None,
+            (Some(_), _) | (None, Err(LookupError::Refused)) => Some(ReasonCode::AddressRefused),
+            (None, _) => Some(ReasonCode::MediaHostUnknown),
+        };
+        if let Some(notice) = notice {
+            cx.services.notice(&self.id, notice);
+        }
+        if let (Some(leg), Some(stream)) = (self.media.leg, self.media.stream) {
+            let stream = self.media.reachable(stream, self.flow, cx.services);
+            cx.services.media.update(leg, stream);
+        }
+    }
+
+    /// Plays a key that another participant has sent.
+    pub(crate) fn play_key(&self, key: char, cx: &CallContext<'_>) {
+        if let Ok(keys) = DialString::parse(key.encode_utf8(&mut [0; 4])) {
+            self.media
+                .with_leg(cx.services, |media, leg| media.dial(leg, keys));
+        }
+    }
+}
+
+fn unspecified(ip: IpAddr) -> IpAddr {
+    match ip {
+        IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
+        IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
+    }
+}
+
+/// The signal that the media engine plays for the tone of a request.
+pub(crate) fn ringback(tone: Dialtone) -> Signal {
+    Signal::Ringback(match tone {
+        Dialtone::Etsi => Ringback::Etsi,
+        Dialtone::Us => Ringback::Us,
+        Dialtone::Uk => Ringback::Uk,
+        Dialtone::Jp => Ringback::Jp,
+        Dialtone::Au => Ringback::Au,
+    })
+}

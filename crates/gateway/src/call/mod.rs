@@ -1,0 +1,329 @@
+//! One call, and the work that it does for each event.
+//!
+//! An event finds its call once, by [`CallContext::with_call`]. The call passes it to its state machine, and `drive.rs`
+//! carries out the outputs. Parts with state of their own are types of their own: [`CallMedia`], [`SessionRefresh`],
+//! [`CallHold`], [`LiveTransfer`] and others. Procedures that involve several parts or a second call, such as a transfer
+//! or a fallback, are functions of their modules.
+
+mod authority;
+mod dialog;
+mod drive;
+pub(crate) mod failover;
+mod hold;
+pub(crate) mod inbound;
+mod media;
+mod options;
+pub(crate) mod outbound;
+mod recording;
+pub(crate) mod ringing;
+pub(crate) mod room;
+pub(crate) mod route;
+mod session_timer;
+mod spans;
+pub(crate) mod table;
+mod trace;
+pub(crate) mod transfer;
+pub(crate) mod wait;
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use tandem_call::Call;
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode};
+use tandem_rooms::{Cluster, Join};
+use tandem_sip_io::{CommandSender, Resolver};
+use tandem_sip_proto::{
+    Dialog, DialogClient, DialogRequest, Endpoint, Flow, Message, Reliable, ServerTx,
+};
+
+use self::dialog::sender::PeerAddresses;
+use self::failover::{CallFailover, Failover};
+use self::hold::CallHold;
+use self::media::CallMedia;
+use self::media::dtmf::DtmfFilter;
+use self::outbound::Outbound;
+use self::ringing::Ringing;
+use self::ringing::revocation::Revocations;
+use self::room::RoomParticipant;
+use self::room::announcement::Announcement;
+use self::session_timer::SessionRefresh;
+use self::spans::CallSpans;
+use self::table::CallTable;
+use self::transfer::refer_in::LiveReferral;
+use self::transfer::refer_out::LiveTransfer;
+use self::wait::fallback_call::FallbackCalls;
+use crate::auth::{Authenticator, StaleCredentials};
+use crate::command::GatewayCommand;
+use crate::config::GatewayConfig;
+use crate::edge::Edge;
+use crate::facts::Facts;
+use crate::owner::Owner;
+use crate::pending_byes::PendingByes;
+use crate::services::Services;
+use crate::shared::Shared;
+use crate::siprec::RecordingSessions;
+use crate::slot::Slot;
+
+/// One call of this gateway.
+pub(crate) struct LiveCall {
+    id: CallId,
+    slot: Slot,
+    state_machine: Call,
+    side: Side,
+    /// Our requests in the dialog.
+    requests: DialogClient,
+    flow: Flow,
+    facts: Facts,
+    media: CallMedia,
+    peer_addresses: PeerAddresses,
+    /// DTMF from the peer.
+    dtmf: DtmfFilter,
+    session: SessionRefresh,
+    participant: Option<RoomParticipant>,
+    hold: CallHold,
+    announcement: Announcement,
+    /// Header fields for the message that ends the call; `None` until a participant requests the end.
+    requested_fields: Option<Box<[(String, String)]>>,
+    /// The last transfer of the peer, requested by an API client.
+    transfer: Option<Box<LiveTransfer>>,
+    /// The last call that the peer requested by REFER.
+    referral: Option<Box<LiveReferral>>,
+    failover: CallFailover,
+    began: Instant,
+    /// Its entry in the timers of the [`CallTable`].
+    deadline: Option<Instant>,
+    /// The final response status of the INVITE; 0 before there is one.
+    final_status: u16,
+    /// Why the call ended. Set while the media leg closes and reports its statistics.
+    closing: Option<ReasonCode>,
+    /// Its record is complete, and it has left the table.
+    is_finished: bool,
+    spans: CallSpans,
+}
+
+/// The parts in which new calls differ.
+struct NewCall {
+    id: CallId,
+    state_machine: Call,
+    side: Side,
+    flow: Flow,
+    facts: Facts,
+    media: CallMedia,
+    session: SessionRefresh,
+    began: Instant,
+    spans: CallSpans,
+}
+
+/// The direction of a call, with its specific state.
+enum Side {
+    /// The peer called.
+    Inbound(Box<Inbound>),
+    /// We called.
+    Outbound(Box<Outbound>),
+}
+
+/// State of an inbound call.
+struct Inbound {
+    dialog: Dialog,
+    /// The INVITE that created the dialog. Kept until the call is released.
+    invite: Option<ServerTx>,
+    /// Reliable provisional responses, if the caller requires them and no final response was sent.
+    reliable: Option<Reliable>,
+    trunk: Option<Arc<InboundTrunk>>,
+    rule: Arc<DispatchRule>,
+    /// The request to enter the room, until its answer has come. It is repeated if the identity is taken.
+    pending_join: Option<Box<Join>>,
+}
+
+/// Everything besides itself that a call works with during one event. [`Gateway`](crate::Gateway) lends it.
+pub(crate) struct CallContext<'a> {
+    pub(crate) endpoint: &'a mut Endpoint,
+    pub(crate) now: Instant,
+    pub(crate) config: &'a GatewayConfig,
+    pub(crate) services: &'a Services,
+    pub(crate) cluster: &'a Cluster,
+    pub(crate) command_sender: &'a CommandSender<GatewayCommand>,
+    pub(crate) shared: &'a Shared,
+    pub(crate) resolver: Option<&'a Resolver>,
+    pub(crate) auth: &'a Authenticator,
+    pub(crate) is_draining: bool,
+    /// The other calls of the thread.
+    pub(crate) calls: &'a mut CallTable,
+    pub(crate) edge: &'a mut Edge,
+    pub(crate) stale_credentials: &'a mut StaleCredentials,
+    pub(crate) byes: &'a mut PendingByes,
+    pub(crate) failover: &'a mut Failover,
+    pub(crate) fallback_calls: &'a mut FallbackCalls,
+    pub(crate) ringing: &'a mut Ringing,
+    pub(crate) revocations: &'a mut Revocations,
+    pub(crate) siprec: &'a mut RecordingSessions,
+}
+
+impl CallContext<'_> {
+    /// Lets a call work. Returns `None` if the call is gone, as it may be for any late event.
+    ///
+    /// The call is out of the table meanwhile, so it can reach a second call in the same way, but not itself.
+    fn try_with_call<T>(
+        &mut self,
+        slot: Slot,
+        work: impl FnOnce(&mut LiveCall, &mut Self) -> T,
+    ) -> Option<T> {
+        let mut call = self.calls.lend(slot)?;
+        let result = work(&mut call, self);
+        self.calls.take_back(call);
+        Some(result)
+    }
+
+    /// Lets the call in this slot work, unless it is gone.
+    pub(crate) fn with_call(&mut self, slot: Slot, work: impl FnOnce(&mut LiveCall, &mut Self)) {
+        self.try_with_call(slot, work);
+    }
+
+    /// Lets the call with this id work, unless it has ended.
+    pub(crate) fn with_call_by_id(
+        &mut self,
+        id: &CallId,
+        work: impl FnOnce(&mut LiveCall, &mut Self),
+    ) {
+        if let Some(slot) = self.calls.slot_of(id.as_str()) {
+            self.with_call(slot, work);
+        }
+    }
+
+    /// Lets the call work that has received this INVITE, unless the INVITE has its ACK.
+    pub(crate) fn with_invited_call(
+        &mut self,
+        invite: ServerTx,
+        work: impl FnOnce(&mut LiveCall, &mut Self),
+    ) {
+        if let Some(slot) = self.calls.slot_of_invite(invite) {
+            self.with_call(slot, work);
+        }
+    }
+
+    /// Adds a call to the table, and lets it do its first work.
+    fn add_call(&mut self, call: NewCall, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
+        let slot = self.calls.insert(|slot| LiveCall::new(slot, call));
+        self.shared.add_call();
+        self.with_call(slot, begin);
+    }
+
+    fn is_full(&self) -> bool {
+        self.shared.calls() >= self.config.max_calls
+    }
+
+    /// The id of a new call of this thread.
+    fn new_call_id(&self) -> CallId {
+        self.command_sender
+            .draw_tag(|| CallId::from_random(rand::random()))
+    }
+
+    /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263
+    /// §4.3).
+    pub(crate) fn unavailable(&self) -> Option<ReasonCode> {
+        if self.is_draining {
+            return Some(ReasonCode::Draining);
+        }
+        (!self.services.plane.has_log()).then_some(ReasonCode::NotReady)
+    }
+}
+
+impl LiveCall {
+    fn new(slot: Slot, call: NewCall) -> Self {
+        Self {
+            id: call.id,
+            slot,
+            state_machine: call.state_machine,
+            side: call.side,
+            requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
+            flow: call.flow,
+            facts: call.facts,
+            media: call.media,
+            peer_addresses: PeerAddresses::default(),
+            dtmf: DtmfFilter::default(),
+            session: call.session,
+            participant: None,
+            hold: CallHold::default(),
+            announcement: Announcement::default(),
+            requested_fields: None,
+            transfer: None,
+            referral: None,
+            failover: CallFailover::default(),
+            began: call.began,
+            deadline: None,
+            final_status: 0,
+            closing: None,
+            is_finished: false,
+            spans: call.spans,
+        }
+    }
+
+    /// The `Call-ID` of its messages.
+    fn sip_call_id(&self) -> &[u8] {
+        match &self.side {
+            Side::Inbound(inbound) => inbound.dialog.call_id(),
+            Side::Outbound(outbound) => outbound.sip_call_id(),
+        }
+    }
+
+    /// The INVITE that created the dialog of an inbound call.
+    fn invite(&self) -> Option<ServerTx> {
+        match &self.side {
+            Side::Inbound(inbound) => inbound.invite,
+            Side::Outbound(_) => None,
+        }
+    }
+
+    /// The dialog, once there is one.
+    fn dialog(&mut self) -> Option<&mut Dialog> {
+        match &mut self.side {
+            Side::Inbound(inbound) => Some(&mut inbound.dialog),
+            Side::Outbound(outbound) => outbound.dialog(),
+        }
+    }
+
+    /// The dialog or early dialog that a request belongs to.
+    fn dialog_of(&mut self, request: &Message) -> Option<&mut Dialog> {
+        let dialog = match &mut self.side {
+            Side::Inbound(inbound) => &mut inbound.dialog,
+            Side::Outbound(outbound) => outbound.dialog_of(request)?,
+        };
+        Some(dialog).filter(|dialog| dialog.is_named_by(request))
+    }
+
+    /// Whether the peer has this tag in the dialog or an early dialog. `0` stands for no tag (RFC 3891 §6.1).
+    fn has_remote_tag(&self, remote_tag: &[u8]) -> bool {
+        match &self.side {
+            Side::Inbound(inbound) => {
+                let own = inbound.dialog.remote_tag();
+                own == remote_tag || (own.is_empty() && remote_tag == b"0")
+            }
+            Side::Outbound(outbound) => outbound.has_remote_tag(remote_tag),
+        }
+    }
+
+    /// Our Contact in the dialog; empty without a dialog.
+    fn contact(&mut self) -> String {
+        let flow = self.flow;
+        self.dialog()
+            .map_or_else(String::new, |dialog| dialog.contact(flow))
+    }
+
+    /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
+    fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
+        let dialog = match &mut self.side {
+            Side::Inbound(inbound) => Some(&mut inbound.dialog),
+            Side::Outbound(outbound) => outbound.dialog(),
+        };
+        dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
+    }
+
+    /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
+    fn pin_dialog_of_phone(&mut self) {
+        if self.facts.account.is_some()
+            && let Some(dialog) = self.dialog()
+        {
+            dialog.pin_to_peer();
+        }
+    }
+}

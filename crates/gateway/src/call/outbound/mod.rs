@@ -1,0 +1,185 @@
+//! Outbound calls: `placing.rs` begins one and sends its INVITE, and `responses.rs` applies the callee's responses.
+
+pub(crate) mod placing;
+pub(crate) mod redirect;
+pub(super) mod responses;
+
+use std::net::IpAddr;
+use std::time::Instant;
+
+use tandem_coordination::outbound::{CallFailed, OutboundRequest};
+use tandem_dispatch::Entry;
+use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_proto::sdp::Session as Description;
+use tandem_sip_io::Resolver;
+use tandem_sip_proto::{Dialog, Endpoint, Flow, ForkingUac, Message};
+use tracing::Span;
+
+use self::redirect::Redirects;
+use crate::command::orders::Requester;
+use crate::sip::invitation;
+use crate::slot::Slot;
+
+/// State of an outbound call.
+pub(crate) struct Outbound {
+    request: OutboundRequest,
+    requester: Requester,
+    resolver: Resolver,
+    redirects: Redirects,
+    /// The call whose peer requested this one by REFER.
+    referrer: Option<Slot>,
+    /// Addresses of the trunk. Empty once another peer has replaced the callee.
+    addresses: Vec<IpAddr>,
+    sip_call_id: Box<[u8]>,
+    stage: Stage,
+    /// The tag of a callee that changed the session before the answer, and the session before that change. Another
+    /// callee may answer, and continues with the earlier session.
+    updated: Option<(Box<[u8]>, Box<Description>)>,
+    /// Why the INVITE failed.
+    failure: Option<CallFailed>,
+}
+
+/// The progress of the INVITE.
+enum Stage {
+    /// The callee's participant enters the room first.
+    Waiting(Box<ForkingUac>, Vec<Flow>),
+    /// The INVITE was sent.
+    Calling(Box<ForkingUac>),
+    /// The INVITE was answered.
+    Talking(Box<Dialog>),
+    Over,
+}
+
+impl Outbound {
+    pub(super) fn request(&self) -> &OutboundRequest {
+        &self.request
+    }
+
+    /// The addresses of the trunk, from which the callee's requests may come.
+    pub(super) fn addresses(&self) -> &[IpAddr] {
+        &self.addresses
+    }
+
+    /// Tells a requester that waits for the answer that the call is active.
+    pub(super) fn report_active(&mut self) {
+        self.requester.report_answered();
+    }
+
+    /// The call whose peer has requested this one by REFER, and the final status for it in case it has not received one.
+    pub(super) fn take_referrer(&mut self) -> Option<(Slot, u16)> {
+        let status = self.failure.as_ref().and_then(|why| why.sip_status);
+        Some((self.referrer.take()?, status.unwrap_or(503)))
+    }
+
+    /// The state of an answered call that another process has placed.
+    pub(super) fn resumed(request: OutboundRequest, dialog: Dialog, resolver: Resolver) -> Self {
+        Self {
+            request,
+            requester: Requester::none(Span::none()),
+            resolver,
+            redirects: Redirects::new(Default::default()),
+            referrer: None,
+            addresses: Vec::new(),
+            sip_call_id: dialog.call_id().into(),
+            stage: Stage::Talking(Box::new(dialog)),
+            updated: None,
+            failure: None,
+        }
+    }
+
+    pub(super) fn sip_call_id(&self) -> &[u8] {
+        &self.sip_call_id
+    }
+
+    pub(super) fn dialog(&mut self) -> Option<&mut Dialog> {
+        match &mut self.stage {
+            Stage::Talking(dialog) => Some(dialog),
+            Stage::Waiting(..) | Stage::Calling(_) | Stage::Over => None,
+        }
+    }
+
+    pub(super) fn invite(&mut self) -> Option<&mut ForkingUac> {
+        match &mut self.stage {
+            Stage::Calling(uac) => Some(uac),
+            Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
+        }
+    }
+
+    /// The dialog of a request from a callee. Before the answer, this is an early dialog.
+    pub(super) fn dialog_of(&mut self, request: &Message) -> Option<&mut Dialog> {
+        match &mut self.stage {
+            Stage::Calling(uac) => {
+                let from = request.from().ok();
+                uac.early(from.and_then(|from| from.tag()).unwrap_or_default())
+            }
+            Stage::Talking(dialog) => Some(dialog),
+            Stage::Waiting(..) | Stage::Over => None,
+        }
+    }
+
+    /// The early dialog with this remote tag.
+    pub(super) fn early(&mut self, remote_tag: &[u8]) -> Option<&mut Dialog> {
+        self.invite()?.early(remote_tag)
+    }
+
+    /// Remembers the session before a ringing callee changes it for the first time.
+    pub(super) fn note_early_update(&mut self, remote_tag: &[u8], before: &Description) {
+        self.updated
+            .get_or_insert_with(|| (remote_tag.into(), Box::new(before.clone())));
+    }
+
+    /// Whether a callee has this tag in the dialog or an early dialog.
+    pub(super) fn has_remote_tag(&self, remote_tag: &[u8]) -> bool {
+        match &self.stage {
+            Stage::Calling(uac) => uac.has_early(remote_tag),
+            Stage::Talking(dialog) => dialog.remote_tag() == remote_tag,
+            Stage::Waiting(..) | Stage::Over => false,
+        }
+    }
+
+    /// Continues the call in this dialog, and cancels a pending INVITE.
+    pub(super) fn continue_in(&mut self, dialog: Dialog, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(uac) = self.invite() {
+            uac.cancel(endpoint, now);
+        }
+        self.sip_call_id = dialog.call_id().into();
+        self.addresses.clear();
+        self.stage = Stage::Talking(Box::new(dialog));
+    }
+
+    pub(super) fn entry(&self, call: &CallId) -> Entry {
+        invitation::entry(&self.request, call)
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        match &self.stage {
+            Stage::Calling(uac) => uac.poll_timeout(),
+            Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
+        }
+    }
+
+    pub(super) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(uac) = self.invite() {
+            uac.handle_timeout(endpoint, now);
+        }
+    }
+
+    /// Ends the call, and reports the reason to a requester that still waits.
+    pub(super) fn end(&mut self, reason: ReasonCode) {
+        self.stage = Stage::Over;
+        let why = self.failure.take().unwrap_or_else(|| CallFailed {
+            sip_status: None,
+            sip_phrase: "".into(),
+            reason,
+        });
+        self.requester.report_failed(why);
+    }
+
+    /// Reports the answer or the refusal of a branch to its requester.
+    pub(super) fn report_outcome(&mut self) {
+        match self.failure.take() {
+            Some(why) => self.requester.report_failed(why),
+            None => self.requester.report_answered(),
+        }
+    }
+}

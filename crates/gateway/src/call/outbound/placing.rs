@@ -1,0 +1,292 @@
+//! Begins an outbound call, and sends and cancels its INVITE.
+
+use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
+use tandem_coordination::outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
+use tandem_coordination::phones::DialogState;
+use tandem_coordination::usage::CallOwner;
+use tandem_dispatch::PseudonymKey;
+use tandem_model::{
+    Attributes, CallId, Dialtone, DispatchRuleId, PhoneNumber, ReasonCode, Revision, RoomName,
+    TrunkId,
+};
+use tandem_rtp_io::Toward;
+use tandem_rtp_proto::{DialString, Trust};
+use tandem_sip_proto::{Flow, ForkingUac, Uac, UacPolicy};
+use tandem_telemetry::instruments;
+use tracing::Span;
+
+use super::redirect::Redirects;
+use super::{Outbound, Stage};
+use crate::call::media::{CallMedia, ringback};
+use crate::call::session_timer::SessionRefresh;
+use crate::call::spans::CallSpans;
+use crate::call::{CallContext, LiveCall, NewCall, Side, authority, trace};
+use crate::command::orders::{CallOrder, Placed, ReferTarget};
+use crate::facts::Facts;
+use crate::login::outbound_login;
+use crate::owner::Owner;
+use crate::sip::offer::{outbound_media, session};
+use crate::sip::{headers, invitation};
+use crate::{record, toll};
+
+/// Begins a call, or reports to the requester why it cannot.
+pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
+    let CallOrder {
+        request,
+        mut targets,
+        contacts,
+        resolver,
+        mut requester,
+        referral,
+    } = order;
+    cx.shared
+        .trunk_monitor()
+        .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
+    if cx.is_draining {
+        return requester
+            .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+    }
+    if cx.is_full() {
+        return requester.report_refused(
+            ReasonCode::GatewaysFull,
+            "the gateway has reached its limit of calls",
+        );
+    }
+    let Some(first) = targets.first().copied() else {
+        return requester.report_refused(ReasonCode::TrunkUnresolved, "the trunk has no address");
+    };
+    let sip_call_id = format!("{:032x}", rand::random::<u128>());
+    match prepare(&request, referral.as_ref(), first, sip_call_id.clone(), cx) {
+        Err((reason, text)) => {
+            tracing::debug!(call = %request.call, %reason, "an outbound call cannot begin");
+            requester.report_refused(reason, text);
+        }
+        Ok((media, uac)) => {
+            let outbound = Outbound {
+                request,
+                requester,
+                resolver,
+                redirects: Redirects::new(uac.uri()),
+                referrer: referral.map(|referral| referral.referrer),
+                addresses: targets
+                    .iter()
+                    .map(|flow| flow.peer.ip().to_canonical())
+                    .collect(),
+                sip_call_id: sip_call_id.into_bytes().into(),
+                stage: Stage::Waiting(Box::new(ForkingUac::new(uac, &contacts)), targets),
+                updated: None,
+                failure: None,
+            };
+            add_call(outbound, media, first, cx);
+        }
+    }
+}
+
+/// Reserves an RTP port, and builds the offer and the INVITE.
+fn prepare(
+    request: &OutboundRequest,
+    referral: Option<&ReferTarget>,
+    flow: Flow,
+    call_id: String,
+    cx: &CallContext<'_>,
+) -> Result<(CallMedia, Uac), (ReasonCode, String)> {
+    let trunk = &request.dial.trunk;
+    let (bind, advertised) = cx.config.media_ips(flow);
+    let reservation = cx
+        .services
+        .media
+        .reserve(bind, advertised)
+        .map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
+    let local = reservation.address();
+    let mut media = session(&outbound_media(trunk), flow.transport);
+    let offer = media
+        .offer(local)
+        .map_err(|error| (ReasonCode::Internal, error.to_string()))?;
+    let session = cx.config.session_interval;
+    let host = cx.config.host_name(trunk.options.as_deref(), flow);
+    let tag = cx.services.tags().of(request.call.as_str());
+    let mut invitation = invitation::invitation(
+        request,
+        host,
+        flow.advertised.ip(),
+        call_id,
+        tag,
+        offer,
+        session,
+    );
+    if let Some(referral) = referral {
+        referral.complete(&mut invitation, &request.dial.own);
+    }
+    let login = outbound_login(request, cx.services.plane.vault());
+    let policy = UacPolicy {
+        login: login.map_err(|text| (ReasonCode::TrunkAuthFailed, text))?,
+        // The state machine of the call enforces the ringing timeout.
+        ringing: cx.config.max_duration,
+        redirections: cx.config.redirects.most,
+        failover: cx.config.failover.clone(),
+        max_forwards: request.limits.max_forwards,
+        ..UacPolicy::default()
+    };
+    // The call has no slot yet, so `send_invite` sets the owner.
+    let uac = Uac::new(invitation, policy, 0, rand::random())
+        .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?;
+    let replaced =
+        referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
+    toll::admit_outbound(cx.services, request, replaced.is_some())
+        .map_err(|denied| (denied.reason, denied.text))?;
+    // The operator has chosen the address of the trunk.
+    let media = CallMedia::new(media, Some(reservation), local, Trust::Admitted);
+    Ok((media, uac))
+}
+
+fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallContext<'_>) {
+    let request = &outbound.request;
+    let id = request.call.clone();
+    let limits = request.limits;
+    let config = OutboundConfig {
+        ringing_timeout: cx.config.ringing_timeout_with(limits.ringing_timeout),
+        max_duration: cx.config.max_duration_with(limits.max_call_duration),
+        sends_dtmf: !request.dial.dtmf.is_empty(),
+    };
+    let facts = Facts::of_outbound(request, &cx.services.plane);
+    let state_machine = OutboundCall::new(config, cx.now).with_role(request.role, cx.now);
+    let sip_call_id = headers::text(&outbound.sip_call_id);
+    let entry = record::outbound(request, &sip_call_id, flow);
+    cx.services.plane.calls().begin(entry);
+    instruments::call_began();
+    tracing::debug!(
+        call = %id,
+        trunk = request.dial.trunk_id.as_ref().map(TrunkId::as_str),
+        rule = request.rule.as_ref().map(DispatchRuleId::as_str),
+        transport = flow.transport.as_str(),
+        "an outbound call begins"
+    );
+    // The span of the request must not last as long as the call.
+    let requester = std::mem::replace(&mut outbound.requester.span, Span::none());
+    let call = NewCall {
+        spans: CallSpans::new(&id, "outbound", &requester),
+        id,
+        state_machine: Call::Outbound(state_machine),
+        side: Side::Outbound(Box::new(outbound)),
+        flow,
+        facts,
+        media,
+        session: SessionRefresh::default(),
+        began: cx.now,
+    };
+    cx.add_call(call, |call, cx| {
+        trace::begun(call, cx.services);
+        call.report_dialog(DialogState::Early, cx.services);
+        call.drive(cx);
+    });
+}
+
+/// Ends an unanswered call whose requester no longer waits.
+pub(crate) fn abandon(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    if !call.state_machine.is_answered() {
+        call.end(ReasonCode::AskerGone, cx);
+    }
+}
+
+/// Sends the INVITE, and reports to the requester that the call has begun.
+pub(crate) fn send_invite(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    call.open_leg(cx);
+    let participant = call.participant_id();
+    let Side::Outbound(outbound) = &mut call.side else {
+        return;
+    };
+    let stage = std::mem::replace(&mut outbound.stage, Stage::Over);
+    let Stage::Waiting(mut uac, targets) = stage else {
+        outbound.stage = stage;
+        return;
+    };
+    if let Some(leg) = call.media.leg()
+        && let Some(tone) = outbound.request.participant.dialtone
+    {
+        let ringback = Some(ringback(tone));
+        cx.services.media.signal(leg, Toward::Room, ringback);
+    }
+    uac.place(Owner::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
+    outbound.stage = Stage::Calling(uac);
+    outbound.requester.report_begun(Placed {
+        participant,
+        sip_call_id: headers::text(&outbound.sip_call_id),
+    });
+}
+
+pub(crate) fn cancel(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    let fields = call.closing_fields(cx.services);
+    if let Side::Outbound(outbound) = &mut call.side
+        && let Some(uac) = outbound.invite()
+    {
+        if reason == ReasonCode::AnsweredElsewhere {
+            uac.mark_completed_elsewhere(cx.endpoint);
+        }
+        for (name, value) in &fields {
+            uac.add_cancel_field(name, value, cx.endpoint);
+        }
+        uac.cancel(cx.endpoint, cx.now);
+        outbound.stage = Stage::Over;
+        call.final_status = 487;
+    }
+}
+
+/// Sends the DTMF digits of the request before the callee hears the room.
+pub(crate) fn send_dtmf(call: &LiveCall, cx: &CallContext<'_>) -> Option<Input> {
+    let Side::Outbound(outbound) = &call.side else {
+        return None;
+    };
+    let Ok(keys) = DialString::parse(&outbound.request.dial.dtmf) else {
+        return Some(Input::DtmfSent);
+    };
+    call.media
+        .with_leg(cx.services, |media, leg| media.dial(leg, keys));
+    None
+}
+
+/// A call that this gateway places by itself, into the room of another call. With `hiding_key`, the room does not see
+/// its number.
+pub(crate) fn request_into_room(
+    call: CallId,
+    dial: Dial,
+    room: RoomName,
+    hiding_key: Option<&PseudonymKey>,
+    revision: Revision,
+) -> OutboundRequest {
+    OutboundRequest {
+        call,
+        rule: None,
+        owner: CallOwner::default(),
+        participant: participant(room, &dial.number, hiding_key),
+        dial,
+        region: None,
+        limits: OutboundLimits::default(),
+        wait_until_answered: true,
+        ends_with_asker: false,
+        may_be_repeat: false,
+        role: None,
+        revision,
+    }
+}
+
+fn participant(
+    room: RoomName,
+    number: &PhoneNumber,
+    hiding_key: Option<&PseudonymKey>,
+) -> OutboundParticipant {
+    let identity = match hiding_key {
+        Some(key) => format!("sip_{}", key.pseudonym(number.as_str())),
+        None => format!("sip_{}", number.as_str()),
+    };
+    OutboundParticipant {
+        room,
+        identity: identity.into(),
+        name: "".into(),
+        metadata: "".into(),
+        attributes: Attributes::new(),
+        hide_phone_number: hiding_key.is_some(),
+        dialtone: Some(Dialtone::Etsi),
+        krisp_enabled: false,
+        may_replace: false,
+    }
+}

@@ -1,0 +1,149 @@
+//! Applies the responses of a callee to its call.
+
+use std::time::Instant;
+
+use tandem_call::Input;
+use tandem_coordination::outbound::CallFailed;
+use tandem_model::{MediaEncryption, ReasonCode};
+use tandem_rtp_proto::sdp::NotAgreed;
+use tandem_sip_proto::{Answered, DialogClient, Message, UacEvent};
+
+use super::{Stage, redirect};
+use crate::call::session_timer::SessionRefresh;
+use crate::call::{CallContext, LiveCall, Side};
+use crate::owner::Owner;
+use crate::services::Services;
+use crate::sip::headers;
+use crate::sip::offer::{outbound_media, reason_of};
+use crate::sip::outcome::failed;
+use crate::sip::remote_headers::RemoteHeaders;
+
+/// Handles the next event of a call's INVITE, and returns the inputs for the state machine.
+pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Vec<Input>> {
+    let Side::Outbound(outbound) = &mut call.side else {
+        return None;
+    };
+    let referrer = outbound.referrer;
+    let event = outbound.invite()?.poll_event(cx.endpoint, cx.now)?;
+    let mut reported = None;
+    let inputs = match event {
+        UacEvent::Progress(message) => {
+            reported = Some(message.status());
+            apply_progress(call, &message, cx.services)
+        }
+        UacEvent::Answered(answered) => {
+            let input = apply_answer(call, *answered, cx.now, cx.services);
+            reported = Some(if input == Input::Answered { 200 } else { 488 });
+            vec![input]
+        }
+        UacEvent::Redirected { message, contacts } => {
+            redirect::redirected(call, message, contacts, cx);
+            Vec::new()
+        }
+        UacEvent::Refused(refused) => {
+            let encryption = outbound_media(&outbound.request.dial.trunk).encryption;
+            let requires_encryption = encryption == Some(MediaEncryption::Require);
+            let mut why = failed(&refused, requires_encryption);
+            if why.reason == ReasonCode::TrunkSilent && call.facts.account.is_some() {
+                why = CallFailed::unavailable(ReasonCode::PhoneSilent);
+            }
+            let reason = why.reason;
+            call.final_status = refused.status;
+            let said = refused.message.as_ref().and_then(headers::peer_reason);
+            let calls = cx.services.plane.calls();
+            calls.update(&call.id, |record| record.peer_reason = said);
+            reported = Some(refused.status);
+            outbound.failure = Some(why);
+            outbound.stage = Stage::Over;
+            vec![Input::Refused(reason)]
+        }
+    };
+    if let (Some(referrer), Some(status)) = (referrer, reported) {
+        cx.with_call(referrer, |referrer, cx| {
+            referrer.notify_referrer(status, cx)
+        });
+    }
+    Some(inputs)
+}
+
+fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -> Vec<Input> {
+    let mut inputs = vec![Input::Ringing];
+    if let Some(description) = message.session_description()
+        && let Ok(stream) = call.media.session_mut().take_answer(&description)
+    {
+        call.apply_stream(stream, services);
+        inputs.push(Input::EarlyMedia);
+    }
+    let known = call.header_filter(services).attributes(message, None);
+    add_attributes(call, &known, services);
+    inputs
+}
+
+fn apply_answer(
+    call: &mut LiveCall,
+    answered: Answered,
+    now: Instant,
+    services: &Services,
+) -> Input {
+    let Answered {
+        message,
+        dialog,
+        flow,
+        digest,
+        ..
+    } = answered;
+    call.facts.remote_headers = RemoteHeaders::of(&message);
+    let filter = call.header_filter(services);
+    let mut made = filter.attributes(&message, call.header_rules());
+    made.extend(filter.dialog_attributes(call.sip_call_id(), dialog.remote_tag()));
+    made.extend([headers::time_attribute("lk.sip.answerTime")]);
+    call.requests = DialogClient::new(Owner::Call(call.slot).pack(), digest, rand::random());
+    call.session = SessionRefresh::of_answer(&message, now);
+    call.flow = flow;
+    call.media.trust_peer(flow, services);
+    services.plane.calls().update(&call.id, |record| {
+        record.parties.source = flow.peer;
+        record.parties.transport = flow.transport.as_str();
+    });
+    call.final_status = message.status();
+    if let Side::Outbound(outbound) = &mut call.side {
+        if let Some((tag, before)) = outbound.updated.take()
+            && *tag != *dialog.remote_tag()
+        {
+            *call.media.session_mut() = *before;
+        }
+        outbound.stage = Stage::Talking(Box::new(dialog));
+    }
+    call.pin_dialog_of_phone();
+    add_attributes(call, &made, services);
+    let agreed = match message.session_description() {
+        // A provisional response had the SDP answer.
+        None => call.media.session().agreed().copied(),
+        Some(description) => match call.media.session_mut().take_answer(&description) {
+            Ok(stream) => Some(stream),
+            // The callee has changed the session since, and its repeated first answer is ignored (RFC 3261
+            // §13.2.1).
+            Err(NotAgreed::NoOffer) => call.media.session().agreed().copied(),
+            Err(error) => return Input::UnusableAnswer(reason_of(&error)),
+        },
+    };
+    let Some(stream) = agreed else {
+        return Input::UnusableAnswer(ReasonCode::NoCommonCodec);
+    };
+    call.apply_stream(stream, services);
+    Input::Answered
+}
+
+fn add_attributes(call: &mut LiveCall, made: &tandem_model::Attributes, services: &Services) {
+    if call.participant.is_none() {
+        // A standby branch enters its room after the answer.
+        call.facts.from_headers = made.clone().into_iter().collect();
+    }
+    let made: Vec<(&str, &str)> = made
+        .iter()
+        .map(|(name, value)| (&**name, &**value))
+        .collect();
+    if !made.is_empty() {
+        call.set_attributes(&made, services);
+    }
+}

@@ -1,0 +1,53 @@
+//! Decides whether the SIPREC recorder gets a call.
+
+use tandem_model::RECORDING_ATTRIBUTE;
+
+use super::{CallContext, LiveCall, Side};
+use crate::siprec::RecordedCall;
+
+/// Begins the recording session of a call that is to be recorded.
+pub(super) fn begin(call: &LiveCall, cx: &mut CallContext<'_>) {
+    if let Some(config) = &cx.config.siprec
+        && (config.records_all || is_requested(call, cx))
+    {
+        cx.siprec.begin(&call.id, config, cx.resolver);
+    }
+}
+
+pub(super) fn recorded_call(call: &LiveCall) -> RecordedCall<'_> {
+    RecordedCall {
+        id: &call.id,
+        leg: call.media.leg(),
+        flow: call.flow,
+        peer_number: (!call.hides_number()).then(|| call.peer_number()),
+        own_number: match call.side {
+            Side::Inbound(_) => &call.facts.called,
+            Side::Outbound(_) => &call.facts.caller,
+        },
+    }
+}
+
+/// Whether the rule or the trunk of a call requests a recording.
+fn is_requested(call: &LiveCall, cx: &CallContext<'_>) -> bool {
+    let catalog = cx.services.plane.catalog();
+    let rule = match &call.side {
+        Side::Inbound(inbound) => Some(&inbound.rule),
+        Side::Outbound(outbound) => outbound
+            .request()
+            .rule
+            .as_ref()
+            .and_then(|id| catalog.dispatch_rule(id)),
+    };
+    let attributes = match &call.side {
+        Side::Inbound(inbound) => &inbound.rule.spec.attributes,
+        Side::Outbound(outbound) => &outbound.request().participant.attributes,
+    };
+    let options = rule.and_then(|rule| rule.spec.options.as_ref());
+    let room = rule.and_then(|rule| rule.spec.room.config.as_ref());
+    options.is_some_and(|options| options.recording)
+        || attributes
+            .get(RECORDING_ATTRIBUTE)
+            .is_some_and(|value| &**value == "true")
+        || room.is_some_and(|room| room.egress.is_some())
+        || call.options().is_some_and(|options| options.recording)
+}

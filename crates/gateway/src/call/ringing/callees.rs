@@ -1,0 +1,263 @@
+//! Builds the outbound calls that ring for a caller.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses, RingSteps};
+use tandem_coordination::phones::Binding;
+use tandem_dispatch::BuiltInRule;
+use tandem_model::{
+    Account, BRIDGE_ATTRIBUTE, Fallback, OutboundTrunkSpec, PhoneNumber, RingPolicy, RingStrategy,
+    RoomName, TrunkId, international, international_prefix,
+};
+use tandem_provisioning::Catalog;
+
+use crate::call::outbound::placing::request_into_room;
+use crate::call::{CallContext, LiveCall, Side};
+use crate::sip::invitation::escaped;
+
+/// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
+const MAX_NAME: usize = 64;
+
+/// Builds calls on behalf of one call.
+pub(crate) struct Callees<'a> {
+    cx: &'a CallContext<'a>,
+    call: &'a LiveCall,
+    pub(super) catalog: Arc<Catalog>,
+    /// The identity of the call's participant.
+    identity: Box<str>,
+    /// The room and the bridge of the callees; those of the call by default.
+    pub(super) room: RoomName,
+    pub(super) bridge: Option<Box<str>>,
+    /// How long each callee rings; the gateway's ringing timeout by default.
+    pub(super) timeout: Option<Duration>,
+}
+
+impl<'a> Callees<'a> {
+    /// `None` unless the call is in a room.
+    pub(super) fn of(call: &'a LiveCall, cx: &'a CallContext<'_>) -> Option<Self> {
+        let record = cx.services.plane.calls().get(&call.id)?;
+        Some(Self {
+            cx,
+            call,
+            catalog: cx.services.plane.catalog(),
+            identity: record.identity?,
+            room: record.room?,
+            bridge: call.facts.bridge.clone(),
+            timeout: None,
+        })
+    }
+}
+
+impl Callees<'_> {
+    /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
+    pub(super) fn of_rule(self) -> Option<RingSteps> {
+        let called = &self.call.facts.called;
+        let request = match self.call.built_in_rule() {
+            Some(BuiltInRule::Account) => {
+                let accounts = self.catalog.accounts();
+                let spelled = international(called, international_prefix(self.call.options()));
+                self.account(
+                    accounts
+                        .dialled(called)
+                        .or_else(|| accounts.by_number(&spelled))?,
+                )
+            }
+            Some(BuiltInRule::DialOut) => self.outside(called)?,
+            None => {
+                return self
+                    .call
+                    .ring_policy()
+                    .map(|policy| self.of_policy(&policy));
+            }
+        };
+        Some(vec![
+            self.for_dialled_instance(request).into_iter().collect(),
+        ])
+    }
+
+    fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
+        let fallback = match &policy.fallback {
+            Some(Fallback::Account(name)) => self.named(name),
+            Some(Fallback::Number(number, trunk)) => self.number(number, trunk),
+            Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
+        };
+        self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
+        // A member that calls its own group does not ring.
+        let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
+        let accounts = policy
+            .accounts
+            .iter()
+            .filter_map(|name| self.catalog.accounts().named(name));
+        let accounts = accounts.filter(|account| seen.insert(&account.id));
+        let mut steps: RingSteps = match policy.strategy {
+            RingStrategy::All => vec![accounts.map(|account| self.account(account)).collect()],
+            RingStrategy::InOrder => accounts
+                .map(|account| vec![self.account(account)])
+                .collect(),
+            RingStrategy::One => {
+                let best = accounts.min_by_key(|account| {
+                    let presence = self.cx.services.coordination.phones().presence(&account.id);
+                    (!presence.is_registered(), presence.is_busy())
+                });
+                vec![
+                    best.map(|account| self.account(account))
+                        .into_iter()
+                        .collect(),
+                ]
+            }
+        };
+        steps.extend(fallback.map(|request| vec![request]));
+        steps
+    }
+
+    /// The call to the account with this id, user or number.
+    pub(super) fn named(&self, name: &str) -> Option<OutboundRequest> {
+        Some(self.account(self.catalog.accounts().named(name)?))
+    }
+
+    pub(super) fn account(&self, account: &Account) -> OutboundRequest {
+        let request = self.request(PhoneNumber::new(account.spec.caller_id()));
+        self.with_own_identity(request.to_account(account, false))
+    }
+
+    /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
+    pub(super) fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
+        let account = &self.call.facts.account.as_ref()?.id;
+        let spec = &self.catalog.accounts().by_id(account.as_str())?.spec;
+        let options = Some(spec.options()).filter(|options| !options.is_disabled)?;
+        let number = PhoneNumber::new(dialled);
+        number.check().ok()?;
+        let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
+        request.owner.narrowed = options.allowed_destinations.clone();
+        let dial = &mut request.dial;
+        // An extension means nothing outside.
+        let is_public =
+            |own: &&PhoneNumber| own.as_str().starts_with('+') || dial.trunk.numbers.contains(own);
+        if let Some(own) = spec.number.as_ref().filter(is_public)
+            && !self.call.hides_number()
+        {
+            dial.from_number = own.clone();
+        }
+        Some(request)
+    }
+
+    /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
+    fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
+        let trunk = self.catalog.outbound_trunk(trunk)?;
+        let prefix = international_prefix(trunk.spec.options.as_deref());
+        let mut request = self.request(number.without_prefix(prefix));
+        request.dial.from_number = trunk.spec.numbers.first()?.clone();
+        request.owner.account = self.call.facts.account_id().cloned();
+        request.dial.trunk_id = Some(trunk.id.clone());
+        request.dial.trunk = trunk.spec.clone();
+        Some(self.with_own_identity(request))
+    }
+
+    /// A call without a destination, which shows the peer as the caller.
+    pub(super) fn request(&self, number: PhoneNumber) -> OutboundRequest {
+        let (from_number, display_name) = caller_id(self.call);
+        let dial = Dial {
+            trunk_id: None,
+            trunk: OutboundTrunkSpec::default(),
+            number,
+            own: OwnAddresses::default(),
+            from_number: PhoneNumber::new(from_number),
+            display_name: display_name.filter(|name| !name.is_empty()),
+            dtmf: "".into(),
+            phones: None,
+        };
+        let id = self.cx.new_call_id();
+        let mut request =
+            request_into_room(id, dial, self.room.clone(), None, self.catalog.revision());
+        request.limits.ringing_timeout = self.timeout;
+        request.limits.max_forwards = self.call.facts.hops_left;
+        request.ends_with_asker = true;
+        request.participant.dialtone = None;
+        let bridge = self
+            .bridge
+            .clone()
+            .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+        request.participant.attributes.extend(bridge);
+        request
+    }
+
+    /// Shows a phone the party that is transferred to it, in place of the phone that transfers. That must be the caller of
+    /// the phone, or an account that it has called. Any other dialled number is the phone's own choice, so the phone's
+    /// account is shown then.
+    pub(super) fn show_other_party(&self, dial: &mut Dial) {
+        if dial.phones.is_none() || self.call.facts.account.is_none() {
+            return;
+        }
+        if let Side::Outbound(outbound) = &self.call.side {
+            dial.from_number = outbound.request().dial.from_number.clone();
+            dial.display_name
+                .clone_from(&outbound.request().dial.display_name);
+        } else if self.call.built_in_rule() == Some(BuiltInRule::Account)
+            && let Some(called) = self.catalog.accounts().dialled(&self.call.facts.called)
+        {
+            dial.from_number = PhoneNumber::new(called.spec.caller_id());
+            dial.display_name = Some(called.spec.name.clone()).filter(|name| !name.is_empty());
+        }
+    }
+
+    /// The Referred-By of a transfer by the peer (RFC 3892). Phones display it, so that of an account names the account.
+    pub(super) fn referred_by(&self, written: &[u8]) -> Vec<u8> {
+        if self.call.facts.account.is_none() {
+            return written.to_vec();
+        }
+        let (number, _) = caller_id(self.call);
+        format!("<sip:{}@{}>", escaped(number), self.call.flow.advertised).into_bytes()
+    }
+
+    /// Narrows a call to the one phone that the caller has dialled by its GRUU (RFC 5627 §6.1). `None` if that phone is
+    /// not registered.
+    fn for_dialled_instance(&self, mut request: OutboundRequest) -> Option<OutboundRequest> {
+        if let (Some(instance), Some(phones)) =
+            (&self.call.facts.instance, &mut request.dial.phones)
+        {
+            let mut bindings = self
+                .cx
+                .services
+                .coordination
+                .phones()
+                .bindings(&phones.account);
+            bindings.retain(|binding| binding.instance().eq_ignore_ascii_case(instance));
+            if bindings.is_empty() {
+                return None;
+            }
+            phones.bindings = bindings.iter().map(Binding::key).collect();
+        }
+        Some(request)
+    }
+
+    /// A callee with the caller's identity would replace the caller in the room.
+    pub(super) fn with_own_identity(&self, mut request: OutboundRequest) -> OutboundRequest {
+        if request.participant.identity == self.identity {
+            request.participant.identity = format!("{}_{}", self.identity, request.call).into();
+        }
+        request
+    }
+}
+
+/// The number and the display name of a call's peer.
+fn caller_id(call: &LiveCall) -> (&str, Option<Box<str>>) {
+    if call.hides_number() || call.facts.caller.is_empty() {
+        return ("anonymous", Some("Anonymous".into()));
+    }
+    match (&call.facts.account, &call.side) {
+        (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),
+        (None, Side::Outbound(_)) => (&call.facts.called, None),
+        (None, Side::Inbound(inbound)) => {
+            let name = inbound.dialog.remote_address().map(|from| {
+                let name = from.display_text();
+                name.chars()
+                    .filter(|letter| !letter.is_control())
+                    .take(MAX_NAME)
+                    .collect()
+            });
+            (&call.facts.caller, name)
+        }
+    }
+}

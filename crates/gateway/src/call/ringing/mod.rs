@@ -1,0 +1,339 @@
+//! Calls to the phones of accounts.
+//!
+//! A call between two phones is two calls in one room. The caller's gateway lists the callees (`callees.rs`), and
+//! `tandem-coordination` rings them as *branches*, at the gateways that hold their flows. Both calls are in one *bridge*, so the
+//! room ends the second when the first has ended (`bridge.rs`).
+
+mod bridge;
+mod callees;
+pub(crate) mod revocation;
+pub(super) mod transfer;
+
+use slotmap::SparseSecondaryMap;
+use tandem_audio::Sound;
+use tandem_call::{Input, RingOutcome};
+use tandem_coordination::outbound::{
+    Branch, PlaceError, PlacedCall, RingHandle, RingSteps, Settlement, TransferError, Transferred,
+};
+use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
+use tandem_rtp_io::Music;
+use tandem_sip_io::CommandSender;
+use tokio::sync::oneshot;
+
+use self::callees::Callees;
+use super::room::move_room;
+use super::table::CallTable;
+use super::{CallContext, LiveCall};
+use crate::command::{GatewayCommand, RingCommand};
+use crate::services::Services;
+use crate::sip::headers;
+use crate::slot::Slot;
+
+/// The most calls of a thread from one caller to one number that ring callees at once. This ends a loop through a
+/// provider, which no header field survives.
+const MAX_ALIKE: usize = 32;
+
+/// The calls of one SIP thread that wait for callees, or for their room.
+#[derive(Default)]
+pub(crate) struct Ringing {
+    callers: SparseSecondaryMap<Slot, PendingRing>,
+    /// Branches that have won, with the requester that waits until they are in their room.
+    connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
+    /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.
+    moving: SparseSecondaryMap<Slot, Branch>,
+    /// The number of the last ring.
+    sequence: u64,
+}
+
+impl Ringing {
+    /// Notes that a call has entered its room.
+    pub(super) fn entered(&mut self, slot: Slot) {
+        self.moving.remove(slot);
+    }
+
+    /// Stops the phones of a wait policy's fallback, because the wait is over.
+    pub(super) fn stop_wait_fallback(&mut self, slot: Slot) {
+        let ring = self.callers.get_mut(slot);
+        if let Some(PendingRing {
+            handle,
+            purpose: Purpose::WaitFallback,
+            ..
+        }) = ring
+        {
+            // The outcome is still needed: one of these phones may have ended the wait.
+            handle.stop();
+        }
+    }
+
+    /// Reports that the branch that has won is in its room. Does nothing for other calls.
+    pub(super) fn report_connected(&mut self, call: &LiveCall) {
+        if let Some(requester) = self.connecting.remove(call.slot) {
+            // The requester may have disconnected.
+            let _ = requester.send(PlacedCall {
+                participant: call
+                    .participant_id()
+                    .unwrap_or_else(|| ParticipantSid::from_random(rand::random())),
+                sip_call_id: headers::text(call.sip_call_id()),
+            });
+        }
+    }
+
+    /// Rings callees for a call. An earlier ring of the call stops.
+    fn start(
+        &mut self,
+        call: &LiveCall,
+        steps: RingSteps,
+        purpose: Purpose,
+        services: &Services,
+        command_sender: &CommandSender<GatewayCommand>,
+    ) {
+        tracing::debug!(call = %call.id, steps = steps.len(), "callees begin to ring");
+        self.sequence += 1;
+        let sequence = self.sequence;
+        let slot = call.slot.number();
+        let sender = command_sender.clone();
+        let _span = call.spans.call().enter();
+        let handle = services.coordination.ringer().ring(steps, move |result| {
+            RingCommand::Outcome {
+                slot,
+                sequence,
+                result,
+            }
+            .post(&sender);
+        });
+        self.callers.insert(
+            call.slot,
+            PendingRing {
+                sequence,
+                handle,
+                purpose,
+            },
+        );
+    }
+
+    /// Ends the ring with this number. `None` if its call has ended, or has begun another ring.
+    fn finish(&mut self, slot: Slot, sequence: u64) -> Option<PendingRing> {
+        self.callers
+            .get(slot)
+            .filter(|ring| ring.sequence == sequence)?;
+        self.callers.remove(slot)
+    }
+
+    fn is_looping(&self, call: &LiveCall, calls: &CallTable) -> bool {
+        let is_alike = |other: &LiveCall| {
+            other.facts.caller == call.facts.caller && other.facts.called == call.facts.called
+        };
+        let alike = self
+            .callers
+            .keys()
+            .filter(|slot| *slot == call.slot || calls.get(*slot).is_some_and(is_alike));
+        alike.count() >= MAX_ALIKE
+    }
+}
+
+struct PendingRing {
+    sequence: u64,
+    handle: RingHandle,
+    purpose: Purpose,
+}
+
+/// The reason for which callees ring.
+enum Purpose {
+    /// The rule of an inbound call names them.
+    Rule,
+    /// They are the fallback of a wait policy.
+    WaitFallback,
+    /// An API client transfers the peer.
+    Transfer(Box<AccountTransfer>),
+}
+
+/// A transfer to an account that an API client has requested.
+struct AccountTransfer {
+    /// The room in which the peer meets the phone. Its name is also the id of their bridge.
+    room: RoomName,
+    requester: oneshot::Sender<Result<Transferred, TransferError>>,
+}
+
+/// Rings the callees of a call's rule. Returns the outcome if it is known at once.
+pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    if cx.ringing.is_looping(call, cx.calls) {
+        return Some(Input::Rung(RingOutcome::Failed(
+            482,
+            ReasonCode::LoopDetected,
+        )));
+    }
+    bridge::open(call, cx.services);
+    let Some(steps) = Callees::of(call, cx).and_then(Callees::of_rule) else {
+        return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
+    };
+    cx.ringing
+        .start(call, steps, Purpose::Rule, cx.services, cx.command_sender);
+    set_rule_ringback(call, true, cx.services);
+    None
+}
+
+/// Rings an account for a caller that has waited too long. Returns `false` if the account does not exist.
+pub(super) fn ring_wait_fallback(
+    call: &mut LiveCall,
+    account: &str,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    bridge::open(call, cx.services);
+    let Some(request) = Callees::of(call, cx).and_then(|callees| callees.named(account)) else {
+        return false;
+    };
+    cx.ringing.start(
+        call,
+        vec![vec![request]],
+        Purpose::WaitFallback,
+        cx.services,
+        cx.command_sender,
+    );
+    true
+}
+
+/// A caller that was answered for its PIN gets no 180. A wait policy has its own sounds.
+fn set_rule_ringback(call: &LiveCall, rings: bool, services: &Services) {
+    if call.state_machine.is_answered() && call.wait_policy().is_none() {
+        let music = rings.then(|| Music {
+            intro: None,
+            repeated: Sound::ringback(),
+        });
+        call.media
+            .with_leg(services, |media, leg| media.set_music(leg, music));
+    }
+}
+
+pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
+    match command {
+        RingCommand::Settle(id, settlement, requester) => {
+            cx.with_call_by_id(&id, |call, cx| {
+                settle_branch(call, settlement, requester, cx)
+            });
+        }
+        RingCommand::Referred {
+            slot,
+            status,
+            bridge,
+        } => {
+            let referrer = Slot::of(slot);
+            if let Some(bridge) = bridge.filter(|_| status >= 300) {
+                bridge::end_abandoned(referrer, bridge, cx);
+            }
+            cx.with_call(referrer, |referrer, cx| {
+                referrer.notify_referrer(status, cx)
+            });
+        }
+        RingCommand::Outcome {
+            slot,
+            sequence,
+            result,
+        } => {
+            let slot = Slot::of(slot);
+            if let Some(ring) = cx.ringing.finish(slot, sequence) {
+                cx.with_call(slot, |call, cx| {
+                    handle_outcome(call, ring.purpose, result, cx)
+                });
+            } else if let Ok(branch) = result {
+                cx.services.coordination.ringer().dismiss(branch);
+            }
+        }
+    }
+}
+
+/// Connects the branch that has won, or ends one that has lost.
+fn settle_branch(
+    call: &mut LiveCall,
+    settlement: Settlement,
+    requester: oneshot::Sender<PlacedCall>,
+    cx: &mut CallContext<'_>,
+) {
+    match settlement {
+        Settlement::End(reason) => call.end(reason, cx),
+        Settlement::Connect => {
+            cx.ringing.connecting.insert(call.slot, requester);
+            if call.participant.is_some() {
+                cx.ringing.report_connected(call);
+            } else {
+                call.feed(Input::Connect, cx);
+            }
+        }
+    }
+}
+
+fn handle_outcome(
+    call: &mut LiveCall,
+    purpose: Purpose,
+    result: Result<Branch, PlaceError>,
+    cx: &mut CallContext<'_>,
+) {
+    match (purpose, result) {
+        (Purpose::Rule, result) => {
+            set_rule_ringback(call, false, cx.services);
+            let outcome = match result {
+                Ok(_) => RingOutcome::Answered,
+                Err(error) => after_no_answer(call, &error, cx),
+            };
+            call.feed(Input::Rung(outcome), cx);
+        }
+        (Purpose::WaitFallback, Ok(_)) => {
+            call.replace_agents(None, cx.services);
+        }
+        (Purpose::WaitFallback, Err(error)) if error.reason() == ReasonCode::Cancelled => {}
+        (Purpose::WaitFallback, Err(_)) => cx.services.notice(&call.id, ReasonCode::FallbackFailed),
+        (Purpose::Transfer(transfer), result) => transfer::finish(call, *transfer, result, cx),
+    }
+}
+
+fn after_no_answer(
+    call: &mut LiveCall,
+    error: &PlaceError,
+    cx: &mut CallContext<'_>,
+) -> RingOutcome {
+    let fallback = call.ring_policy().and_then(|policy| policy.fallback);
+    let has_begun = match fallback {
+        Some(Fallback::Agent(name)) => call.replace_agents(Some(&name), cx.services),
+        Some(Fallback::Room(room)) => move_room::to_fallback(call, room, cx),
+        // These have rung as the last step.
+        Some(Fallback::Account(_) | Fallback::Number(..)) | None => false,
+    };
+    if !has_begun {
+        return RingOutcome::Failed(status_for_caller(error), error.reason());
+    }
+    cx.services.notice(&call.id, error.reason());
+    RingOutcome::FellBack
+}
+
+/// Stops the callees of an ended call, and lets the room end its other party.
+pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    cx.ringing.connecting.remove(call.slot);
+    cx.ringing.callers.remove(call.slot);
+    if let Some(target) = cx.ringing.moving.remove(call.slot) {
+        cx.services.coordination.ringer().dismiss(target);
+    }
+    bridge::leave(call, cx.services);
+    call.release_account(cx.services);
+}
+
+/// The status for a caller whose callees have failed. Other statuses of callees concern their own hop: a caller would
+/// answer a challenge, follow a redirection, or avoid this gateway after 503 (RFC 3261 §16.7).
+fn status_for_caller(error: &PlaceError) -> u16 {
+    match error {
+        PlaceError::Failed(failed) if failed.reason == ReasonCode::Busy => 486,
+        PlaceError::Failed(failed) => {
+            let status = failed
+                .sip_status
+                .filter(|status| matches!(status, 403 | 404 | 410 | 484 | 603 | 604));
+            status.unwrap_or(480)
+        }
+        PlaceError::Unplaced(unplaced)
+            if matches!(
+                unplaced.reason,
+                ReasonCode::PremiumDestination | ReasonCode::DestinationNotAllowed
+            ) =>
+        {
+            403
+        }
+        PlaceError::Unplaced(_) | PlaceError::Unknown { .. } => 480,
+    }
+}

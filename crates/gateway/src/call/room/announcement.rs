@@ -1,0 +1,63 @@
+//! Tells agents that a recording announcement is still to be played, so that they hold back their greeting.
+
+use std::time::{Duration, Instant};
+
+use tandem_audio::Sound;
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes};
+
+/// How long after the answer a recorder may take to join. If none comes, the greeting must not wait for ever.
+const RECORDER_TIMEOUT: Duration = Duration::from_secs(2);
+/// The time after the announcement's last sample is due. A busy media thread plays it later.
+const PLAYOUT_MARGIN: Duration = Duration::from_millis(200);
+
+/// Decides how long a participant has [`ANNOUNCEMENT_ATTRIBUTE`].
+#[derive(Clone, Copy, Default)]
+pub(crate) enum Announcement {
+    #[default]
+    Over,
+    AwaitsAnswer,
+    PendingUntil(Instant),
+}
+
+impl Announcement {
+    /// Marks the attributes of a call that enters its room. A resumed call has its former ones.
+    pub(super) fn new(attributes: &mut Attributes, is_expected: bool) -> Self {
+        if is_expected {
+            attributes.insert(ANNOUNCEMENT_ATTRIBUTE.into(), "true".into());
+        }
+        if attributes.contains_key(ANNOUNCEMENT_ATTRIBUTE) {
+            Self::AwaitsAnswer
+        } else {
+            Self::Over
+        }
+    }
+
+    pub(crate) fn call_activated(&mut self, now: Instant) {
+        if matches!(self, Self::AwaitsAnswer) {
+            *self = Self::PendingUntil(now + RECORDER_TIMEOUT);
+        }
+    }
+
+    pub(super) fn began(&mut self, sound: &Sound, now: Instant) {
+        if !matches!(self, Self::Over) {
+            let seconds = sound.samples().len() as f64 / f64::from(Sound::RATE);
+            *self = Self::PendingUntil(now + Duration::from_secs_f64(seconds) + PLAYOUT_MARGIN);
+        }
+    }
+
+    /// Whether the attribute must be removed now.
+    pub(crate) fn handle_timeout(&mut self, now: Instant) -> bool {
+        let is_due = self.poll_timeout().is_some_and(|at| at <= now);
+        if is_due {
+            *self = Self::Over;
+        }
+        is_due
+    }
+
+    pub(crate) fn poll_timeout(self) -> Option<Instant> {
+        match self {
+            Self::PendingUntil(at) => Some(at),
+            Self::Over | Self::AwaitsAnswer => None,
+        }
+    }
+}

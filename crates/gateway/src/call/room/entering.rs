@@ -1,0 +1,251 @@
+//! Enters the room of a call, with the participant that its rule or request describes.
+
+use tandem_call::{Call, CallStatus, Input};
+use tandem_dispatch::{Entry, PinInput, PseudonymKey, entry, has_unique_room};
+use tandem_model::{
+    AGENT_DIALLED_ATTRIBUTE, Attributes, ParticipantSid, ReasonCode, RoomConfig, RoomSid,
+};
+use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, Replaces};
+use tandem_telemetry::spans;
+
+use super::RoomParticipant;
+use super::announcement::Announcement;
+use super::suffix::local_room_suffix;
+use crate::call::{CallContext, Inbound, LiveCall, Side};
+use crate::config::GatewayConfig;
+use crate::forwarders::sink;
+use crate::services::Services;
+
+impl LiveCall {
+    /// Enters the room. If another node may own the room, the result arrives later as `GatewayCommand::Room`.
+    pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
+        let sink = sink(self.slot, cx.command_sender);
+        self.open_leg(cx);
+        if let Some(policy) = self.wait_policy() {
+            self.state_machine.set_wait_policy(&policy);
+        }
+        if !self.failover.is_reentering() {
+            self.apply_ring_policy();
+        }
+        if let Some(leg) = self.media.leg().filter(|_| self.suppresses_noise()) {
+            cx.services.media.suppress_noise(leg);
+        }
+        let Some(entry) = self.take_entry(
+            cx.cluster,
+            cx.services.plane.vault().pseudonym_key(),
+            cx.config,
+        ) else {
+            return Some(Input::NotEntered(ReasonCode::BadRoomName));
+        };
+        cx.services.plane.calls().update(&self.id, |record| {
+            record.room = Some(entry.room.clone());
+            record.identity = Some(entry.identity.clone());
+            record.hold = self.hold.reported();
+        });
+        let room_config = self.room_config(&entry.attributes);
+        let join = Join {
+            room: entry.room,
+            identity: entry.identity,
+            name: entry.name,
+            metadata: entry.metadata,
+            attributes: entry.attributes,
+            kind: ParticipantKind::Sip,
+            leg: self.media.leg(),
+            client: None,
+            room_config,
+            replaces: self.replaces(),
+            sink,
+            at: tandem_telemetry::now(),
+        };
+        if let (Side::Inbound(inbound), Replaces::SameOrigin(_)) = (&mut self.side, &join.replaces)
+        {
+            inbound.pending_join = Some(Box::new(join.clone()));
+        }
+        self.join_room(join, cx.cluster, cx.services)
+    }
+
+    /// The room and the participant: those that a resumed call has had, or new ones. `None` if the rule gives the room no
+    /// valid name.
+    fn take_entry(
+        &mut self,
+        cluster: &Cluster,
+        key: &PseudonymKey,
+        config: &GatewayConfig,
+    ) -> Option<Entry> {
+        let is_resumed = self.failover.is_reentering();
+        let mut entry = match self.failover.take_entry() {
+            Some(former) => *former,
+            None => self.new_entry(cluster, key)?,
+        };
+        entry
+            .attributes
+            .extend(std::mem::take(&mut self.facts.from_headers));
+        let is_announced = config.recording_announcement.is_some() && !is_resumed;
+        self.announcement = Announcement::new(&mut entry.attributes, is_announced);
+        self.hold.enter(&entry.attributes, is_resumed);
+        Some(entry)
+    }
+
+    /// The settings of the rule's room, in case this call opens it.
+    fn room_config(&self, attributes: &Attributes) -> Option<Box<RoomConfig>> {
+        let Side::Inbound(inbound) = &self.side else {
+            return None;
+        };
+        if self.failover.has_moved() {
+            return None;
+        }
+        let mut config = inbound.rule.spec.room.config.clone()?;
+        if attributes.contains_key(AGENT_DIALLED_ATTRIBUTE) {
+            config.agents.clear();
+        }
+        Some(config)
+    }
+
+    /// Asks the room to admit the call. `None` if the answer comes later, as a [`RoomEvent`](tandem_rooms::RoomEvent).
+    fn join_room(&mut self, join: Join, cluster: &Cluster, services: &Services) -> Option<Input> {
+        let joining = spans::room_join(self.spans.call());
+        match joining.in_scope(|| cluster.enter(join, self.relayed_audio())) {
+            Entering::Now(Ok(joined)) => {
+                self.participant = Some(RoomParticipant::Local(joined.handle));
+                self.entered(Some(&joined.room_sid));
+                Some(Input::Entered {
+                    heard: joined.heard,
+                })
+            }
+            Entering::Now(Err(error)) => self.handle_refusal(error.into(), cluster, services),
+            Entering::Later(handle) => {
+                self.participant = Some(RoomParticipant::Remote(handle));
+                None
+            }
+        }
+    }
+
+    /// A caller whose identity is taken enters beside that participant, under the id of its call. A refusal would let a
+    /// stranger keep the owner of a number out.
+    pub(super) fn handle_refusal(
+        &mut self,
+        refusal: NotEntered,
+        cluster: &Cluster,
+        services: &Services,
+    ) -> Option<Input> {
+        let pending = self.take_pending_join();
+        let Some(mut join) = pending.filter(|_| refusal == NotEntered::IdentityTaken) else {
+            return Some(Input::NotEntered(refusal_reason(refusal)));
+        };
+        tracing::debug!(call = %self.id, "the identity of a caller is taken, so it gets its own");
+        if let Some(RoomParticipant::Remote(refused)) = self.participant.take() {
+            refused.leave_with_leg();
+        }
+        join.identity = format!("sip_{}", self.id).into();
+        services.plane.calls().update(&self.id, |record| {
+            record.identity = Some(join.identity.clone())
+        });
+        self.join_room(*join, cluster, services)
+    }
+
+    fn take_pending_join(&mut self) -> Option<Box<Join>> {
+        match &mut self.side {
+            Side::Inbound(inbound) => inbound.pending_join.take(),
+            Side::Outbound(_) => None,
+        }
+    }
+
+    /// The participant that the call removes if that has its identity.
+    fn replaces(&self) -> Replaces {
+        match &self.side {
+            Side::Outbound(outbound) if outbound.request().participant.may_replace => {
+                Replaces::Anybody
+            }
+            Side::Outbound(_) => Replaces::Nobody,
+            Side::Inbound(_) if self.facts.account.is_some() => Replaces::Anybody,
+            Side::Inbound(inbound) if has_unique_room(&inbound.rule) => Replaces::Nobody,
+            Side::Inbound(inbound) => Replaces::SameOrigin(self.way_in(inbound).into()),
+        }
+    }
+
+    /// A room shows the number of a caller, and anybody can write it in From. So a call replaces only one that has come the
+    /// same way, as when a caller dials again after losing its network.
+    fn way_in(&self, inbound: &Inbound) -> String {
+        let trunk = inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str());
+        let is_hidden = self.facts.is_private || inbound.rule.spec.hide_phone_number;
+        // A carrier has many addresses. At an open trunk, the address is all that tells callers apart.
+        let source = (!self.is_admitted()).then(|| self.flow.peer.ip());
+        format!("{trunk} {is_hidden} {source:?}")
+    }
+
+    fn new_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
+        let mut entry = self.first_entry(cluster, key)?;
+        if matches!(self.side, Side::Outbound(_)) {
+            return Some(entry);
+        }
+        // Only a caller that has dialled a PIN is answered before it enters.
+        let status = if self.state_machine.is_answered() {
+            CallStatus::Active
+        } else {
+            CallStatus::Ringing
+        };
+        entry
+            .attributes
+            .insert("sip.callStatus".into(), status.as_str().into());
+        Some(entry)
+    }
+
+    /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
+    pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
+        self.take_pending_join();
+        let participant = self.participant.as_ref().and_then(RoomParticipant::id);
+        tracing::debug!(
+            call = %self.id,
+            room = room.map(RoomSid::as_str),
+            participant = participant.map(ParticipantSid::as_str),
+            "a call has entered its room"
+        );
+    }
+
+    /// The room and the participant that the rule or the request gives the call, without the attributes from header
+    /// fields. `None` if the rule gives the room no valid name.
+    pub(crate) fn first_entry(&self, cluster: &Cluster, key: &PseudonymKey) -> Option<Entry> {
+        let inbound = match &self.side {
+            Side::Inbound(inbound) => inbound,
+            Side::Outbound(outbound) => return Some(outbound.entry(&self.id)),
+        };
+        let attempt = self.attempt(inbound, PinInput::NotAsked);
+        let suffix = local_room_suffix(cluster, &inbound.rule, &attempt);
+        let mut made = entry(
+            &inbound.rule,
+            inbound.trunk.as_deref(),
+            &attempt,
+            &self.facts.caller_host,
+            &self.id,
+            suffix,
+            key,
+        )
+        .ok()?;
+        if let Some(account) = &self.facts.account {
+            made.present_account(account, &inbound.rule, &attempt);
+        }
+        Some(made)
+    }
+
+    /// Tells the state machine whether the rule has callees.
+    fn apply_ring_policy(&mut self) {
+        let has_callees = self.built_in_rule().is_some() || self.ring_policy().is_some();
+        // A call that is in a bridge has rung before.
+        if let Call::Inbound(call) = &mut self.state_machine
+            && has_callees
+            && self.facts.bridge.is_none()
+        {
+            call.expect_callees();
+        }
+    }
+}
+
+fn refusal_reason(refusal: NotEntered) -> ReasonCode {
+    match refusal {
+        NotEntered::Full => ReasonCode::RoomFull,
+        NotEntered::IdentityTaken => ReasonCode::IdentityTaken,
+        NotEntered::Unreachable => ReasonCode::RoomLost,
+        NotEntered::BackendUnreachable => ReasonCode::LiveKitUnreachable,
+        NotEntered::BackendRefused => ReasonCode::LiveKitRefused,
+    }
+}

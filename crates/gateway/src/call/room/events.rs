@@ -1,0 +1,79 @@
+//! Passes the events of a room to the call of a participant.
+
+use tandem_call::Input;
+use tandem_model::ReasonCode;
+use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
+
+use super::{RoomParticipant, rpc};
+use crate::call::{CallContext, LiveCall};
+use crate::forwarders::sink;
+
+pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
+    let input = match event {
+        RoomEvent::Heard => Input::Heard,
+        RoomEvent::Unattended => Input::Unattended,
+        RoomEvent::Recorded => return announce_recording(call, cx),
+        RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
+        RoomEvent::Entered { heard } => {
+            call.entered(None);
+            cx.ringing.entered(call.slot);
+            Input::Entered { heard }
+        }
+        RoomEvent::NotEntered(refusal) => {
+            match call.handle_refusal(refusal, cx.cluster, cx.services) {
+                Some(input) => input,
+                None => return,
+            }
+        }
+        RoomEvent::Lost => Input::NotEntered(ReasonCode::RoomLost),
+        RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
+    };
+    if event == RoomEvent::Removed(RemovalReason::DuplicateIdentity) {
+        // The other participant may be this call, at the node that has taken it over.
+        cx.failover.suspend(call, cx.services);
+    }
+    call.feed(input, cx);
+}
+
+pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
+    rpc::answer(call, request, cx.services, cx.now);
+    call.drive(cx);
+}
+
+/// Follows a change by an API client, which may have put the call on hold.
+pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let attributes = call.attributes(cx.services);
+    call.hold.take_request(&attributes);
+    call.follow_hold(cx);
+    cx.failover.save_soon(call, cx.services, cx.now);
+}
+
+/// Enters the call's room again, on the node that it has moved to.
+pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &CallContext<'_>) {
+    let sink = sink(call.slot, cx.command_sender);
+    if let Some(leg) = call.media.leg() {
+        let audio = call.relayed_audio();
+        let now = tandem_telemetry::now();
+        let participant = cx.cluster.reenter(checkpoint, (leg, audio), sink, now);
+        call.participant = participant.map(RoomParticipant::Remote);
+    }
+}
+
+/// The gateway plays this, because its music for a waiting caller would replace a sound from the room's node.
+fn announce_recording(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    if let Some(sound) = cx.config.recording_announcement.clone() {
+        call.announcement.began(&sound, cx.now);
+        call.media
+            .with_leg(cx.services, |media, leg| media.announce(leg, sound));
+        call.drive(cx);
+    }
+}
+
+fn reason_of(why: RemovalReason) -> ReasonCode {
+    match why {
+        RemovalReason::DuplicateIdentity => ReasonCode::DuplicateIdentity,
+        RemovalReason::ParticipantRemoved => ReasonCode::Removed,
+        RemovalReason::BridgeEnded => ReasonCode::OtherPartyHangup,
+        RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
+    }
+}

@@ -1,0 +1,145 @@
+//! Moves a participant and its call to another room: for a warm transfer, a fallback, or a transfer to an account.
+
+use std::time::Instant;
+
+use tandem_coordination::outbound::{MoveError, MoveRequest};
+use tandem_model::RoomName;
+use tandem_rooms::{Entering, Join, ParticipantKind, Replaces, RoomEvent};
+
+use super::RoomParticipant;
+use super::announcement::Announcement;
+use crate::call::{CallContext, LiveCall};
+use crate::forwarders::sink;
+
+/// Moves a call at the request of an API client.
+pub(crate) fn on_request(
+    call: &mut LiveCall,
+    request: MoveRequest,
+    cx: &mut CallContext<'_>,
+) -> Result<(), MoveError> {
+    if !call.state_machine.is_answered() {
+        return Err(MoveError::NotEstablished);
+    }
+    change_room(call, request, cx)?;
+    call.drive(cx);
+    Ok(())
+}
+
+/// Moves a call to the fallback room of its rule. Returns whether it has moved.
+pub(crate) fn to_fallback(call: &mut LiveCall, room: RoomName, cx: &mut CallContext<'_>) -> bool {
+    let current = cx
+        .services
+        .plane
+        .calls()
+        .get(&call.id)
+        .and_then(|record| record.room);
+    // A caller that entered its own room again would replace itself, and be hung up.
+    current.is_some_and(|current| current != room) && to_room(call, room, cx).is_ok()
+}
+
+/// Moves a call with its identity, and with the name and the metadata that it has entered its first room with.
+pub(crate) fn to_room(
+    call: &mut LiveCall,
+    room: RoomName,
+    cx: &mut CallContext<'_>,
+) -> Result<(), MoveError> {
+    let key = cx.services.plane.vault().pseudonym_key();
+    let entry = call
+        .first_entry(cx.cluster, key)
+        .ok_or(MoveError::NotEstablished)?;
+    let identity = cx
+        .services
+        .plane
+        .calls()
+        .get(&call.id)
+        .and_then(|record| record.identity);
+    let request = MoveRequest {
+        call: call.id.clone(),
+        room,
+        identity: identity.ok_or(MoveError::NotEstablished)?,
+        name: entry.name,
+        metadata: entry.metadata,
+        attributes: None,
+    };
+    change_room(call, request, cx)
+}
+
+/// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
+/// another node may own the new room, the call is heard in the old room until it has entered, and ends if it cannot
+/// enter.
+fn change_room(
+    call: &mut LiveCall,
+    request: MoveRequest,
+    cx: &mut CallContext<'_>,
+) -> Result<(), MoveError> {
+    let sink = sink(call.slot, cx.command_sender);
+    let mut attributes = match call.participant.as_ref().ok_or(MoveError::NotEstablished)? {
+        RoomParticipant::Local(handle) => cx
+            .services
+            .rooms
+            .attributes(handle)
+            .ok_or(MoveError::CallGone)?,
+        RoomParticipant::Remote(handle) => {
+            request.attributes.unwrap_or_else(|| handle.attributes())
+        }
+        RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
+    };
+    // The new room announces its own recording.
+    let is_announced = cx.config.recording_announcement.is_some();
+    let announcement = Announcement::new(&mut attributes, is_announced);
+    let join = Join {
+        room: request.room.clone(),
+        identity: request.identity,
+        name: request.name,
+        metadata: request.metadata,
+        attributes,
+        kind: ParticipantKind::Sip,
+        leg: call.media.leg(),
+        client: None,
+        room_config: None,
+        replaces: Replaces::Anybody,
+        sink: sink.clone(),
+        at: tandem_telemetry::now(),
+    };
+    let participant = match cx.cluster.enter(join, call.relayed_audio()) {
+        Entering::Now(Ok(joined)) => {
+            tracing::debug!(
+                call = %call.id,
+                room = %joined.room_sid,
+                participant = %joined.handle.participant,
+                "a call has entered another room"
+            );
+            // This ends the wait of a caller, or begins it again.
+            sink.room_event(if joined.heard {
+                RoomEvent::Heard
+            } else {
+                RoomEvent::Unattended
+            });
+            RoomParticipant::Local(joined.handle)
+        }
+        Entering::Now(Err(_)) => return Err(MoveError::Full),
+        Entering::Later(handle) => {
+            tracing::debug!(call = %call.id, "a call moves to a room of another node");
+            RoomParticipant::Remote(handle)
+        }
+    };
+    match call.participant.replace(participant) {
+        Some(RoomParticipant::Local(old)) => match &call.participant {
+            Some(RoomParticipant::Local(new)) => cx.services.rooms.hand_over_leg(&old, new),
+            Some(_) | None => cx.services.rooms.leave_with_leg(&old),
+        },
+        Some(RoomParticipant::Remote(old)) => old.leave_with_leg(),
+        Some(RoomParticipant::Removed(_)) | None => {}
+    }
+    let calls = cx.services.plane.calls();
+    calls.update(&call.id, |record| record.room = Some(request.room));
+    call.failover.note_move();
+    let now = Instant::now();
+    call.announcement = announcement;
+    if call.state_machine.is_answered() {
+        call.announcement.call_activated(now);
+    }
+    cx.failover.save_soon(call, cx.services, now);
+    cx.fallback_calls.separate(call, cx.calls);
+    Ok(())
+}

@@ -1,0 +1,161 @@
+//! The methods that other participants can call on a phone. Their payloads are JSON.
+
+use std::collections::BTreeMap;
+use std::time::Instant;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use tandem_call::Input;
+use tandem_rooms::{RpcError, RpcRequest};
+use tandem_sip_proto::{HeaderName, check_header};
+
+use crate::call::LiveCall;
+use crate::services::Services;
+use crate::sip::header_filter::HeaderFilter;
+
+const GET_REMOTE_HEADERS: &str = "lk.sip.GetRemoteHeaders";
+const END_CALL: &str = "lk.sip.EndCall";
+/// The final response to a refused call, unless the request has another one. LiveKit's SIP service sends the same.
+const DEFAULT_STATUS: u16 = 486;
+/// These statuses are invalid without a challenge (RFC 3261 §21.4.2, §21.4.8).
+const CHALLENGES: [u16; 2] = [401, 407];
+/// The most octets of the header fields of one request, so that the message still fits into a few datagrams.
+const MAX_FIELD_OCTETS: usize = 4_096;
+
+/// The payload of `lk.sip.GetRemoteHeaders`. Names match in any case.
+#[derive(Deserialize, Default)]
+#[serde(default, deny_unknown_fields)]
+struct GetRemoteHeaders {
+    /// Empty for all fields.
+    include: Vec<String>,
+    exclude: Vec<String>,
+}
+
+/// The reply of `lk.sip.GetRemoteHeaders`.
+#[derive(Serialize)]
+struct RemoteHeadersReply<'a> {
+    headers: BTreeMap<&'a str, String>,
+}
+
+/// The payload of `lk.sip.EndCall`.
+#[derive(Deserialize, Default)]
+#[serde(default, deny_unknown_fields)]
+struct EndCall {
+    /// For the BYE, the CANCEL or the refusal.
+    headers: BTreeMap<String, String>,
+    /// Tandem's own field: the final response if an inbound call still rings.
+    status: Option<u16>,
+}
+
+impl GetRemoteHeaders {
+    fn run(&self, call: &LiveCall, filter: &HeaderFilter<'_>) -> String {
+        let has =
+            |names: &[String], name: &str| names.iter().any(|one| one.eq_ignore_ascii_case(name));
+        let fields = call.facts.remote_headers.to_map(call.hides_number());
+        let mut headers: BTreeMap<_, _> = fields
+            .iter()
+            .filter_map(|(name, value)| Some((name.as_str(), filter.shown(name, value)?)))
+            .collect();
+        headers.retain(|name, _| self.include.is_empty() || has(&self.include, name));
+        headers.retain(|name, _| !has(&self.exclude, name));
+        serde_json::to_string(&RemoteHeadersReply { headers })
+            .expect("a map of strings is valid JSON")
+    }
+}
+
+impl EndCall {
+    fn run(self, call: &mut LiveCall, now: Instant) -> Result<String, RpcError> {
+        let status = self.status()?;
+        self.check_headers()?;
+        if call.requested_fields.is_some() {
+            return Err(invalid("call already ended"));
+        }
+        call.requested_fields = Some(self.headers.into_iter().collect());
+        call.handle_input(Input::EndRequested(status), now);
+        Ok("{}".to_owned())
+    }
+
+    fn status(&self) -> Result<u16, RpcError> {
+        let status = self.status.unwrap_or(DEFAULT_STATUS);
+        if !(400..=699).contains(&status) || CHALLENGES.contains(&status) {
+            return Err(invalid(&format!(
+                "status is {status}: choose one from 400 to 699, except 401 and 407"
+            )));
+        }
+        Ok(status)
+    }
+
+    fn check_headers(&self) -> Result<(), RpcError> {
+        let octets: usize = self
+            .headers
+            .iter()
+            .map(|(name, value)| name.len() + value.len())
+            .sum();
+        if octets > MAX_FIELD_OCTETS {
+            return Err(invalid(&format!(
+                "headers have {octets} octets: send {MAX_FIELD_OCTETS} at most"
+            )));
+        }
+        for (name, value) in &self.headers {
+            check_header(name, value).map_err(|error| invalid(&format!("headers: {error}")))?;
+            // Any participant may call the method, and must not route or authenticate a message.
+            if !matches!(
+                HeaderName::of(name.as_bytes()),
+                HeaderName::Other | HeaderName::Reason
+            ) {
+                return Err(invalid(&format!(
+                    "headers has {name:?}, which the gateway sets itself: remove it"
+                )));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// An empty payload is a request without fields.
+fn parse<Request: DeserializeOwned + Default>(payload: &str) -> Result<Request, RpcError> {
+    if payload.trim().is_empty() {
+        return Ok(Request::default());
+    }
+    serde_json::from_str(payload).map_err(|error| {
+        invalid(&format!(
+            "the payload is not the JSON of this method: {error}"
+        ))
+    })
+}
+
+fn invalid(message: &str) -> RpcError {
+    /// LiveKit's limit for the message of an error, in octets.
+    const MAX_MESSAGE: usize = 256;
+    let mut end = message.len().min(MAX_MESSAGE);
+    while !message.is_char_boundary(end) {
+        end -= 1;
+    }
+    RpcError::new(RpcError::APPLICATION_ERROR, &message[..end])
+}
+
+/// Runs a method, and sends its answer to the requester. The state machine may have outputs afterwards.
+pub(super) fn answer(call: &mut LiveCall, request: &RpcRequest, services: &Services, now: Instant) {
+    let result = match request.method.as_str() {
+        GET_REMOTE_HEADERS => {
+            let filter = call.header_filter(services);
+            parse(&request.payload).map(|method: GetRemoteHeaders| method.run(call, &filter))
+        }
+        END_CALL => parse(&request.payload).and_then(|method: EndCall| method.run(call, now)),
+        _ => Err(RpcError::new(
+            RpcError::UNSUPPORTED_METHOD,
+            "Method not supported at destination",
+        )),
+    };
+    let error = result.as_ref().err().map(|error| error.code);
+    tracing::debug!(call = %call.id, error, "a participant has called a method of the phone");
+    let record = services.plane.calls().get(&call.id);
+    let identity = record
+        .and_then(|record| record.identity)
+        .unwrap_or_default();
+    if let Some(participant) = &call.participant {
+        for answer in request.answers(&identity, result) {
+            participant.send_packet(answer, services);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Finds the call of an event that needs an answer or a clean-up even if the call is gone.
+
+use std::net::SocketAddr;
+
+use tandem_call::Input;
+use tandem_call_log::{CallEvent, MoveStep};
+use tandem_coordination::outbound::{MoveError, TransferError};
+use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_io::MediaEvent;
+use tandem_sip_io::LookupResult;
+use tandem_sip_proto::{DialogError, ServerTx};
+use tandem_sip_trace::MediaFact;
+
+use super::room::move_room;
+use super::transfer::refer_out;
+use super::{CallContext, recording};
+use crate::call::media::events;
+use crate::command::orders::{MoveOrder, TransferOrder};
+use crate::sip::dialog_tags::named_call;
+use crate::sip::request::IncomingRequest;
+use crate::slot::Slot;
+
+/// Passes a request inside a dialog to the call whose tag it has in `To`.
+pub(crate) fn request(request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    let tag = request.message.to().ok().and_then(|to| to.tag());
+    let handled = tag
+        .and_then(|tag| cx.calls.slot_of(named_call(tag)))
+        .and_then(|slot| cx.try_with_call(slot, |call, cx| call.handle_request(request, cx)));
+    if handled.is_none() {
+        request.refuse(&DialogError::Elsewhere.into(), cx.endpoint, cx.now);
+    }
+}
+
+/// Passes on the ACK of a 200. Its `tx` is that of the INVITE.
+pub(crate) fn ack(ack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    if let Some(slot) = cx.calls.end_ack_wait(ack.tx) {
+        cx.with_call(slot, |call, cx| call.handle_ack(ack, cx));
+    }
+}
+
+pub(crate) fn ack_timeout(invite: ServerTx, cx: &mut CallContext<'_>) {
+    if let Some(slot) = cx.calls.end_ack_wait(invite) {
+        cx.with_call(slot, |call, cx| call.feed(Input::AckTimedOut, cx));
+    }
+}
+
+/// Notes that a callee answered after another one, or after the end of the call. The SIP stack has hung it up.
+pub(crate) fn declined_answer(slot: Slot, cx: &CallContext<'_>) {
+    if let Some(call) = cx.calls.get(slot) {
+        cx.services.notice(&call.id, ReasonCode::UnwantedAnswer);
+    } else if let Some(id) = cx.calls.ended_in(slot) {
+        cx.services
+            .plane
+            .calls()
+            .notice_after_end(id, ReasonCode::UnwantedAnswer);
+    }
+}
+
+pub(crate) fn media_event(slot: Slot, event: MediaEvent, cx: &mut CallContext<'_>) {
+    if let MediaEvent::AfterEnd { source, packets } = event {
+        media_after_end(slot, source, packets, cx);
+    } else {
+        cx.with_call(slot, |call, cx| events::handle(call, event, cx));
+    }
+}
+
+/// RTP still arrived at the port of an ended call.
+fn media_after_end(slot: Slot, source: SocketAddr, packets: u64, cx: &CallContext<'_>) {
+    if let Some(id) = cx.calls.ended_in(slot)
+        && let Some(sip_call_id) = cx.services.plane.calls().heard_after_end(id, packets)
+    {
+        let fact = MediaFact::AfterEnd { source, packets };
+        cx.services
+            .capture
+            .note(sip_call_id.as_bytes(), fact, cx.now);
+    }
+}
+
+/// Invites the recorder whose addresses were looked up for a call.
+pub(crate) fn recorder(id: &CallId, found: LookupResult, cx: &mut CallContext<'_>) {
+    let call = cx
+        .calls
+        .slot_of(id.as_str())
+        .and_then(|slot| cx.calls.get(slot));
+    let recorded = call.map(recording::recorded_call);
+    cx.siprec
+        .invite(id, recorded.as_ref(), found, cx.endpoint, cx.now);
+}
+
+pub(crate) fn transfer_order(order: TransferOrder, cx: &mut CallContext<'_>) {
+    match cx.calls.slot_of(order.request.call.as_str()) {
+        Some(slot) => cx.with_call(slot, |call, cx| refer_out::begin(call, order, cx)),
+        None => {
+            // The requester may have disconnected.
+            let _ = order.requester.send(Err(TransferError::UnknownCall));
+        }
+    }
+}
+
+pub(crate) fn move_order(order: MoveOrder, cx: &mut CallContext<'_>) {
+    let calls = cx.services.plane.calls();
+    let id = order.request.call.clone();
+    calls.tell(&id, CallEvent::Move(MoveStep::Initiated));
+    let moved = cx
+        .calls
+        .slot_of(id.as_str())
+        .and_then(|slot| {
+            cx.try_with_call(slot, |call, cx| {
+                move_room::on_request(call, order.request, cx)
+            })
+        })
+        .unwrap_or(Err(MoveError::UnknownCall));
+    let step = match moved {
+        Ok(()) => MoveStep::Completed,
+        Err(_) => MoveStep::Failed,
+    };
+    tracing::debug!(call = %id, ?step, "a requested move to another room is over");
+    calls.tell(&id, CallEvent::Move(step));
+    // The requester may have disconnected.
+    let _ = order.requester.send(moved);
+}

@@ -1,0 +1,70 @@
+//! The exported spans of a call.
+
+use tandem_dispatch::{Decision, Verdict};
+use tandem_model::{CallId, ReasonCode};
+use tandem_rtp_io::LegReport;
+use tandem_telemetry::spans;
+use tracing::Span;
+
+/// The spans of a call, which last as long as its parts. All are disabled without an exporter.
+pub(crate) struct CallSpans {
+    call: Span,
+    /// Disabled after the answer.
+    invite: Span,
+    /// Disabled before the answer.
+    media: Span,
+}
+
+impl CallSpans {
+    /// The spans of a new call. `requester` is the span of the request that caused it, if any.
+    pub(super) fn new(id: &CallId, direction: &'static str, requester: &Span) -> Self {
+        let call = spans::call(requester, id, direction);
+        Self {
+            invite: spans::invite(&call),
+            media: Span::none(),
+            call,
+        }
+    }
+
+    /// For an INVITE that makes no call.
+    pub(super) fn none() -> Self {
+        Self {
+            call: Span::none(),
+            invite: Span::none(),
+            media: Span::none(),
+        }
+    }
+
+    /// The parent of further spans.
+    pub(super) fn call(&self) -> &Span {
+        &self.call
+    }
+
+    pub(super) fn answered(&mut self) {
+        self.invite = Span::none();
+        self.media = spans::media(&self.call);
+    }
+
+    /// Records how the call has ended. The spans end when they are dropped.
+    pub(super) fn ended(&self, status: u16, reason: ReasonCode, report: Option<&LegReport>) {
+        spans::call_ended(&self.call, reason.code(), status);
+        if let Some(report) = report {
+            let packets = [report.packets_in, report.packets_out, report.lost];
+            spans::media_ended(&self.media, packets, report.jitter_us);
+        }
+    }
+}
+
+/// Records a decision of the matcher.
+pub(crate) fn note_decision(call: &CallId, matching: &Span, decision: &Decision) {
+    let trunk = decision.trunk.as_ref().map(|trunk| trunk.id.as_str());
+    let rule = match &decision.verdict {
+        Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule.id.as_str()),
+        Verdict::Challenge | Verdict::Refuse(_) => None,
+    };
+    let verdict = decision.verdict.code();
+    tracing::debug!(%call, verdict, trunk, rule, "the matcher has decided on a call");
+    if !matching.is_disabled() {
+        spans::matched(matching, verdict, [trunk, rule], decision.revision.0);
+    }
+}

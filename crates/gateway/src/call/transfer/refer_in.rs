@@ -1,0 +1,381 @@
+//! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
+//! trunk that is set as `refer_trunk` in the peer's trunk.
+
+use rand::seq::IndexedRandom as _;
+use tandem_call::{Input, Referral, ReferralStep};
+use tandem_call_log::TransferStep;
+use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
+use tandem_model::{
+    BRIDGE_ATTRIBUTE, OutboundTrunk, PhoneNumber, REFERRER_ATTRIBUTE, ReasonCode,
+    international_prefix,
+};
+use tandem_sip_io::{LookupError, Resolver};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{
+    DialogRequest, Flow, Message, Method, ReferRequest, Reply, Uri, reason_phrase,
+};
+use tracing::Span;
+
+use crate::call::authority::{live_record, owns_both};
+use crate::call::outbound::placing;
+use crate::call::outbound::placing::request_into_room;
+use crate::call::{CallContext, LiveCall, Side, authority, ringing};
+use crate::command::GatewayCommand;
+use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
+use crate::config::RedirectPolicy;
+use crate::services::Services;
+use crate::sip::headers;
+use crate::sip::next_hop::{MAX_TARGETS, next_hop};
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::toll;
+
+/// Maximum duration of a subscription, in seconds: longer than a call may ring.
+const SUBSCRIBED_FOR_S: u32 = 3600;
+/// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
+const MAX_TRANSFERS: u8 = 10;
+const SIPFRAG: &str = "message/sipfrag;version=2.0";
+
+/// A pending or finished REFER.
+pub(crate) struct LiveReferral {
+    state_machine: Referral,
+    /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
+    id: Option<u32>,
+}
+
+impl LiveCall {
+    /// Whether a REFER of the peer has no outcome yet.
+    pub(crate) fn is_referring(&self) -> bool {
+        self.referral
+            .as_ref()
+            .is_some_and(|referral| !referral.state_machine.is_over())
+    }
+
+    /// Reports the status of the call that the peer has requested by REFER.
+    pub(crate) fn notify_referrer(&mut self, status: u16, cx: &mut CallContext<'_>) {
+        let Some(referral) = &mut self.referral else {
+            return;
+        };
+        let Some(step) = referral.state_machine.handle_status(status) else {
+            return;
+        };
+        if (200..300).contains(&status) {
+            cx.services
+                .report_transfer(&self.id, TransferStep::Completed);
+        }
+        take_step(self, step, cx);
+    }
+}
+
+/// Accepts or refuses a REFER.
+pub(crate) fn handle_refer(
+    call: &mut LiveCall,
+    refer: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    let (refer_request, mut request, resolver) = match referred_request(call, refer.message, cx) {
+        Ok(all) => all,
+        Err(refused) => return call.refuse_request(refer, &refused, cx.endpoint, cx.now),
+    };
+    let mut reply = Reply::new(202);
+    if !refer_request.wants_notify {
+        // Confirms that there is no subscription (RFC 4488 §4).
+        reply = reply.header("Refer-Sub", "false");
+    }
+    request.limits.transfers = transfers(call) + 1;
+    if call.facts.bridge.is_some() {
+        let attributes = &mut request.participant.attributes;
+        attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
+    }
+    let contact = call.contact();
+    cx.endpoint
+        .respond(refer.tx, &reply.header("Contact", &contact), cx.now);
+    let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
+    let had_referral = call.referral.is_some();
+    call.referral = Some(Box::new(LiveReferral {
+        state_machine: Referral::new(refer_request.wants_notify),
+        id: sequence.filter(|_| had_referral),
+    }));
+    tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
+    call.notify_referrer(100, cx);
+    if request.role.is_some() {
+        return ringing::transfer::ring_referred(call, request, cx);
+    }
+    let referral = ReferTarget {
+        referrer: call.slot,
+        refer_request,
+    };
+    look_up_referred(referral, request, resolver, cx);
+}
+
+/// The call that a REFER requests.
+fn referred_request(
+    call: &LiveCall,
+    refer: &Message,
+    cx: &CallContext<'_>,
+) -> Result<(ReferRequest, OutboundRequest, Resolver), Refused> {
+    let refused = || Refused::new(603, ReasonCode::ReferRefused);
+    let catalog = cx.services.plane.catalog();
+    let trunk = call
+        .options()
+        .and_then(|options| catalog.outbound_trunk(options.refer_trunk.as_ref()?));
+    if !call.state_machine.is_answered()
+        || transfers(call) >= MAX_TRANSFERS
+        || (trunk.is_none() && call.facts.account.is_none())
+    {
+        return Err(refused());
+    }
+    let resolver = cx.resolver.cloned().ok_or_else(refused)?;
+    if call.is_referring() {
+        return Err(Refused::new(491, ReasonCode::RequestPending));
+    }
+    if cx.is_draining {
+        return Err(Refused::new(503, ReasonCode::Draining));
+    }
+    let refer_request =
+        ReferRequest::of(refer).map_err(|_| Refused::new(400, ReasonCode::BadRequest))?;
+    if !may_name_replaced(call, &refer_request, cx.services) {
+        tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
+        return Err(Refused::new(403, ReasonCode::ForeignRequest));
+    }
+    if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, cx) {
+        return Ok((refer_request, request, resolver));
+    }
+    // An account's transfers stay within its own trunk and destinations.
+    let trunk = trunk
+        .filter(|_| call.facts.account.is_none())
+        .ok_or(Refused::new(404, ReasonCode::NoRule))?;
+    if !cx.services.may_call(&catalog, trunk) {
+        return Err(Refused::new(603, ReasonCode::NoGateway));
+    }
+    let room = cx
+        .services
+        .plane
+        .calls()
+        .get(&call.id)
+        .and_then(|record| record.room)
+        .ok_or_else(refused)?;
+    let hides_number = call.hides_number();
+    let owner = call.call_owner();
+    let here = own_uri_if_replacing(call.flow, &refer_request, cx);
+    let dial = dial(&refer_request, trunk, here, &cx.config.redirects)
+        .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let mut request = request_into_room(
+        cx.new_call_id(),
+        dial,
+        room,
+        hides_number.then(|| cx.services.plane.vault().pseudonym_key()),
+        catalog.revision(),
+    );
+    let bridge = call
+        .facts
+        .bridge
+        .clone()
+        .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+    request.participant.attributes.extend(bridge);
+    let request = OutboundRequest { owner, ..request };
+    let replaces_own_call = authority::replaced_call(&refer_request, cx.services).is_some();
+    toll::admit_outbound(cx.services, &request, replaces_own_call)
+        .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+    Ok((refer_request, request, resolver))
+}
+
+/// The transfers that have led to a call.
+fn transfers(call: &LiveCall) -> u8 {
+    match &call.side {
+        Side::Inbound(_) => 0,
+        Side::Outbound(outbound) => outbound.request().limits.transfers,
+    }
+}
+
+/// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).
+fn own_uri_if_replacing(
+    flow: Flow,
+    refer_request: &ReferRequest,
+    cx: &CallContext<'_>,
+) -> Option<Box<str>> {
+    authority::replaced_call(refer_request, cx.services)?;
+    let (transport, address) = if flow.transport.is_websocket() {
+        cx.endpoint
+            .refused_networks()
+            .own_listener(flow.local.ip())?
+    } else {
+        (flow.transport, flow.local)
+    };
+    let transport = transport.as_str().to_ascii_lowercase();
+    Some(format!("sip:{address};transport={transport}").into())
+}
+
+/// Whether a REFER replaces no call of this node, or one of the referrer's own. The new INVITE comes from this node,
+/// so its source says nothing about the referrer.
+fn may_name_replaced(
+    referrer: &LiveCall,
+    refer_request: &ReferRequest,
+    services: &Services,
+) -> bool {
+    let Some(replaces) = &refer_request.to.replaces else {
+        return true;
+    };
+    live_record(services, &replaces.to_tag).is_none_or(|replaced| {
+        services.tags().has_secret(&replaces.to_tag) && owns_both(services, referrer, &replaced)
+    })
+}
+
+fn look_up_referred(
+    referral: ReferTarget,
+    request: OutboundRequest,
+    resolver: Resolver,
+    cx: &CallContext<'_>,
+) {
+    // In an attended transfer, the call to replace may be on this node, too.
+    let lookups = if authority::replaced_call(&referral.refer_request, cx.services).is_some() {
+        resolver.reaching_own()
+    } else {
+        resolver.clone()
+    };
+    let command_sender = cx.command_sender.clone();
+    let referred = move |request, resolver, found| {
+        let referred = Referred {
+            referral,
+            request,
+            resolver,
+            found,
+        };
+        if command_sender
+            .post(GatewayCommand::Referred(Box::new(referred)))
+            .is_err()
+        {
+            tracing::error!("a transfer that a peer requested was lost");
+        }
+    };
+    let mut request = Box::new(request);
+    let Ok(hop) = next_hop(&request) else {
+        return referred(request, resolver, Ok(Vec::new()));
+    };
+    lookups.look_up(hop, move |found| {
+        let over_trunk = match found {
+            Err(LookupError::Own) => number_at_trunk(&mut request),
+            Ok(_) | Err(_) => None,
+        };
+        match over_trunk {
+            Some(hop) => resolver
+                .clone()
+                .look_up(hop, move |found| referred(request, resolver, found)),
+            None => referred(request, resolver, found),
+        }
+    });
+}
+
+/// Places the call, even if the referrer has hung up meanwhile.
+pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
+    let mut targets = referred.found.unwrap_or_default();
+    targets.truncate(MAX_TARGETS);
+    let id = referred.request.call.clone();
+    let referrer = referred.referral.referrer;
+    let span = cx
+        .calls
+        .get(referrer)
+        .map_or_else(Span::none, |call| call.spans.call().clone());
+    let order = CallOrder {
+        request: *referred.request,
+        targets,
+        resolver: referred.resolver,
+        requester: Requester::none(span),
+        contacts: Vec::new(),
+        referral: Some(referred.referral),
+    };
+    placing::begin(order, cx);
+    if cx.calls.slot_of(id.as_str()).is_none() {
+        cx.with_call(referrer, |referrer, cx| referrer.notify_referrer(503, cx));
+    }
+}
+
+/// Handles the response status of our NOTIFY; `None` if no response came.
+pub(crate) fn handle_notify_response(
+    call: &mut LiveCall,
+    status: Option<u16>,
+    cx: &mut CallContext<'_>,
+) {
+    if let Some(referral) = &mut call.referral
+        && let Some(step) = referral.state_machine.handle_notify_response(status)
+    {
+        take_step(call, step, cx);
+    }
+}
+
+fn take_step(call: &mut LiveCall, step: ReferralStep, cx: &mut CallContext<'_>) {
+    tracing::debug!(call = %call.id, ?step, "a REFER of the peer takes a step");
+    match step {
+        ReferralStep::Release => call.feed(Input::Transferred, cx),
+        ReferralStep::Notify { status, is_last } => {
+            let id = call.referral.as_ref().and_then(|referral| referral.id);
+            if !call.ask(notify(status, is_last, id), cx.endpoint, cx.now) {
+                // A NOTIFY that cannot be sent counts as unanswered.
+                handle_notify_response(call, None, cx);
+            }
+        }
+    }
+}
+
+/// Sends a call to its number over the trunk in place of the peer's URI. Phones put this node's host behind the numbers
+/// that they refer to, as if this node were their provider.
+fn number_at_trunk(request: &mut OutboundRequest) -> Option<Destination> {
+    let uri = request.dial.own.request_uri.take()?;
+    let has_user = Uri::parse(uri.as_bytes()).is_ok_and(|uri| !uri.user().is_empty());
+    next_hop(request).ok().filter(|_| has_user)
+}
+
+/// The NOTIFY with a status (RFC 3515 §2.4.4).
+fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
+    let event = id.map_or_else(|| "refer".to_owned(), |id| format!("refer;id={id}"));
+    let state = if is_last {
+        "terminated;reason=noresource".to_owned()
+    } else {
+        format!("active;expires={SUBSCRIBED_FOR_S}")
+    };
+    let headers = [("Event", event), ("Subscription-State", state)];
+    let headers = headers.map(|(name, value)| (name.to_owned(), value));
+    let line = format!("SIP/2.0 {status} {}\r\n", reason_phrase(status));
+    DialogRequest {
+        method: Method::Notify,
+        headers: headers.into(),
+        body: Some((SIPFRAG, line.into())),
+    }
+}
+
+/// The destination of the call: the URI itself if calls over the trunk may be redirected to its host, else its user
+/// part over the trunk. `None` if the URI has no user part then.
+///
+/// `here` is this node's own URI if the call to be replaced is here: no provider knows that call.
+fn dial(
+    refer_request: &ReferRequest,
+    trunk: &OutboundTrunk,
+    here: Option<Box<str>>,
+    policy: &RedirectPolicy,
+) -> Option<Dial> {
+    let uri = Uri::parse(&refer_request.to.uri).ok()?;
+    let host = String::from_utf8_lossy(uri.host());
+    let goes_there = here.is_some() || (uri.is_sip() && policy.allows(&host, &trunk.spec));
+    let user = uri.user_decoded();
+    if user.is_empty() && !goes_there {
+        return None;
+    }
+    // The Contact of a call to be replaced often has no user.
+    let number = PhoneNumber::new(if user.is_empty() { &host } else { &user });
+    let number = number.without_prefix(international_prefix(trunk.spec.options.as_deref()));
+    let from_number = trunk.spec.numbers.choose(&mut rand::rng()).cloned()?;
+    Some(Dial {
+        trunk_id: Some(trunk.id.clone()),
+        number,
+        own: OwnAddresses {
+            // Enough to find the server; `ReferTarget::complete` writes the exact octets.
+            request_uri: goes_there
+                .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
+            ..OwnAddresses::default()
+        },
+        from_number,
+        display_name: None,
+        dtmf: "".into(),
+        phones: None,
+        trunk: trunk.spec.clone(),
+    })
+}

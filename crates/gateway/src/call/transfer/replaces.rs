@@ -1,0 +1,268 @@
+//! Call replacement (RFC 3891): the sender of an INVITE with Replaces becomes the peer of a call, and the old peer gets
+//! BYE.
+
+use std::net::SocketAddr;
+
+use tandem_call::{Input, NotReplaced, ReplacesTarget};
+use tandem_model::ReasonCode;
+use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
+use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
+
+use super::refer_out;
+use crate::call::authority::Claimant;
+use crate::call::inbound::intake::Intake;
+use crate::call::session_timer::SessionRefresh;
+use crate::call::{CallContext, LiveCall, Side, authority};
+use crate::owner::Owner;
+use crate::services::Services;
+use crate::sip::dialog_tags::named_call;
+use crate::sip::offer::{accept_offer, session};
+use crate::sip::remote_headers::RemoteHeaders;
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::{SUPPORTED, headers};
+use crate::slot::Slot;
+
+/// The parts of an INVITE that replace those of the existing call.
+struct Replacement {
+    dialog: Dialog,
+    session: SessionRefresh,
+    description: Description,
+    /// Absent if the INVITE had no offer: the ACK brings the answer.
+    stream: Option<AudioStream>,
+    /// Our media address as advertised to the new peer.
+    local: SocketAddr,
+    /// The SDP of our 200.
+    body: String,
+}
+
+/// Handles an INVITE with Replaces. It adds no call, so the limits of new calls do not apply.
+pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    let intake = Intake::new(invite, cx);
+    match find_replaced(invite.message, cx) {
+        Ok((slot, replaces)) => cx.with_call(slot, |call, cx| {
+            replace_if_allowed(call, &intake, &replaces, cx)
+        }),
+        Err(refused) => intake.refuse(None, &refused, cx),
+    }
+}
+
+fn replace_if_allowed(
+    call: &mut LiveCall,
+    intake: &Intake<'_>,
+    replaces: &Replaces,
+    cx: &mut CallContext<'_>,
+) {
+    let invite = intake.request();
+    let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag);
+    let is_transfer = claimant.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
+    let has_authority = is_transfer || claimant.controls(call);
+    if !has_authority && !authenticate_or_refuse(call, intake, cx) {
+        tracing::debug!(call = %call.id, "an INVITE with Replaces lacks the authority");
+        return;
+    }
+    match prepare_replacement(call, intake, cx) {
+        Ok(replacement) => {
+            tracing::debug!(call = %call.id, is_transfer, "a new peer replaces that of a call");
+            // Any other new peer has proved to be the account, which so stays liable for the call.
+            if is_transfer {
+                call.release_account(cx.services);
+            }
+            replace(call, replacement, invite, cx);
+        }
+        Err(refused) => intake.refuse(None, &refused, cx),
+    }
+}
+
+/// The call to replace, and the field that names it.
+fn find_replaced(invite: &Message, cx: &CallContext<'_>) -> Result<(Slot, Replaces), Refused> {
+    let broken = || Refused::new(400, ReasonCode::ProtocolError);
+    let mut fields = invite
+        .all_headers()
+        .filter(|(name, _)| name.eq_ignore_ascii_case(b"Replaces"));
+    let field = fields.next();
+    let more = fields.next();
+    let value = field.filter(|_| more.is_none()).map(|(_, value)| value);
+    let replaces = Replaces::parse(value.ok_or_else(broken)?).map_err(|_| broken())?;
+    let (slot, target) = replaces_target(&replaces, cx);
+    target
+        .check_replace(replaces.is_early_only)
+        .map_err(|why| match why {
+            NotReplaced::NoDialog => Refused::new(481, ReasonCode::ReplacesUnknown),
+            NotReplaced::Ended => Refused::new(603, ReasonCode::ReplacesUnknown),
+            NotReplaced::Answered => Refused::new(486, ReasonCode::ReplacesAnswered),
+            NotReplaced::TooEarly => {
+                Refused::new(500, ReasonCode::ReplacesUnknown).with("Retry-After", "1")
+            }
+        })?;
+    let slot = slot.ok_or_else(|| Refused::new(481, ReasonCode::ReplacesUnknown))?;
+    Ok((slot, replaces))
+}
+
+/// The call that a `Replaces` names, and whether it can be replaced.
+fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, ReplacesTarget) {
+    let id = named_call(&replaces.to_tag);
+    // The id alone names the call too: applications read it from `sip.callID`. It gives no authority.
+    if id.as_bytes() != replaces.to_tag && !cx.services.tags().has_secret(&replaces.to_tag) {
+        return (None, ReplacesTarget::Unknown);
+    }
+    let Some(slot) = cx.calls.slot_of(id) else {
+        return if cx.calls.has_ended(id) {
+            (None, ReplacesTarget::Ended)
+        } else {
+            (None, ReplacesTarget::Unknown)
+        };
+    };
+    let Some(call) = cx.calls.get(slot) else {
+        return (None, ReplacesTarget::Unknown);
+    };
+    if call.sip_call_id() != replaces.call_id || !call.has_remote_tag(&replaces.from_tag) {
+        return (None, ReplacesTarget::Unknown);
+    }
+
+    let target = match (&call.side, call.state_machine.is_answered()) {
+        (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
+        (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
+        (_, true) if cx.calls.awaits_first_ack(call) => ReplacesTarget::Unconfirmed,
+        (_, true) => ReplacesTarget::Confirmed,
+    };
+    (Some(slot), target)
+}
+
+/// Whether the INVITE has the password of the call's account or trunk. On `false`, it has been challenged or refused.
+fn authenticate_or_refuse(call: &LiveCall, intake: &Intake<'_>, cx: &mut CallContext<'_>) -> bool {
+    if let Some(account) = &call.facts.account {
+        return cx.auth.verify_account_or_refuse(
+            account,
+            intake.request(),
+            cx.edge,
+            cx.endpoint,
+            cx.now,
+        );
+    }
+    if let Some((auth, trunk)) = authority::credentials(call, cx.services) {
+        return intake.authenticate(None, &auth, trunk.as_ref(), cx);
+    }
+    let refused = Refused::new(403, ReasonCode::SourceNotAllowed);
+    intake.refuse(None, &refused, cx);
+    false
+}
+
+/// Reads the INVITE without changing the call.
+fn prepare_replacement(
+    call: &LiveCall,
+    intake: &Intake<'_>,
+    cx: &CallContext<'_>,
+) -> Result<Replacement, Refused> {
+    let timer = intake.session_timer(cx.config)?;
+    let invite = intake.request();
+    let mut description = session(&call.media_options(), invite.flow.transport);
+    let local = cx
+        .config
+        .advertised_media_address(call.media.local(), invite.flow);
+    let (stream, body) = match invite.message.session_description() {
+        None => (None, description.offer(local).ok()),
+        Some(offer) => {
+            let stream = accept_offer(&mut description, &offer)?;
+            (Some(stream), description.answer(local))
+        }
+    };
+    // The shared port finds a call by its signalled address, which WebRTC media does not have.
+    if description.webrtc().is_some() && cx.services.media.is_shared_port(local.port()) {
+        return Err(Refused::new(488, ReasonCode::NoCommonCrypto));
+    }
+    let tag = cx.services.tags().of(call.id.as_str());
+    let dialog = Dialog::uas(invite.message, &tag, invite.flow)
+        .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
+        .with_host_name(cx.config.host_name(call.options(), invite.flow));
+    Ok(Replacement {
+        dialog,
+        session: timer,
+        description,
+        stream,
+        local,
+        body: body.unwrap_or_default(),
+    })
+}
+
+/// Sends BYE to the old peer, or CANCEL if it was still ringing, and 200 to the new one. Participant, media leg and
+/// record stay.
+fn replace(
+    call: &mut LiveCall,
+    replacement: Replacement,
+    invite: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    let dialog = replacement
+        .dialog
+        .with_refused_networks(cx.endpoint.refused_networks());
+    call.open_leg(cx);
+    call.send_bye(ReasonCode::Replaced, cx);
+    cx.services.capture.end(call.sip_call_id());
+    refer_out::end(call, cx.services);
+    let was_answered = call.state_machine.is_answered();
+    call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
+    call.referral = None;
+    call.flow = invite.flow;
+    call.peer_addresses.clear();
+    call.media.replace_peer(
+        replacement.description,
+        replacement.local,
+        invite.flow,
+        cx.services,
+    );
+    call.facts.remote_headers = RemoteHeaders::of(invite.message);
+    call.session = replacement.session;
+    match &mut call.side {
+        Side::Inbound(inbound) => {
+            inbound.dialog = dialog;
+            inbound.invite = Some(invite.tx);
+            // The 200 follows at once, without provisional responses.
+            inbound.reliable = None;
+        }
+        Side::Outbound(outbound) => outbound.continue_in(dialog, cx.endpoint, cx.now),
+    }
+    call.pin_dialog_of_phone();
+    cx.calls.await_ack(invite.tx, call.slot);
+    peer_changed(call, replacement.stream, cx.services);
+    let timer = call.session.begin(cx.now);
+    let contact = call.contact();
+    let tag = cx.services.tags().of(call.id.as_str());
+    let mut reply = Reply::new(200)
+        .to_tag(&tag)
+        .header("Contact", &contact)
+        .header("Allow", ALLOW)
+        .header("Supported", SUPPORTED)
+        .body("application/sdp", replacement.body.as_bytes());
+    for (name, value) in &timer {
+        reply = reply.header(name, value);
+    }
+    cx.endpoint.respond(invite.tx, &reply, cx.now);
+    if !was_answered {
+        call.final_status = 200;
+        call.handle_input(Input::Answered, cx.now);
+    }
+    call.drive(cx);
+}
+
+/// Updates trace, record, attributes and media of a call that has a new peer.
+fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Services) {
+    services.capture.begin(call.sip_call_id());
+    let sip_call_id = headers::text(call.sip_call_id());
+    let flow = call.flow;
+    services.plane.calls().update(&call.id, |record| {
+        record.continues_as(sip_call_id.clone());
+        record.parties.source = flow.peer;
+        record.parties.transport = flow.transport.as_str();
+    });
+    let remote_tag = call.dialog().map(|dialog| dialog.remote_tag().to_vec());
+    let filter = call.header_filter(services);
+    let shown = filter.dialog_attributes(call.sip_call_id(), &remote_tag.unwrap_or_default());
+    // An empty value removes that of the former peer.
+    let known = ["sip.callIDFull", "sip.callTag"]
+        .map(|name| (name, shown.get(name).map_or("", |value| &**value)));
+    call.set_attributes(&known, services);
+    match stream {
+        Some(stream) => call.apply_stream(stream, services),
+        None => call.media.await_answer(),
+    }
+}

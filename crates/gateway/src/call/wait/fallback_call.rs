@@ -1,0 +1,184 @@
+//! Calls the fallback number of a rule into the room of a waiting caller. The two calls end together.
+
+use rand::seq::IndexedRandom as _;
+use slotmap::SparseSecondaryMap;
+use tandem_coordination::outbound::{Dial, OutboundRequest, OwnAddresses};
+use tandem_model::{PhoneNumber, ReasonCode, TrunkId, international_prefix};
+
+use crate::call::outbound::placing;
+use crate::call::outbound::placing::request_into_room;
+use crate::call::table::CallTable;
+use crate::call::{CallContext, LiveCall};
+use crate::command::GatewayCommand;
+use crate::command::orders::{CallOrder, Requester};
+use crate::sip::next_hop::{MAX_TARGETS, next_hop};
+use crate::slot::Slot;
+
+/// The calls that take part in a fallback to a number.
+#[derive(Default)]
+pub(crate) struct FallbackCalls {
+    roles: SparseSecondaryMap<Slot, FallbackRole>,
+}
+
+#[derive(Clone, Copy)]
+enum FallbackRole {
+    /// The waiting caller, while the trunk is looked up.
+    LookingUp,
+    Caller {
+        callee: Slot,
+    },
+    Callee {
+        caller: Slot,
+    },
+}
+
+impl FallbackCalls {
+    /// Lets two calls that talk end separately, once one of them has moved to another room.
+    pub(crate) fn separate(&mut self, moved: &LiveCall, calls: &CallTable) {
+        let other = match self.roles.get(moved.slot) {
+            Some(&FallbackRole::Caller { callee })
+                if calls.get(callee).is_some_and(has_answered) =>
+            {
+                callee
+            }
+            Some(&FallbackRole::Callee { caller }) if has_answered(moved) => caller,
+            Some(_) | None => return,
+        };
+        self.roles.remove(moved.slot);
+        self.roles.remove(other);
+    }
+}
+
+/// Looks up the trunk; [`begin`] follows. Returns `false` if this gateway cannot call over the trunk.
+pub(super) fn order(
+    call: &LiveCall,
+    number: &PhoneNumber,
+    trunk: &TrunkId,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let Some(request) = request(call, number, trunk, cx) else {
+        return false;
+    };
+    let (Some(resolver), Ok(hop)) = (cx.resolver.cloned(), next_hop(&request)) else {
+        return false;
+    };
+    let caller = call.slot;
+    let requester = Requester::none(call.spans.call().clone());
+    let command_sender = cx.command_sender.clone();
+    tracing::debug!(
+        call = %call.id,
+        callee = %request.call,
+        "a call to a fallback number is requested"
+    );
+    resolver.clone().look_up(hop, move |found| {
+        let targets = found.into_iter().flatten().take(MAX_TARGETS).collect();
+        let order = Box::new(CallOrder {
+            request,
+            targets,
+            resolver,
+            requester,
+            contacts: Vec::new(),
+            referral: None,
+        });
+        if command_sender
+            .post(GatewayCommand::FallbackCall(caller.number(), order))
+            .is_err()
+        {
+            tracing::error!("the call to a fallback number was lost");
+        }
+    });
+    cx.fallback_calls
+        .roles
+        .insert(caller, FallbackRole::LookingUp);
+    true
+}
+
+/// The call to the fallback number. `None` if this gateway cannot call over the trunk.
+fn request(
+    call: &LiveCall,
+    number: &PhoneNumber,
+    trunk: &TrunkId,
+    cx: &CallContext<'_>,
+) -> Option<OutboundRequest> {
+    let catalog = cx.services.plane.catalog();
+    let trunk = catalog
+        .outbound_trunk(trunk)
+        .filter(|trunk| cx.services.may_call(&catalog, trunk))?;
+    let dial = Dial {
+        trunk_id: Some(trunk.id.clone()),
+        trunk: trunk.spec.clone(),
+        number: number.without_prefix(international_prefix(trunk.spec.options.as_deref())),
+        own: OwnAddresses::default(),
+        from_number: trunk.spec.numbers.choose(&mut rand::rng())?.clone(),
+        display_name: None,
+        dtmf: "".into(),
+        phones: None,
+    };
+    let room = cx.services.plane.calls().get(&call.id)?.room?;
+    let mut request = request_into_room(
+        cx.new_call_id(),
+        dial,
+        room,
+        call.hides_number()
+            .then(|| cx.services.plane.vault().pseudonym_key()),
+        catalog.revision(),
+    );
+    request.owner.account = call.facts.account_id().cloned();
+    request.limits.max_forwards = call.facts.hops_left;
+    // Several callers may wait in one room, and equal identities would replace each other.
+    request.participant.identity =
+        format!("{}_{}", request.participant.identity, request.call).into();
+    Some(request)
+}
+
+/// Places the call, if the caller still waits.
+pub(crate) fn begin(caller: Slot, order: CallOrder, cx: &mut CallContext<'_>) {
+    if cx.fallback_calls.roles.remove(caller).is_none() {
+        return;
+    }
+    let id = order.request.call.clone();
+    placing::begin(order, cx);
+    let Some(callee) = cx.calls.slot_of(id.as_str()) else {
+        return note_failure(caller, cx);
+    };
+    let roles = &mut cx.fallback_calls.roles;
+    roles.insert(caller, FallbackRole::Caller { callee });
+    roles.insert(callee, FallbackRole::Callee { caller });
+}
+
+/// The wait is over. The first of agent and callee has the caller, and the other one is no longer needed.
+pub(super) fn settle(caller: &LiveCall, cx: &mut CallContext<'_>) {
+    if let Some(&FallbackRole::Caller { callee }) = cx.fallback_calls.roles.get(caller.slot)
+        && cx.calls.get(callee).is_some_and(has_answered)
+    {
+        caller.replace_agents(None, cx.services);
+    } else {
+        end(caller, ReasonCode::Cancelled, cx);
+    }
+}
+
+/// Ends the other call of a pair. A caller whose callee has not answered goes on waiting.
+pub(crate) fn end(ended: &LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    let (other, has_failed) = match cx.fallback_calls.roles.remove(ended.slot) {
+        None | Some(FallbackRole::LookingUp) => return,
+        Some(FallbackRole::Caller { callee }) => (callee, false),
+        Some(FallbackRole::Callee { caller }) => (caller, !has_answered(ended)),
+    };
+    cx.fallback_calls.roles.remove(other);
+    if has_failed {
+        note_failure(other, cx);
+    } else if reason != ReasonCode::Transferred {
+        // After a transfer, a third party has taken the place in the room.
+        cx.with_call(other, |other, cx| other.end(reason, cx));
+    }
+}
+
+fn note_failure(caller: Slot, cx: &CallContext<'_>) {
+    if let Some(caller) = cx.calls.get(caller) {
+        cx.services.notice(&caller.id, ReasonCode::FallbackFailed);
+    }
+}
+
+fn has_answered(callee: &LiveCall) -> bool {
+    (200..300).contains(&callee.final_status) && callee.media.stream().is_some()
+}

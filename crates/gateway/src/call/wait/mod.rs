@@ -1,0 +1,44 @@
+//! Callers that wait for an agent or a person: their music and their fallback.
+
+pub(crate) mod fallback_call;
+
+use tandem_model::{Fallback, ReasonCode};
+use tandem_telemetry::instruments;
+
+use super::room::move_room;
+use super::{CallContext, LiveCall, ringing};
+
+/// Starts the sounds of the wait policy.
+pub(super) fn begin(call: &mut LiveCall, cx: &CallContext<'_>) {
+    call.hold.set_waiting(true);
+    call.follow_hold(cx);
+}
+
+/// Stops the sounds, and any fallback that has not ended the wait itself.
+pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    call.hold.set_waiting(false);
+    call.follow_hold(cx);
+    cx.ringing.stop_wait_fallback(call.slot);
+    fallback_call::settle(call, cx);
+}
+
+/// Turns to the rule's fallback. If that fails, the caller goes on waiting.
+pub(super) fn fall_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    let Some(fallback) = call.wait_policy().and_then(|policy| policy.fallback) else {
+        return;
+    };
+    cx.services.notice(&call.id, ReasonCode::WaitTimeout);
+    let (kind, has_begun) = match fallback {
+        Fallback::Agent(name) => ("agent", call.replace_agents(Some(&name), cx.services)),
+        Fallback::Number(number, trunk) => {
+            ("number", fallback_call::order(call, &number, &trunk, cx))
+        }
+        Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
+        Fallback::Room(room) => ("room", move_room::to_fallback(call, room, cx)),
+    };
+    tracing::debug!(call = %call.id, kind, has_begun, "a waiting caller turns to its fallback");
+    instruments::wait_fallback(kind);
+    if !has_begun {
+        cx.services.notice(&call.id, ReasonCode::FallbackFailed);
+    }
+}

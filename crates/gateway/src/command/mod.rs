@@ -1,0 +1,128 @@
+//! The messages that other threads send to a SIP thread.
+
+pub(crate) mod orders;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+use tandem_coordination::outbound::{Branch, PlaceError, PlacedCall, Settlement};
+use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode};
+use tandem_rooms::{RoomEvent, RpcRequest};
+use tandem_rtp_io::MediaEvent;
+use tandem_sip_io::{CommandSender, LookupResult, Resolver};
+use tandem_sip_proto::Flow;
+use tokio::sync::oneshot;
+
+use self::orders::{CallOrder, MoveOrder, Referred, ReferredBridge, TransferOrder};
+use crate::saved_call::SavedCall;
+
+/// A command or an event from another thread. A leading `u64` is the number of the call's slot.
+#[derive(Debug)]
+pub enum GatewayCommand {
+    /// An event of a media leg.
+    Media(u64, MediaEvent),
+    /// An event of a participant.
+    Room(u64, RoomEvent),
+    /// The room of a participant has moved from this node to another.
+    RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
+    /// Play a DTMF key that another participant has sent.
+    Key(u64, char),
+    /// Another participant calls a method of this one.
+    Rpc(u64, Box<RpcRequest>),
+    /// An API client has changed a participant.
+    ParticipantUpdated(u64),
+    /// The last attributes of a participant that is being removed from a room of this node.
+    LastAttributes(u64, Attributes),
+    /// Place a call.
+    Originate(Box<CallOrder>),
+    /// Place the call to the fallback number of a waiting caller.
+    FallbackCall(u64, Box<CallOrder>),
+    /// A step of ringing the phones of accounts.
+    Ring(Box<RingCommand>),
+    /// The looked-up addresses of the SIPREC recorder, for this call.
+    Recorder(CallId, LookupResult),
+    /// The looked-up targets of a redirected call.
+    Redirected(u64, Box<[u8]>, LookupResult),
+    /// The looked-up address of a host name in a peer's SDP.
+    MediaHost(u64, Box<str>, LookupResult),
+    /// The looked-up addresses of host names in the dialog of a call.
+    PeerAddresses(u64, Vec<IpAddr>),
+    /// Another thread has verified the address of this peer.
+    Verified(IpAddr),
+    /// The requester of this call no longer waits for the answer.
+    Abandoned(CallId),
+    /// End a call at an operator's request.
+    HangUp(CallId),
+    /// Ends a call that has reached a limit.
+    CutOff(CallId, ReasonCode),
+    /// Move the participant of a call to another room.
+    Move(Box<MoveOrder>),
+    /// Continue a call of a failed process, or drop calls that another node continues.
+    Failover(Box<FailoverOrder>),
+    /// Transfer the peer of a call.
+    Transfer(Box<TransferOrder>),
+    /// The looked-up targets of a call that a peer requested by REFER.
+    Referred(Box<Referred>),
+    /// Look up hosts that peers name with this resolver.
+    Resolver(Resolver),
+    /// Monitor and register these outbound trunks, and no others. For the first thread only.
+    Trunks(Vec<TrunkPlan>),
+    /// Accept no new calls, and remove all registrations.
+    Drain,
+    /// Refuse new calls, or accept them again, at an operator's request.
+    SetDraining(bool),
+    /// End all calls.
+    HangUpAll,
+    /// Reply when every BYE has its response, or can get none any more.
+    AwaitByes(oneshot::Sender<()>),
+}
+
+/// A command of the task that rings callees.
+#[derive(Debug)]
+pub enum RingCommand {
+    /// The ring with this sequence number is over, for the call in this slot.
+    Outcome {
+        slot: u64,
+        sequence: u64,
+        result: Result<Branch, PlaceError>,
+    },
+    /// The final status of the phones that the peer of the call in this slot has referred to.
+    Referred {
+        slot: u64,
+        status: u16,
+        bridge: Option<ReferredBridge>,
+    },
+    /// Connect or end a branch.
+    Settle(CallId, Settlement, oneshot::Sender<PlacedCall>),
+}
+
+impl RingCommand {
+    pub(crate) fn post(self, sender: &CommandSender<GatewayCommand>) {
+        if sender.post(GatewayCommand::Ring(Box::new(self))).is_err() {
+            tracing::error!("the gateway is too busy to connect or stop a ringing phone");
+        }
+    }
+}
+
+/// A command for the failover state of a SIP thread.
+#[derive(Debug)]
+pub struct FailoverOrder(pub(crate) Order);
+
+#[derive(Debug)]
+pub(crate) enum Order {
+    Resume(Box<SavedCall>, Flow),
+    /// Calls to drop, and the end of the new lease.
+    Fence(Vec<CallId>, Instant),
+}
+
+/// Instructions for one trunk.
+#[derive(Clone, Debug)]
+pub struct TrunkPlan {
+    /// The trunk.
+    pub(crate) trunk: Arc<OutboundTrunk>,
+    /// The targets to probe by OPTIONS. Absent if this gateway does not probe the trunk.
+    pub(crate) targets: Option<LookupResult>,
+    /// The registrars to register with. Absent if this gateway does not register the trunk.
+    pub(crate) registrars: Option<LookupResult>,
+}

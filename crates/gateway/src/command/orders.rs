@@ -1,0 +1,191 @@
+//! Requests for calls, transfers and moves, with the way back to their requesters.
+
+use tandem_coordination::outbound::{
+    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, TransferError,
+    TransferRequest, Transferred,
+};
+use tandem_model::{BRIDGE_ATTRIBUTE, CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_rooms::{Cluster, NodeUnreachable, ParticipantKind};
+use tandem_sip_io::{LookupResult, Resolver};
+use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
+use tokio::sync::oneshot;
+use tracing::Span;
+
+use crate::slot::Slot;
+
+/// An outbound call for the SIP thread to place.
+#[derive(Debug)]
+pub struct CallOrder {
+    pub(crate) request: OutboundRequest,
+    /// At least one.
+    pub(crate) targets: Vec<Flow>,
+    /// The registered phones that ring together; empty for a call over a trunk.
+    pub(crate) contacts: Vec<ForkTarget>,
+    /// Looks up the targets of redirections.
+    pub(crate) resolver: Resolver,
+    pub(crate) requester: Requester,
+    /// The REFER that requested the call, if any.
+    pub(crate) referral: Option<ReferTarget>,
+}
+
+/// A request to transfer the peer of a call.
+#[derive(Debug)]
+pub struct TransferOrder {
+    pub(crate) request: TransferRequest,
+    pub(crate) requester: oneshot::Sender<Result<Transferred, TransferError>>,
+}
+
+/// Reports the progress of a call to its requester, which may have disconnected.
+#[derive(Debug)]
+pub(crate) struct Requester {
+    begun: Option<oneshot::Sender<Result<Placed, NotTaken>>>,
+    answer: Option<oneshot::Sender<Result<(), CallFailed>>>,
+    /// The span of the request.
+    pub(crate) span: Span,
+}
+
+/// A call whose INVITE was sent.
+#[derive(Debug)]
+pub(crate) struct Placed {
+    /// Absent where the room's node runs an earlier version, which does not send it.
+    pub(crate) participant: Option<ParticipantSid>,
+    pub(crate) sip_call_id: Box<str>,
+}
+
+impl Requester {
+    /// For a call without a requester to report to.
+    pub(crate) fn none(span: Span) -> Self {
+        Self {
+            begun: None,
+            answer: None,
+            span,
+        }
+    }
+
+    /// For a requester that waits for the INVITE, and then for the answer.
+    pub(crate) fn new(
+        begun: oneshot::Sender<Result<Placed, NotTaken>>,
+        answer: oneshot::Sender<Result<(), CallFailed>>,
+        span: Span,
+    ) -> Self {
+        Self {
+            begun: Some(begun),
+            answer: Some(answer),
+            span,
+        }
+    }
+
+    pub(crate) fn report_begun(&mut self, placed: Placed) {
+        if let Some(begun) = self.begun.take() {
+            let _ = begun.send(Ok(placed));
+        }
+    }
+
+    pub(crate) fn report_refused(&mut self, reason: ReasonCode, text: impl Into<Box<str>>) {
+        if let Some(begun) = self.begun.take() {
+            let text = text.into();
+            let _ = begun.send(Err(NotTaken { reason, text }));
+        }
+    }
+
+    pub(crate) fn report_answered(&mut self) {
+        if let Some(answer) = self.answer.take() {
+            let _ = answer.send(Ok(()));
+        }
+    }
+
+    pub(crate) fn report_failed(&mut self, why: CallFailed) {
+        self.report_refused(why.reason, why.reason.cause());
+        if let Some(answer) = self.answer.take() {
+            let _ = answer.send(Err(why));
+        }
+    }
+}
+
+/// A request to move the participant of a call to another room.
+#[derive(Debug)]
+pub struct MoveOrder {
+    pub(crate) request: MoveRequest,
+    pub(crate) requester: oneshot::Sender<Result<(), MoveError>>,
+}
+
+/// A call that a peer requested by REFER, with its looked-up targets.
+#[derive(Debug)]
+pub struct Referred {
+    pub(crate) referral: ReferTarget,
+    pub(crate) request: Box<OutboundRequest>,
+    pub(crate) resolver: Resolver,
+    pub(crate) found: LookupResult,
+}
+
+/// The parts of the new INVITE that a REFER specifies, as the peer sent them.
+#[derive(Debug)]
+pub(crate) struct ReferTarget {
+    /// The call whose peer sent the REFER.
+    pub(crate) referrer: Slot,
+    pub(crate) refer_request: ReferRequest,
+}
+
+impl ReferTarget {
+    pub(crate) fn request(&self) -> &ReferRequest {
+        &self.refer_request
+    }
+
+    /// Writes the target and the header fields of Refer-To into the INVITE. The trunk's own fields take precedence: its
+    /// operator knows better than the peer what the provider needs.
+    pub(crate) fn complete(&self, invitation: &mut Invitation, own: &OwnAddresses) {
+        let to = &self.refer_request.to;
+        if own.request_uri.is_some() {
+            invitation.uri.clone_from(&to.uri);
+            invitation.to = [b"<", &*to.uri, b">"].concat();
+        }
+        let headers = &mut invitation.headers;
+        let is_named = |name: &str, one: &(String, Vec<u8>)| one.0.eq_ignore_ascii_case(name);
+        let added: Vec<_> = to
+            .headers
+            .iter()
+            .filter(|(name, _)| !headers.iter().any(|one| is_named(name, one)))
+            .cloned()
+            .collect();
+        headers.extend(added);
+        let replaces = to.replaces.as_ref().map(Replaces::value);
+        let by = self.refer_request.referred_by.clone();
+        for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
+            if let Some(value) = value {
+                headers.retain(|one| !is_named(name, one));
+                headers.push((name.to_owned(), value));
+            }
+        }
+    }
+}
+
+/// The bridge in which a transfer target is to replace its referrer.
+#[derive(Debug)]
+pub struct ReferredBridge {
+    room: RoomName,
+    id: Box<str>,
+    referrer: CallId,
+}
+
+impl ReferredBridge {
+    pub(crate) fn new(room: RoomName, id: Box<str>, referrer: CallId) -> Self {
+        Self { room, id, referrer }
+    }
+
+    pub(crate) async fn remove_last_call(&self, cluster: &Cluster) -> Result<(), NodeUnreachable> {
+        let mut calls = cluster.list_participants(&self.room).await?;
+        // The referrer's departure may not have reached the room yet.
+        calls.retain(|one| {
+            one.kind == ParticipantKind::Sip
+                && one.attributes.get(BRIDGE_ATTRIBUTE) == Some(&self.id)
+                && one.attributes.get("sip.callID").map(|id| &**id) != Some(self.referrer.as_str())
+        });
+        if let [last] = &calls[..] {
+            // The call may have ended meanwhile.
+            let _ = cluster
+                .remove_participant(&self.room, &last.identity)
+                .await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,82 @@
+//! The parties of a call.
+
+use std::sync::Arc;
+
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE};
+use tandem_sip_proto::Message;
+
+use crate::sip::headers;
+use crate::sip::remote_headers::RemoteHeaders;
+
+/// Information from the INVITE.
+#[derive(Clone, Default)]
+pub(crate) struct Facts {
+    pub(crate) caller: Box<str>,
+    pub(crate) called: Box<str>,
+    pub(crate) caller_host: Box<str>,
+    /// The caller requests privacy (RFC 3323, RFC 3325).
+    pub(crate) is_private: bool,
+    /// Attributes made from header fields. Taken when the call enters its room.
+    pub(crate) from_headers: Vec<(Box<str>, Box<str>)>,
+    pub(crate) remote_headers: RemoteHeaders,
+    /// The account of the peer, as it was when the call began.
+    pub(crate) account: Option<Arc<Account>>,
+    /// The `gr` parameter of the URI that an account has dialled.
+    pub(crate) instance: Option<Box<str>>,
+    /// The bridge of a call that ends together with another one.
+    pub(crate) bridge: Option<Box<str>>,
+    /// Max-Forwards for calls that continue this inbound one.
+    pub(crate) hops_left: Option<u8>,
+}
+
+impl Facts {
+    pub(crate) fn account_id(&self) -> Option<&AccountId> {
+        self.account.as_ref().map(|account| &account.id)
+    }
+
+    pub(crate) fn of_outbound(request: &OutboundRequest, plane: &ControlPlane) -> Self {
+        let phones = request.dial.phones.as_ref();
+        Self {
+            caller: request.dial.from_number.as_str().into(),
+            called: request.dial.number.as_str().into(),
+            account: phones.and_then(|phones| {
+                plane
+                    .catalog()
+                    .accounts()
+                    .by_id(phones.account.as_str())
+                    .cloned()
+            }),
+            bridge: request
+                .participant
+                .attributes
+                .get(BRIDGE_ATTRIBUTE)
+                .cloned(),
+            ..Self::default()
+        }
+    }
+
+    /// The caller, callee and privacy of an INVITE.
+    pub(crate) fn of_invite(invite: &Message) -> Self {
+        let user = |value: Result<tandem_sip_proto::NameAddr<'_>, _>| -> Box<str> {
+            value
+                .map(|value| value.uri().user_decoded().into_owned().into())
+                .unwrap_or_default()
+        };
+        let host = invite
+            .from()
+            .map(|from| String::from_utf8_lossy(from.uri().host()).into_owned());
+        Self {
+            caller: user(invite.from()),
+            called: user(invite.to()),
+            caller_host: host.unwrap_or_default().into(),
+            is_private: headers::asks_for_privacy(invite),
+            hops_left: invite
+                .max_forwards()
+                .and_then(Result::ok)
+                .map(|hops| hops.saturating_sub(1)),
+            ..Self::default()
+        }
+    }
+}

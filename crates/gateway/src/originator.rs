@@ -1,0 +1,340 @@
+//! Requests for outbound calls. The requester waits in its own task, the call runs on the SIP thread.
+
+use std::sync::Arc;
+
+use futures::FutureExt as _;
+use futures::future::BoxFuture;
+use tandem_call_log::CallRecord;
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
+use tandem_coordination::outbound::{
+    Begun, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
+    OutboundRequest, PlacedCall, Settlement, TransferError, TransferRequest, Transferred,
+};
+use tandem_coordination::phones::{Binding, PhoneRegistry};
+use tandem_coordination::usage::Usage;
+use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_rooms::Cluster;
+use tandem_sip_io::{CommandSender, LookupError, Resolver};
+use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{Flow, ForkTarget};
+use tokio::sync::oneshot;
+use tracing::Span;
+
+use crate::command::orders::{CallOrder, MoveOrder, Requester, TransferOrder};
+use crate::command::{GatewayCommand, RingCommand};
+use crate::sip::next_hop::{MAX_TARGETS, next_hop};
+use crate::toll;
+
+/// Places calls through this node's gateway.
+#[derive(Clone)]
+pub struct Originator {
+    // Not the whole `Coordination`: that holds this originator, and the cycle would keep the log open.
+    plane: ControlPlane,
+    usage: Arc<Usage>,
+    phones: Arc<PhoneRegistry>,
+    command_sender: CommandSender<GatewayCommand>,
+    rooms: Cluster,
+    resolver: Resolver,
+}
+
+impl Originate for Originator {
+    fn transfer(
+        &self,
+        request: TransferRequest,
+    ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
+        let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = Box::new(TransferOrder { request, requester });
+        let posted = sender.post(GatewayCommand::Transfer(order));
+        async move {
+            posted.map_err(|_| TransferError::CallGone)?;
+            outcome.await.unwrap_or(Err(TransferError::CallGone))
+        }
+        .boxed()
+    }
+
+    fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
+        let (requester, outcome) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let posted = sender.post(GatewayCommand::Move(Box::new(MoveOrder {
+            request,
+            requester,
+        })));
+        async move {
+            posted.map_err(|_| MoveError::CallGone)?;
+            outcome.await.unwrap_or(Err(MoveError::CallGone))
+        }
+        .boxed()
+    }
+
+    fn settle(
+        &self,
+        call: &CallId,
+        settlement: Settlement,
+    ) -> BoxFuture<'static, Option<PlacedCall>> {
+        let (requester, connected) = oneshot::channel();
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        RingCommand::Settle(call.clone(), settlement, requester).post(&sender);
+        connected.map(Result::ok).boxed()
+    }
+
+    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
+        let posted = self
+            .command_sender
+            .to_owner_of(call.as_str())
+            .post(GatewayCommand::HangUp(call.clone()));
+        posted.map_err(|_| GatewayBusy)
+    }
+
+    fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
+        let sender = self.command_sender.to_owner_of(call.as_str());
+        sender
+            .post(GatewayCommand::CutOff(call.clone(), reason))
+            .map_err(|_| GatewayBusy)
+    }
+
+    fn abandon(&self, call: &CallId) {
+        if self
+            .command_sender
+            .to_owner_of(call.as_str())
+            .post(GatewayCommand::Abandoned(call.clone()))
+            .is_err()
+        {
+            tracing::error!(
+                %call,
+                "a call whose requester has disconnected continues: the gateway is too busy to end it"
+            );
+        }
+    }
+
+    fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>> {
+        let originator = self.clone();
+        let span = Span::current();
+        async move {
+            let call = request.call.clone();
+            tracing::debug!(%call, "an outbound call is requested");
+            originator
+                .begin_within_limits(request, span)
+                .await
+                .inspect_err(|refusal| {
+                    tracing::debug!(%call, reason = %refusal.reason, "a requested call is refused");
+                })
+        }
+        .boxed()
+    }
+}
+
+impl Originator {
+    /// Places calls through the gateway behind this mailbox.
+    #[must_use]
+    pub fn new(
+        coordination: &Coordination,
+        command_sender: CommandSender<GatewayCommand>,
+        rooms: Cluster,
+        resolver: Resolver,
+    ) -> Self {
+        Self {
+            plane: coordination.plane().clone(),
+            usage: Arc::clone(coordination.usage()),
+            phones: Arc::clone(coordination.phones()),
+            command_sender,
+            rooms,
+            resolver,
+        }
+    }
+
+    /// Looks up the targets of the INVITE, in order of preference.
+    async fn targets(&self, request: &OutboundRequest) -> Result<Vec<Flow>, NotTaken> {
+        let unresolved = |text: String| refused(ReasonCode::TrunkUnresolved, text);
+        let hop = next_hop(request).map_err(unresolved)?;
+        let host = hop.host.clone();
+        let (reply, found) = oneshot::channel();
+        self.resolver.look_up(hop, |targets| {
+            // The requester may have disconnected.
+            let _ = reply.send(targets);
+        });
+        let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        let found = found.await.map_err(stopped)?;
+        let mut targets = found.map_err(|error| {
+            let reason = match error {
+                LookupError::Refused | LookupError::Own => ReasonCode::AddressRefused,
+                LookupError::NoAddress | LookupError::Unanswered | LookupError::Busy => {
+                    ReasonCode::TrunkUnresolved
+                }
+            };
+            refused(reason, format!("trunk.address is {host:?}: {error}"))
+        })?;
+        targets.truncate(MAX_TARGETS);
+        Ok(targets)
+    }
+
+    /// Checks the limits before any look-up. A call that then cannot begin does not count.
+    async fn begin_within_limits(
+        self,
+        request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let call = request.call.clone();
+        if self.plane.calls().has_live(&call)
+            && let Some(record) = self.plane.calls().get(&call)
+        {
+            return self.join_live(record).await;
+        }
+        toll::reserve(&self.plane, &self.usage, &request).await?;
+        self.begin(request, span)
+            .await
+            .inspect_err(|_| self.usage.cancel(&call))
+    }
+
+    /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same
+    /// id would pass every quota.
+    async fn join_live(&self, record: CallRecord) -> Result<Begun, NotTaken> {
+        let (Some(_), Some(room), Some(identity)) =
+            (record.times.answered, record.room, record.identity)
+        else {
+            return Err(refused(
+                ReasonCode::RequestPending,
+                "the call with this idempotency key still rings",
+            ));
+        };
+        let participant = self.look_up_participant(&room, &identity).await;
+        Ok(Begun {
+            call: PlacedCall {
+                participant,
+                sip_call_id: record.sip_call_id,
+            },
+            answer: std::future::ready(Ok(())).boxed(),
+        })
+    }
+
+    /// Asks the room's node for the participant id of a callee. After a quick refusal the callee has already left the
+    /// room. The INVITE was sent nevertheless, so the call counts as placed, and gets a random id that no participant
+    /// has.
+    async fn look_up_participant(&self, room: &RoomName, identity: &str) -> ParticipantSid {
+        let found = self.rooms.participant(room, identity).await;
+        let found = found.ok().and_then(Result::ok).map(|found| found.sid);
+        found.unwrap_or_else(|| ParticipantSid::from_random(rand::random()))
+    }
+
+    async fn begin(&self, mut request: OutboundRequest, span: Span) -> Result<Begun, NotTaken> {
+        let contacts = fork_targets(
+            &mut request.dial,
+            &self.phones,
+            self.plane.node_id(),
+            &self.resolver,
+        )
+        .await;
+        let targets = match request.dial.phones {
+            None => self.targets(&request).await?,
+            Some(_) if contacts.is_empty() => {
+                return Err(refused(
+                    ReasonCode::NotRegistered,
+                    ReasonCode::NotRegistered.cause(),
+                ));
+            }
+            Some(_) => contacts.iter().map(|contact| contact.flow).collect(),
+        };
+        let is_standby = request.role == Some(BranchRole::Standby);
+        let (begun, has_begun) = oneshot::channel();
+        let (answer, answered) = oneshot::channel();
+        let room = request.participant.room.clone();
+        let identity = request.participant.identity.clone();
+        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let order = CallOrder {
+            request,
+            targets,
+            contacts,
+            resolver: self.resolver.clone(),
+            requester: Requester::new(begun, answer, span),
+            referral: None,
+        };
+        if sender
+            .post(GatewayCommand::Originate(Box::new(order)))
+            .is_err()
+        {
+            return Err(refused(ReasonCode::GatewaysFull, "the gateway is too busy"));
+        }
+        let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        let placed = has_begun.await.map_err(stopped)??;
+        let participant = match placed.participant {
+            Some(participant) => participant,
+            // The real id follows when the branch is connected.
+            None if is_standby => ParticipantSid::from_random(rand::random()),
+            None => self.look_up_participant(&room, &identity).await,
+        };
+        Ok(Begun {
+            call: PlacedCall {
+                participant,
+                sip_call_id: placed.sip_call_id,
+            },
+            answer: answered
+                .map(|result| result.unwrap_or_else(|_| Err(stopping())))
+                .boxed(),
+        })
+    }
+}
+
+fn stopping() -> CallFailed {
+    CallFailed {
+        sip_status: None,
+        sip_phrase: "".into(),
+        reason: ReasonCode::Draining,
+    }
+}
+
+fn refused(reason: ReasonCode, text: impl Into<Box<str>>) -> NotTaken {
+    let text = text.into();
+    NotTaken { reason, text }
+}
+
+/// The contacts of a call that this gateway can reach; none for a call over a trunk. Sets the host in From and To to
+/// this gateway, so that phones can call back.
+pub(crate) async fn fork_targets(
+    dial: &mut Dial,
+    registry: &PhoneRegistry,
+    own_node: u64,
+    resolver: &Resolver,
+) -> Vec<ForkTarget> {
+    let mut targets = Vec::new();
+    let Some(phones) = &dial.phones else {
+        return targets;
+    };
+    let mut bindings = registry.bindings(&phones.account);
+    bindings.retain(|binding| phones.bindings.contains(&binding.key()));
+    for binding in bindings {
+        let flow = if binding.node == own_node {
+            Some(Flow {
+                peer: binding.target(),
+                ..binding.flow.to_flow()
+            })
+        } else {
+            direct_flow(&binding, resolver).await
+        };
+        targets.extend(flow.map(|flow| ForkTarget {
+            uri: binding.uri().into(),
+            path: binding.path().into(),
+            flow,
+        }));
+    }
+    if let Some(first) = targets.first() {
+        dial.trunk.address = first.flow.advertised.to_string().into();
+        dial.trunk.from_host = dial.trunk.address.clone();
+    }
+    targets
+}
+
+/// A new flow to a phone whose own gateway cannot call it. Browsers accept no connections.
+async fn direct_flow(binding: &Binding, resolver: &Resolver) -> Option<Flow> {
+    let transport = Some(binding.flow.transport).filter(|one| !one.is_websocket())?;
+    let destination = Destination {
+        host: binding.target().ip().to_string(),
+        port: Some(binding.target().port()),
+        transport: Some(transport),
+        is_secure: transport.is_secure(),
+    };
+    let (reply, found) = oneshot::channel();
+    // The requester may have disconnected.
+    resolver.look_up(destination, |flows| drop(reply.send(flows)));
+    found.await.ok()?.ok()?.first().copied()
+}

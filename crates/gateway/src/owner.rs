@@ -1,0 +1,91 @@
+//! The number that the SIP stack returns with each response or failure of a request of ours.
+
+use crate::slot::Slot;
+
+/// The part of the gateway that has sent a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Owner {
+    Call(Slot),
+    /// A probe or a registration of the trunk monitor.
+    TrunkTask(u32),
+    /// A BYE, which outlives its call.
+    Bye(u32),
+    /// A session with the SIPREC recorder.
+    Recording(u32),
+    /// A NOTIFY to the phone of an account.
+    Subscription(u32),
+}
+
+impl Owner {
+    // The upper half of a packed owner tells its kind. That of a call is the version of its slot, which is always odd.
+    // So all other kinds are even, and 0 is left for requests without an owner.
+    const TRUNK_TASK_KIND: u64 = 2;
+
+    const BYE_KIND: u64 = 4;
+
+    const RECORDING_KIND: u64 = 6;
+
+    /// `tandem-registrar` adds the lower half itself.
+    pub(crate) const SUBSCRIPTION_KIND: u64 = 20;
+
+    /// The number for the SIP stack.
+    pub(crate) fn pack(self) -> u64 {
+        let (kind, number) = match self {
+            Self::Call(slot) => return slot.number(),
+            Self::TrunkTask(number) => (Self::TRUNK_TASK_KIND, number),
+            Self::Bye(number) => (Self::BYE_KIND, number),
+            Self::Recording(number) => (Self::RECORDING_KIND, number),
+            Self::Subscription(number) => (Self::SUBSCRIPTION_KIND, number),
+        };
+        kind << 32 | u64::from(number)
+    }
+
+    /// The inverse of [`Self::pack`]. `None` for a request without an owner.
+    pub(crate) fn unpack(packed: u64) -> Option<Self> {
+        let number = packed as u32;
+        match packed >> 32 {
+            kind if kind % 2 == 1 => Some(Self::Call(Slot::of(packed))),
+            Self::TRUNK_TASK_KIND => Some(Self::TrunkTask(number)),
+            Self::BYE_KIND => Some(Self::Bye(number)),
+            Self::RECORDING_KIND => Some(Self::Recording(number)),
+            Self::SUBSCRIPTION_KIND => Some(Self::Subscription(number)),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use slotmap::SlotMap;
+
+    use super::*;
+
+    #[test]
+    fn owners_of_reused_slots() {
+        let mut calls = SlotMap::with_key();
+        let first = calls.insert(());
+        calls.remove(first);
+        for _ in 0..10 {
+            let slot = calls.insert(());
+            let owner = Owner::unpack(Owner::Call(slot).pack());
+            assert_eq!(owner, Some(Owner::Call(slot)));
+            assert_ne!(owner, Some(Owner::Call(first)));
+            calls.remove(slot);
+        }
+        assert_eq!(Owner::unpack(0), None);
+    }
+
+    #[test]
+    fn other_owners_keep_their_kind() {
+        for kind in [
+            Owner::TrunkTask,
+            Owner::Bye,
+            Owner::Recording,
+            Owner::Subscription,
+        ] {
+            for owner in [0, 1, u32::MAX].map(kind) {
+                assert_eq!(Owner::unpack(owner.pack()), Some(owner));
+            }
+        }
+    }
+}

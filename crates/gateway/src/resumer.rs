@@ -1,0 +1,106 @@
+//! Receives the calls of failed processes from `tandem-coordination`.
+
+use std::time::Instant;
+
+use tandem_call_log::CallRecord;
+use tandem_coordination::Coordination;
+use tandem_coordination::failover::{Orphan, Resume};
+use tandem_model::{CallId, ReasonCode};
+use tandem_sip_io::{CommandSender, Locals};
+use tandem_sip_proto::Flow;
+use tandem_telemetry::instruments;
+
+use crate::command::{FailoverOrder, GatewayCommand, Order};
+use crate::saved_call::{SavedCall, from_wire};
+
+/// CSeq numbers that each take-over skips: more requests than an owner sends after it has last saved a call.
+const SKIPPED_REQUESTS: u32 = 1_000;
+
+/// Passes the calls of failed processes to this node's gateway.
+pub struct Resumer {
+    coordination: Coordination,
+    command_sender: CommandSender<GatewayCommand>,
+    locals: Locals,
+}
+
+impl Resumer {
+    /// The gateway must have received [`GatewayCommand::Resolver`].
+    #[must_use]
+    pub fn new(
+        coordination: Coordination,
+        command_sender: CommandSender<GatewayCommand>,
+        locals: Locals,
+    ) -> Self {
+        Self {
+            coordination,
+            command_sender,
+            locals,
+        }
+    }
+
+    /// `None` if this node cannot open the call's transport. Only a client can open a WebSocket (RFC 7118 §5).
+    fn flow_to_peer(&self, saved: &SavedCall) -> Option<Flow> {
+        let dialog = Some(&saved.dialog).filter(|dialog| !dialog.transport.is_websocket())?;
+        // A TLS peer that had connected to the failed node must prove the name of its URI (RFC 5922 §7.3).
+        let name = saved.tls_name.clone().or_else(|| dialog.next_host());
+        self.locals
+            .flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
+    }
+}
+
+impl Resume for Resumer {
+    fn resume(&self, orphan: Orphan) {
+        let Orphan {
+            id,
+            facts,
+            take_overs,
+        } = orphan;
+        let Some(mut saved) = from_wire::call(&id, facts) else {
+            tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
+            return abandon(&self.coordination, &id, None);
+        };
+        saved
+            .dialog
+            .skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
+        saved.session.version += u64::from(take_overs);
+        let record = saved.record.clone();
+        let is_posted = self.flow_to_peer(&saved).is_some_and(|flow| {
+            post(
+                &self.command_sender.to_owner_of(id.as_str()),
+                Order::Resume(Box::new(saved), flow),
+            )
+        });
+        if !is_posted {
+            abandon(&self.coordination, &id, Some(record));
+        }
+    }
+
+    fn fence(&self, superseded: &[CallId], lease: Instant) {
+        for sender in self.command_sender.to_each() {
+            // If the queue is full, the next survey finds the same calls.
+            post(&sender, Order::Fence(superseded.to_vec(), lease));
+        }
+    }
+}
+
+fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
+    sender
+        .post(GatewayCommand::Failover(Box::new(FailoverOrder(order))))
+        .is_ok()
+}
+
+/// Gives up a call whose peer this node cannot even address.
+pub(crate) fn abandon(coordination: &Coordination, id: &CallId, record: Option<CallRecord>) {
+    instruments::failover_call("failed");
+    coordination.copies().end(id);
+    match record.filter(|_| !coordination.replication().is_contested(id)) {
+        Some(record) => {
+            let calls = coordination.plane().calls();
+            calls.resume(record);
+            calls.end(id, tandem_telemetry::now(), |record| {
+                record.reason = Some(ReasonCode::NodeLost)
+            });
+        }
+        None => coordination.copies().give_back(id),
+    }
+}

@@ -1,0 +1,217 @@
+//! Reads saved calls. Each function returns `None` for a value that this release does not know.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::time::Duration;
+
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_call_log::{CallRecord, CallState, Direction, Parties, Times, VerdictRecord};
+use tandem_coordination::outbound::OutboundRequest;
+use tandem_dispatch::{Entry, PinInput};
+use tandem_model::{
+    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Revision,
+    RoomName, Timestamp, TrunkId,
+};
+use tandem_rtp_proto::sdp::{Encryption, Policy, SavedSession};
+use tandem_rtp_proto::srtp::Seed;
+use tandem_rtp_proto::{Codec, Trust};
+use tandem_sip_proto::{SavedDialog, Transport};
+use tandem_wire::internal as wire;
+
+use super::SavedCall;
+use crate::facts::Facts;
+use crate::record;
+use crate::sip::headers;
+use crate::sip::remote_headers::RemoteHeaders;
+
+/// The verdicts of answered calls, besides the refusal of a PIN.
+const VERDICTS: [&str; 3] = ["enter", "ask-pin", "place"];
+
+pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
+    let mut call = wire::SavedCall::decode(facts).ok()?;
+    let dialog = dialog(call.dialog.take()?)?;
+    let has_moved = call
+        .participant
+        .as_ref()
+        .is_some_and(|participant| participant.has_moved);
+    let entry = optional(call.participant.take(), entry)?;
+    let record = CallRecord {
+        room: entry.as_ref().map(|entry| entry.room.clone()),
+        identity: entry.as_ref().map(|entry| entry.identity.clone()),
+        ..call_record(id, &call, &dialog)?
+    };
+    let media = call.media?;
+    Some(SavedCall {
+        max_duration: Duration::from_nanos(
+            call.ends_at_unix_nanos
+                .saturating_sub(record.times.started.unix_nanos),
+        ),
+        record,
+        facts: Facts {
+            caller: call.caller.into(),
+            called: call.called.into(),
+            caller_host: call.caller_host.into(),
+            is_private: call.record?.is_private,
+            from_headers: pairs(call.header_attributes),
+            remote_headers: RemoteHeaders::from_octets(call.remote_headers),
+            instance: None,
+            // The gateway finds the account in its catalog.
+            account: None,
+            bridge: entry
+                .as_ref()
+                .and_then(|entry| entry.attributes.get(BRIDGE_ATTRIBUTE).cloned()),
+            ..Facts::default()
+        },
+        dialog,
+        trust: if media.is_admitted {
+            Trust::Admitted
+        } else {
+            Trust::Confirmed
+        },
+        session: session(media)?,
+        entry,
+        has_moved,
+        request: optional(call.request, OutboundRequest::decode)?,
+        session_expires: call.session_expires,
+        tls_name: call.tls_name,
+        peer_addresses: addresses(&call.peer_addresses)?,
+        has_login: call.has_login,
+    })
+}
+
+fn call_record(id: &CallId, call: &wire::SavedCall, dialog: &SavedDialog) -> Option<CallRecord> {
+    let saved = call.record.as_ref()?;
+    let (direction, account) = match call.request {
+        None => (Direction::Inbound, &call.from_account),
+        Some(_) => (Direction::Outbound, &call.to_account),
+    };
+    let parties = Parties {
+        from: PhoneNumber::new(&call.caller),
+        to: PhoneNumber::new(&call.called),
+        source: dialog.peer,
+        transport: dialog.transport.as_str(),
+    };
+    let at = |unix_nanos| Timestamp { unix_nanos };
+    Some(CallRecord {
+        sip_call_id: headers::text(&dialog.call_id),
+        state: CallState::Active,
+        times: Times {
+            started: at(saved.started_unix_nanos),
+            answered: saved.answered_unix_nanos.map(at),
+            ended: None,
+        },
+        final_status: Some(200),
+        verdict: Some(verdict(saved, account.as_deref())?),
+        notices: saved
+            .notices
+            .iter()
+            .filter_map(|code| ReasonCode::of_code(code))
+            .collect(),
+        // The attributes of the participant have it.
+        hold: None,
+        former_sip_call_ids: saved
+            .former_sip_call_ids
+            .iter()
+            .map(|id| id.as_str().into())
+            .collect(),
+        ..record::begun(id, direction, parties)
+    })
+}
+
+fn verdict(saved: &wire::SavedRecord, account: Option<&str>) -> Option<VerdictRecord> {
+    Some(VerdictRecord {
+        // The word only labels the record, so an unknown one must not cost the call.
+        code: VERDICTS
+            .into_iter()
+            .find(|code| *code == saved.verdict)
+            .unwrap_or(VERDICTS[0]),
+        trunk: saved
+            .trunk_id
+            .as_deref()
+            .map(TrunkId::try_new)
+            .transpose()
+            .ok()?,
+        account: account.map(AccountId::try_new).transpose().ok()?,
+        rule: saved
+            .rule_id
+            .as_deref()
+            .map(DispatchRuleId::try_new)
+            .transpose()
+            .ok()?,
+        revision: Revision(saved.revision),
+        pin: match saved.pin_tag.as_deref() {
+            None => PinInput::NotAsked,
+            Some([]) => PinInput::Skipped,
+            Some(tag) => PinInput::Entered(PinTag(tag.try_into().ok()?)),
+        },
+        is_private: saved.is_private,
+    })
+}
+
+fn dialog(dialog: wire::SavedDialog) -> Option<SavedDialog> {
+    let octets = |octets: Bytes| Box::<[u8]>::from(&*octets);
+    Some(SavedDialog {
+        call_id: octets(dialog.call_id),
+        local: octets(dialog.local),
+        remote: octets(dialog.remote),
+        local_tag: octets(dialog.local_tag),
+        remote_tag: octets(dialog.remote_tag),
+        remote_target: octets(dialog.remote_target),
+        route_set: dialog.route_set.into_iter().map(octets).collect(),
+        local_sequence: dialog.local_sequence,
+        remote_sequence: dialog.remote_sequence,
+        via_addresses: addresses(&dialog.via_addresses)?,
+        is_secure: dialog.is_secure,
+        is_caller: dialog.is_caller,
+        transport: Transport::of(dialog.transport.as_bytes())?,
+        peer: dialog.peer.parse().ok()?,
+    })
+}
+
+fn session(media: wire::SavedMedia) -> Option<SavedSession> {
+    let policy = Policy {
+        codecs: Codec::ALL
+            .into_iter()
+            .filter(|codec| media.codecs.iter().any(|name| name == codec.name()))
+            .collect(),
+        encryption: match (media.requires_encryption, media.allows_encryption) {
+            (true, _) => Encryption::Require,
+            (false, true) => Encryption::Allow,
+            (false, false) => Encryption::Disable,
+        },
+        ..Policy::default()
+    };
+    Some(SavedSession {
+        policy,
+        seed: Seed(media.seed[..].try_into().ok()?),
+        origin: media.origin.parse().ok()?,
+        version: media.version,
+        description: media.description,
+    })
+}
+
+fn entry(participant: wire::SavedParticipant) -> Option<Entry> {
+    Some(Entry {
+        room: RoomName::try_new(&participant.room).ok()?,
+        identity: participant.identity.into(),
+        name: participant.name.into(),
+        metadata: participant.metadata.into(),
+        attributes: pairs(participant.attributes),
+    })
+}
+
+/// Reads a field that may be absent.
+fn optional<T, U>(field: Option<T>, read: fn(T) -> Option<U>) -> Option<Option<U>> {
+    field.map_or(Some(None), |value| read(value).map(Some))
+}
+
+fn addresses(texts: &[String]) -> Option<Vec<IpAddr>> {
+    texts.iter().map(|text| text.parse().ok()).collect()
+}
+
+fn pairs<T: FromIterator<(Box<str>, Box<str>)>>(map: BTreeMap<String, String>) -> T {
+    map.into_iter()
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect()
+}

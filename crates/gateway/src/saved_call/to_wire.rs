@@ -1,0 +1,132 @@
+//! Writes saved calls.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use prost::Message as _;
+use tandem_call_log::CallRecord;
+use tandem_dispatch::{Entry, PinInput};
+use tandem_rtp_proto::Trust;
+use tandem_rtp_proto::sdp::{Encryption, SavedSession};
+use tandem_sip_proto::SavedDialog;
+use tandem_wire::internal as wire;
+
+use super::SavedCall;
+
+/// Equal calls have equal octets.
+pub(crate) fn call(call: SavedCall) -> Bytes {
+    let max_nanos = u64::try_from(call.max_duration.as_nanos()).unwrap_or(u64::MAX);
+    let account = call
+        .record
+        .verdict
+        .as_ref()
+        .and_then(|verdict| Some(verdict.account.as_ref()?.to_string()));
+    let (from_account, to_account) = match call.request {
+        None => (account, None),
+        Some(_) => (None, account),
+    };
+    let message = wire::SavedCall {
+        record: record(&call.record),
+        dialog: Some(dialog(call.dialog)),
+        media: Some(media(call.session, call.trust)),
+        participant: call.entry.map(|entry| participant(entry, call.has_moved)),
+        request: call.request.map(|request| request.encode()),
+        ends_at_unix_nanos: call
+            .record
+            .times
+            .started
+            .unix_nanos
+            .saturating_add(max_nanos),
+        session_expires: call.session_expires,
+        caller: call.facts.caller.into(),
+        called: call.facts.called.into(),
+        caller_host: call.facts.caller_host.into(),
+        header_attributes: map(call.facts.from_headers),
+        remote_headers: call.facts.remote_headers.into_octets(),
+        tls_name: call.tls_name,
+        peer_addresses: texts(&call.peer_addresses),
+        has_login: call.has_login,
+        from_account,
+        to_account,
+    };
+    message.encode_to_vec().into()
+}
+
+fn record(record: &CallRecord) -> Option<wire::SavedRecord> {
+    let verdict = record.verdict.as_ref()?;
+    Some(wire::SavedRecord {
+        started_unix_nanos: record.times.started.unix_nanos,
+        answered_unix_nanos: record.times.answered.map(|at| at.unix_nanos),
+        verdict: verdict.code.to_owned(),
+        trunk_id: verdict.trunk.as_ref().map(ToString::to_string),
+        rule_id: verdict.rule.as_ref().map(ToString::to_string),
+        revision: verdict.revision.0,
+        pin_tag: match verdict.pin {
+            PinInput::NotAsked => None,
+            PinInput::Skipped => Some(Bytes::new()),
+            PinInput::Entered(tag) => Some(Bytes::copy_from_slice(&tag.0)),
+        },
+        is_private: verdict.is_private,
+        notices: texts(&record.notices),
+        former_sip_call_ids: texts(&record.former_sip_call_ids),
+    })
+}
+
+fn dialog(dialog: SavedDialog) -> wire::SavedDialog {
+    wire::SavedDialog {
+        call_id: dialog.call_id.into(),
+        local: dialog.local.into(),
+        remote: dialog.remote.into(),
+        local_tag: dialog.local_tag.into(),
+        remote_tag: dialog.remote_tag.into(),
+        remote_target: dialog.remote_target.into(),
+        route_set: dialog.route_set.into_iter().map(Bytes::from).collect(),
+        local_sequence: dialog.local_sequence,
+        remote_sequence: dialog.remote_sequence,
+        via_addresses: texts(&dialog.via_addresses),
+        is_secure: dialog.is_secure,
+        is_caller: dialog.is_caller,
+        transport: dialog.transport.as_str().to_owned(),
+        peer: dialog.peer.to_string(),
+    }
+}
+
+fn media(session: SavedSession, trust: Trust) -> wire::SavedMedia {
+    wire::SavedMedia {
+        description: session.description,
+        origin: session.origin.to_string(),
+        version: session.version,
+        seed: Bytes::copy_from_slice(&session.seed.0),
+        codecs: session
+            .policy
+            .codecs
+            .iter()
+            .map(|codec| codec.name().to_owned())
+            .collect(),
+        allows_encryption: session.policy.encryption != Encryption::Disable,
+        requires_encryption: session.policy.encryption == Encryption::Require,
+        is_admitted: trust == Trust::Admitted,
+    }
+}
+
+fn participant(entry: Entry, has_moved: bool) -> wire::SavedParticipant {
+    wire::SavedParticipant {
+        room: entry.room.as_str().to_owned(),
+        identity: entry.identity.into(),
+        name: entry.name.into(),
+        metadata: entry.metadata.into(),
+        attributes: map(entry.attributes),
+        has_moved,
+    }
+}
+
+fn texts(values: &[impl ToString]) -> Vec<String> {
+    values.iter().map(ToString::to_string).collect()
+}
+
+fn map(pairs: impl IntoIterator<Item = (Box<str>, Box<str>)>) -> BTreeMap<String, String> {
+    pairs
+        .into_iter()
+        .map(|(name, value)| (name.into(), value.into()))
+        .collect()
+}

@@ -1,0 +1,77 @@
+//! The handles of other crates that a gateway works with.
+
+use std::net::IpAddr;
+
+use tandem_call_log::{CallEvent, TransferStep};
+use tandem_control_plane::ControlPlane;
+use tandem_coordination::Coordination;
+use tandem_dispatch::placement::may_serve;
+use tandem_model::{CallId, OutboundTrunk, ReasonCode};
+use tandem_provisioning::Catalog;
+use tandem_rooms::Rooms;
+use tandem_rtp_io::Media;
+use tandem_sip_proto::{Flow, Message, RefusedNetworks};
+use tandem_sip_trace::Capture;
+
+use crate::record::repair;
+use crate::sip::dialog_tags::DialogTags;
+
+/// The services that a gateway uses.
+#[derive(Clone)]
+pub struct Services {
+    /// Catalog, matcher, secrets and call records.
+    pub plane: ControlPlane,
+    /// Nodes, quotas, phones, ringing and the copies of calls.
+    pub coordination: Coordination,
+    /// Rooms.
+    pub rooms: Rooms,
+    /// Media.
+    pub media: Media,
+    /// Traces of calls.
+    pub capture: Capture,
+    /// Networks that a peer cannot make this node send to.
+    pub refused: RefusedNetworks,
+}
+
+impl Services {
+    /// Adds a notice to the record of a live call.
+    pub(crate) fn notice(&self, call: &CallId, reason: ReasonCode) {
+        tracing::debug!(%call, %reason, "the record of a call gets a notice");
+        self.plane
+            .calls()
+            .update(call, |record| record.notice(reason));
+    }
+
+    /// Whether media may be sent to `ip`. The host of the peer's SIP is always allowed.
+    pub(crate) fn may_send(&self, ip: IpAddr, flow: Flow) -> bool {
+        ip.is_unspecified() || ip == flow.peer.ip() || !self.refused.contains(ip)
+    }
+
+    /// Reports a step of a call's transfer to webhooks.
+    pub(crate) fn report_transfer(&self, call: &CallId, step: TransferStep) {
+        tracing::debug!(%call, ?step, "a transfer takes a step");
+        self.plane.calls().tell(call, CallEvent::Transfer(step));
+    }
+
+    /// Records that a message of the peer had a grammar error in a part that the call does not need.
+    pub(crate) fn note_repair(&self, call: &CallId, message: &Message) {
+        if let Some(reason) = repair(call, message) {
+            let calls = self.plane.calls();
+            calls.update(call, |record| record.notice(reason));
+        }
+    }
+
+    pub(crate) fn tags(&self) -> DialogTags<'_> {
+        DialogTags::new(self.plane.vault())
+    }
+
+    /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
+    /// one.
+    pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
+        let gateways = self.coordination.nodes().gateways();
+        let own = self.plane.node_id();
+        let here = gateways.iter().find(|gateway| gateway.node == own);
+        let country = trunk.spec.destination_country;
+        here.is_none_or(|here| may_serve(catalog, country, here))
+    }
+}

@@ -1,0 +1,96 @@
+//! A request of a peer that awaits its response.
+
+use std::time::Instant;
+
+use tandem_model::ReasonCode;
+use tandem_sip_proto::{DialogError, Endpoint, Flow, Message, Reply, ServerTx};
+
+use super::offer::RefusedOffer;
+use super::{SUPPORTED, headers};
+
+/// A received request, with its transaction and its way in.
+#[derive(Clone, Copy)]
+pub(crate) struct IncomingRequest<'a> {
+    pub(crate) tx: ServerTx,
+    pub(crate) message: &'a Message,
+    pub(crate) flow: Flow,
+}
+
+impl IncomingRequest<'_> {
+    /// Refuses a request inside a dialog.
+    pub(crate) fn refuse(self, refused: &Refused, endpoint: &mut Endpoint, now: Instant) {
+        let text = headers::reason(refused.status, refused.reason);
+        let mut reply = Reply::new(refused.status).header("Reason", &text);
+        for (name, value) in &refused.fields {
+            reply = reply.header(name, value);
+        }
+        endpoint.respond(self.tx, &reply, now);
+    }
+}
+
+/// The final response to a refused request.
+pub(crate) struct Refused {
+    pub(crate) status: u16,
+    pub(crate) reason: ReasonCode,
+    pub(crate) fields: Vec<(&'static str, String)>,
+}
+
+impl Refused {
+    /// The status in the record of an INVITE that gets no response.
+    pub(crate) const NO_RESPONSE: u16 = 0;
+
+    pub(crate) fn new(status: u16, reason: ReasonCode) -> Self {
+        Self {
+            status,
+            reason,
+            fields: Vec::new(),
+        }
+    }
+
+    /// Adds a header field.
+    pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
+        self.fields.push((name, value.to_owned()));
+        self
+    }
+
+    /// The refusal of a session interval below `least` seconds (RFC 4028 §6).
+    pub(crate) fn session_too_short(least: u32) -> Self {
+        Self::new(422, ReasonCode::SessionTooShort).with("Min-SE", &least.to_string())
+    }
+}
+
+impl From<RefusedOffer> for Refused {
+    fn from(error: RefusedOffer) -> Self {
+        let fields = error
+            .warning
+            .map(|warning| ("Warning", warning))
+            .into_iter()
+            .collect();
+        Self {
+            status: error.status,
+            reason: error.reason,
+            fields,
+        }
+    }
+}
+
+impl From<DialogError> for Refused {
+    fn from(error: DialogError) -> Self {
+        let reason = match error {
+            DialogError::Elsewhere => ReasonCode::NoDialog,
+            DialogError::OutOfOrder => ReasonCode::OutOfOrder,
+        };
+        Self::new(error.status(), reason)
+    }
+}
+
+/// The response to OPTIONS (RFC 3261 §11.2).
+pub(crate) fn capabilities(status: u16) -> Reply<'static> {
+    Reply::new(status)
+        .to_tag("options")
+        .header("Allow", tandem_sip_proto::ALLOW)
+        .header("Accept", tandem_sip_proto::SESSION_BODIES)
+        .header("Accept-Encoding", "identity")
+        .header("Accept-Language", "en")
+        .header("Supported", SUPPORTED)
+}

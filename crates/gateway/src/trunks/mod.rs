@@ -1,0 +1,7 @@
+//! Probes the providers of outbound trunks, and registers with them.
+//!
+//! `planner.rs` follows the catalog in a task, and `monitor.rs` sends the requests on the first SIP thread.
+
+mod binding;
+pub(crate) mod monitor;
+pub(crate) mod planner;

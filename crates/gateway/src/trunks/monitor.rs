@@ -1,0 +1,494 @@
+//! Monitors the providers of outbound trunks by OPTIONS, and registers trunks with their registrars.
+//!
+//! Each probe and registration has its own packed [`Owner`], by which it is found.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+
+use ahash::RandomState;
+use tandem_call_log::trunks::{
+    RegistrationStage, RegistrationState as Registered, TargetHealth, TargetState, TrunkState,
+    TrunkStates,
+};
+use tandem_control_plane::Vault;
+use tandem_model::{Timestamp, TrunkId};
+use tandem_sip_proto::{
+    ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
+};
+use tandem_telemetry::{instruments, now as wall_clock};
+
+use super::binding::{binding, probe_uri};
+use crate::command::TrunkPlan;
+use crate::config::GatewayConfig;
+use crate::owner::Owner;
+use crate::sip::next_hop::MAX_TARGETS;
+
+/// Maximum number of OPTIONS without a response yet.
+const MAX_PENDING: usize = 64;
+/// How long a probe waits if too many are pending.
+const RETRY_DELAY: Duration = Duration::from_millis(100);
+
+/// All monitored trunks, with their probes and registrations.
+pub(crate) struct TrunkMonitor {
+    trunks: BTreeMap<TrunkId, MonitoredTrunk>,
+    /// Probes and registrations, by the owner of their requests.
+    tasks: HashMap<u64, Task, RandomState>,
+    deadlines: Deadlines<u64>,
+    last_owner: u32,
+    pending: usize,
+    states: TrunkStates,
+    is_draining: bool,
+}
+
+/// State of one trunk.
+#[derive(Default)]
+struct MonitoredTrunk {
+    fault: Option<Box<str>>,
+    registrar: Box<str>,
+    /// The owners of its probes, in the order of its targets.
+    probes: Vec<u64>,
+    registrant: Option<u64>,
+    /// The trunk is no longer monitored, and its registration is being removed.
+    is_leaving: bool,
+}
+
+struct Task {
+    trunk: TrunkId,
+    deadline: Option<Instant>,
+    work: Work,
+}
+
+enum Work {
+    Probe(Box<Probe>),
+    Register(Box<Registrant>),
+}
+
+impl Work {
+    fn poll_timeout(&self) -> Option<Instant> {
+        match self {
+            Self::Probe(probe) => Some(probe.poll_timeout()),
+            Self::Register(registrant) => registrant.poll_timeout(),
+        }
+    }
+
+    fn remove_registration(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if let Self::Register(registrant) = self {
+            registrant.remove(endpoint, now);
+        }
+    }
+}
+
+impl TrunkMonitor {
+    pub(crate) fn new(states: TrunkStates) -> Self {
+        Self {
+            trunks: BTreeMap::new(),
+            tasks: HashMap::default(),
+            deadlines: Deadlines::default(),
+            last_owner: 0,
+            pending: 0,
+            states,
+            is_draining: false,
+        }
+    }
+
+    /// Follows these plans from now on, and stops monitoring all other trunks.
+    pub(crate) fn follow(
+        &mut self,
+        plans: Vec<TrunkPlan>,
+        vault: &Vault,
+        config: &GatewayConfig,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        if self.is_draining {
+            return;
+        }
+        let planned: BTreeSet<&TrunkId> = plans.iter().map(|plan| &plan.trunk.id).collect();
+        let gone = self.trunks.keys().filter(|id| !planned.contains(id));
+        let gone: Vec<TrunkId> = gone.cloned().collect();
+        for id in gone {
+            self.stop_monitoring(&id, endpoint, now);
+        }
+        for plan in plans {
+            self.follow_plan(&plan, vault, config, endpoint, now);
+        }
+    }
+
+    /// Removes all registrations, stops all probes, and ignores further plans.
+    pub(crate) fn drain(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        self.is_draining = true;
+        let all: Vec<TrunkId> = self.trunks.keys().cloned().collect();
+        for id in all {
+            self.stop_monitoring(&id, endpoint, now);
+        }
+    }
+
+    /// Moves targets that are known to be down behind the others.
+    pub(crate) fn prefer_up(&self, trunk: Option<&TrunkId>, targets: &mut [Flow]) {
+        let Some(monitored) = trunk.and_then(|id| self.trunks.get(id)) else {
+            return;
+        };
+        targets.sort_by_key(|flow| {
+            let probe = monitored
+                .probes
+                .iter()
+                .filter_map(|owner| self.probe(*owner));
+            let mut probe = probe.filter(|probe| is_same(probe.target(), flow));
+            probe.any(|probe| probe.health() == Health::Down)
+        });
+    }
+
+    /// The monitored trunk whose provider or registrar has this address.
+    pub(crate) fn trunk_at(&self, ip: IpAddr) -> Option<&TrunkId> {
+        let is_there = |flow: &Flow| flow.peer.ip() == ip;
+        let mut tasks = self.tasks.values();
+        let found = tasks.find(|task| match &task.work {
+            Work::Probe(probe) => is_there(probe.target()),
+            Work::Register(registrant) => registrant.targets().iter().any(is_there),
+        });
+        found.map(|task| &task.trunk)
+    }
+
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        self.deadlines.earliest()
+    }
+
+    pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        while let Some((_, owner)) = self.deadlines.pop_due(now) {
+            if let Some(task) = self.tasks.get_mut(&owner) {
+                task.deadline = None;
+            }
+            let is_full = self.pending >= MAX_PENDING;
+            self.update_task(owner, now, |work| match work {
+                Work::Probe(probe) if is_full && probe.is_due(now) => {
+                    probe.postpone(now + RETRY_DELAY)
+                }
+                Work::Probe(probe) => probe.handle_timeout(endpoint, now),
+                Work::Register(registrant) => registrant.handle_timeout(endpoint, now),
+            });
+        }
+    }
+
+    pub(crate) fn handle_response(
+        &mut self,
+        owner: u64,
+        tx: ClientTx,
+        message: &Message,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.update_task(owner, now, |work| match work {
+            Work::Probe(probe) => probe.handle_response(tx, message, now),
+            Work::Register(registrant) => registrant.handle_response(tx, message, endpoint, now),
+        });
+    }
+
+    pub(crate) fn handle_failure(
+        &mut self,
+        owner: u64,
+        tx: ClientTx,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        self.update_task(owner, now, |work| match work {
+            Work::Probe(probe) => probe.handle_failure(tx, now),
+            Work::Register(registrant) => registrant.handle_failure(tx, endpoint, now),
+        });
+    }
+
+    fn follow_plan(
+        &mut self,
+        plan: &TrunkPlan,
+        vault: &Vault,
+        config: &GatewayConfig,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let id = &plan.trunk.id;
+        let monitored = self.trunks.entry(id.clone()).or_default();
+        monitored.is_leaving = false;
+        let faults = [&plan.targets, &plan.registrars].into_iter().flatten();
+        let fault = faults.filter_map(|found| found.as_ref().err()).next();
+        monitored.fault = fault.map(|error| error.to_string().into());
+        self.update_probes(plan, config, endpoint, now);
+        self.update_registration(plan, vault, config, endpoint, now);
+        self.publish_state(id, now);
+    }
+
+    /// Probes the targets of the plan. Existing probes of these targets continue, others end.
+    fn update_probes(
+        &mut self,
+        plan: &TrunkPlan,
+        config: &GatewayConfig,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let spec = &plan.trunk.spec;
+        let interval = spec
+            .options
+            .as_ref()
+            .and_then(|options| options.health_interval);
+        let targets = plan.targets.iter().flatten().flatten();
+        let targets = targets.take(MAX_TARGETS).zip(interval.into_iter().cycle());
+        let old = self.trunks.get_mut(&plan.trunk.id);
+        let mut old = old.map_or_else(Vec::new, |monitored| std::mem::take(&mut monitored.probes));
+        let mut probes = Vec::new();
+        for (target, interval) in targets {
+            let is_its = |owner: &u64| {
+                let probe = self.probe(*owner);
+                probe.is_some_and(|probe| {
+                    is_same(probe.target(), target) && probe.interval() == interval
+                })
+            };
+            if let Some(at) = old.iter().position(is_its) {
+                probes.push(old.remove(at));
+                continue;
+            }
+            let owner = self.next_owner();
+            let names = (owner, call_id(), rand::random());
+            let host = config.host_name(spec.options.as_deref(), *target);
+            let probe =
+                Probe::new(*target, probe_uri(spec), interval, names, now).with_host_name(host);
+            self.insert(owner, &plan.trunk.id, Work::Probe(Box::new(probe)));
+            probes.push(owner);
+        }
+        for owner in old {
+            self.end_probe(owner, endpoint, now);
+        }
+        if let Some(monitored) = self.trunks.get_mut(&plan.trunk.id) {
+            monitored.probes = probes;
+        }
+    }
+
+    fn update_registration(
+        &mut self,
+        plan: &TrunkPlan,
+        vault: &Vault,
+        config: &GatewayConfig,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        let id = &plan.trunk.id;
+        let spec = &plan.trunk.spec;
+        let current = self
+            .trunks
+            .get(id)
+            .and_then(|monitored| monitored.registrant);
+        let first = plan.registrars.iter().flatten().flatten().next();
+        let host = first.map(|flow| config.host_name(spec.options.as_deref(), *flow));
+        // Without a DNS response the registration stays as it is.
+        let before = || Some(self.registrant(current?)?.binding().host.clone());
+        let host = host.or_else(before).unwrap_or_default();
+        let registrars = plan.registrars.as_ref();
+        let wanted = registrars.and_then(|_| binding(spec, vault, host));
+        let is_wanted = match current.and_then(|owner| self.registrant(owner)) {
+            Some(registrant) => wanted.as_ref() == Some(registrant.binding()),
+            None => false,
+        };
+        if !is_wanted && let Some(owner) = current {
+            self.update_task(owner, now, |work| work.remove_registration(endpoint, now));
+            // The response to its removal must not change the state of the trunk.
+            self.forget_registrant(id);
+        }
+        let Some(binding) = wanted else { return };
+        let owner = match current.filter(|_| is_wanted) {
+            Some(owner) => owner,
+            None => {
+                let owner = self.next_owner();
+                let registrar = binding.registrar.trim_start_matches("sip:").into();
+                let registrant = Registrant::new(binding, owner, call_id(), rand::random());
+                self.insert(owner, id, Work::Register(Box::new(registrant)));
+                if let Some(monitored) = self.trunks.get_mut(id) {
+                    monitored.registrant = Some(owner);
+                    monitored.registrar = registrar;
+                }
+                owner
+            }
+        };
+        let targets = plan.registrars.iter().flatten().flatten();
+        let targets: Vec<Flow> = targets.take(MAX_TARGETS).copied().collect();
+        if !targets.is_empty() {
+            self.update_task(owner, now, |work| {
+                if let Work::Register(registrant) = work {
+                    registrant.set_targets(targets, now);
+                }
+            });
+        }
+    }
+
+    /// Stops monitoring a trunk, and removes its registration.
+    fn stop_monitoring(&mut self, id: &TrunkId, endpoint: &mut Endpoint, now: Instant) {
+        let Some(monitored) = self.trunks.get_mut(id) else {
+            return;
+        };
+        monitored.is_leaving = true;
+        let probes = std::mem::take(&mut monitored.probes);
+        let registrant = monitored.registrant;
+        for owner in probes {
+            self.end_probe(owner, endpoint, now);
+        }
+        match registrant {
+            Some(owner) => {
+                self.update_task(owner, now, |work| work.remove_registration(endpoint, now))
+            }
+            None => self.publish_state(id, now),
+        }
+    }
+
+    fn forget_registrant(&mut self, id: &TrunkId) {
+        if let Some(monitored) = self.trunks.get_mut(id) {
+            monitored.registrant = None;
+        }
+    }
+
+    fn end_probe(&mut self, owner: u64, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(mut task) = self.tasks.remove(&owner) {
+            self.deadlines.set(owner, task.deadline, None);
+            if let Work::Probe(probe) = &mut task.work {
+                self.pending -= usize::from(probe.is_open());
+                probe.stop(endpoint, now);
+            }
+        }
+    }
+
+    fn insert(&mut self, owner: u64, trunk: &TrunkId, work: Work) {
+        let deadline = work.poll_timeout();
+        self.deadlines.set(owner, None, deadline);
+        let trunk = trunk.clone();
+        let task = Task {
+            trunk,
+            deadline,
+            work,
+        };
+        self.tasks.insert(owner, task);
+    }
+
+    /// Calls `does` on a task, then sets the task's timer and publishes the state of its trunk.
+    fn update_task(&mut self, owner: u64, now: Instant, does: impl FnOnce(&mut Work)) {
+        let Some(task) = self.tasks.get_mut(&owner) else {
+            return;
+        };
+        let was_open = matches!(&task.work, Work::Probe(probe) if probe.is_open());
+        does(&mut task.work);
+        let is_open = matches!(&task.work, Work::Probe(probe) if probe.is_open());
+        self.pending = self.pending + usize::from(is_open) - usize::from(was_open);
+        if let Work::Probe(probe) = &task.work
+            && was_open
+            && !is_open
+        {
+            instruments::trunk_probed(outcome(probe));
+        }
+        let next = task.work.poll_timeout();
+        self.deadlines
+            .set(owner, std::mem::replace(&mut task.deadline, next), next);
+        let trunk = task.trunk.clone();
+        let is_over = matches!(&task.work, Work::Register(registrant)
+            if registrant.state(now) == RegistrationState::Removed);
+        if is_over {
+            self.tasks.remove(&owner);
+        }
+        // Sending OPTIONS does not change the published state.
+        if !is_open {
+            self.publish_state(&trunk, now);
+        }
+    }
+
+    /// Publishes the state of a trunk. Removes a trunk that is no longer monitored or registered.
+    fn publish_state(&mut self, id: &TrunkId, now: Instant) {
+        let Some(monitored) = self.trunks.get(id) else {
+            return;
+        };
+        let registrant = monitored
+            .registrant
+            .and_then(|owner| self.registrant(owner));
+        if monitored.is_leaving && registrant.is_none() {
+            self.trunks.remove(id);
+            return self.states.set(id, None);
+        }
+        let targets = monitored
+            .probes
+            .iter()
+            .filter_map(|owner| self.probe(*owner));
+        let state = TrunkState {
+            fault: monitored.fault.clone(),
+            targets: targets.map(target_state).collect(),
+            registration: registrant.map(|one| registered(one, &monitored.registrar, now)),
+        };
+        self.states.set(id, Some(state));
+    }
+
+    fn next_owner(&mut self) -> u64 {
+        self.last_owner = self.last_owner.wrapping_add(1);
+        Owner::TrunkTask(self.last_owner).pack()
+    }
+
+    fn probe(&self, owner: u64) -> Option<&Probe> {
+        match &self.tasks.get(&owner)?.work {
+            Work::Probe(probe) => Some(probe),
+            Work::Register(_) => None,
+        }
+    }
+
+    fn registrant(&self, owner: u64) -> Option<&Registrant> {
+        match &self.tasks.get(&owner)?.work {
+            Work::Register(registrant) => Some(registrant),
+            Work::Probe(_) => None,
+        }
+    }
+}
+
+/// Whether two flows lead to the same target, even over different connections.
+pub(crate) fn is_same(one: &Flow, other: &Flow) -> bool {
+    (one.transport, one.peer, one.name) == (other.transport, other.peer, other.name)
+}
+
+fn call_id() -> String {
+    format!("{:032x}", rand::random::<u128>())
+}
+
+/// The result of a probe as a metric label.
+fn outcome(probe: &Probe) -> &'static str {
+    match (probe.health(), probe.status()) {
+        (Health::Up, _) => "up",
+        (Health::Down | Health::Unknown, Some(_)) => "unavailable",
+        (Health::Down | Health::Unknown, None) => "silent",
+    }
+}
+
+fn target_state(probe: &Probe) -> TargetState {
+    TargetState {
+        transport: probe.target().transport.as_str(),
+        address: probe.target().peer,
+        health: match probe.health() {
+            Health::Unknown => TargetHealth::Unknown,
+            Health::Up => TargetHealth::Up,
+            Health::Down => TargetHealth::Down,
+        },
+        status: probe.status(),
+        round_trip: probe.round_trip(),
+    }
+}
+
+fn registered(registrant: &Registrant, registrar: &str, now: Instant) -> Registered {
+    let left = registrant
+        .until()
+        .map(|until| until.saturating_duration_since(now));
+    let at = |left: Duration| Timestamp {
+        unix_nanos: wall_clock()
+            .unix_nanos
+            .saturating_add(u64::try_from(left.as_nanos()).unwrap_or(u64::MAX)),
+    };
+    Registered {
+        registrar: registrar.into(),
+        stage: match registrant.state(now) {
+            RegistrationState::Trying => RegistrationStage::Trying,
+            RegistrationState::Registered => RegistrationStage::Registered,
+            RegistrationState::Failed => RegistrationStage::Failed,
+            RegistrationState::Removing | RegistrationState::Removed => RegistrationStage::Removing,
+        },
+        status: registrant.status(),
+        expires_at: left.map(at),
+        failures: registrant.failures(),
+    }
+}
