@@ -180,7 +180,8 @@ impl Callee {
             return;
         }
         let field = |name, compact| invite.header(name, compact).unwrap_or_default();
-        let (from, to) = (field("From", "f"), field("To", "t"));
+        let from = field("From", "f");
+        let to = field("To", "t");
         let target = invite.contact().unwrap_or_default();
         let bye = format!(
             "BYE {target} SIP/2.0\r\nVia: SIP/2.0/UDP {};branch=z9hG4bKb{};rport\r\nMax-Forwards: 70\r\n\
@@ -213,7 +214,9 @@ impl Callee {
         let Some(call) = self.calls.get_mut(&id).filter(|call| call.next.0 == at) else {
             return;
         };
-        let (stage, interval, peer) = (call.stage, call.next.1, call.peer);
+        let stage = call.stage;
+        let interval = call.next.1;
+        let peer = call.peer;
         let text = match stage {
             Stage::Over => return,
             Stage::Answered => call.ok.clone(),

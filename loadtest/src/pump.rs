@@ -82,7 +82,8 @@ impl Pump {
     /// If a socket cannot be added to epoll.
     pub fn new(streams: Vec<Stream>, pattern: Pattern) -> io::Result<Self> {
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
-        let (mut senders, mut receivers) = (Vec::new(), Vec::new());
+        let mut senders = Vec::new();
+        let mut receivers = Vec::new();
         for (index, stream) in (0_u32..).zip(streams) {
             let event = EpollEvent::new(EpollFlags::EPOLLIN, index.into());
             epoll.add(&stream.socket, event)?;
@@ -113,21 +114,25 @@ impl Pump {
         self.forget_what_waits();
         self.epoch = Instant::now();
         let read = || server.and_then(|server| server.read().ok());
-        let (mut from, mut from_at) = (read(), self.epoch);
+        let mut from = read();
+        let mut from_at = self.epoch;
         let mut forwarded_from = self.received();
         let steps = steps_of(self.pattern.time);
         let warm_up = steps_of(self.pattern.warm_up);
         for step in 0..steps {
             self.wait_for(step);
             if step == warm_up {
-                (from, from_at, forwarded_from) = (read(), Instant::now(), self.received());
+                from = read();
+                from_at = Instant::now();
+                forwarded_from = self.received();
             }
             self.send(step);
             self.receive();
             meanwhile();
         }
         let spent = read().zip(from).map(|(until, from)| until.since(from));
-        let (forwarded, spent_in) = (self.received() - forwarded_from, from_at.elapsed());
+        let forwarded = self.received() - forwarded_from;
+        let spent_in = from_at.elapsed();
         let deadline = Instant::now() + DRAIN;
         for step in steps.. {
             if Instant::now() >= deadline {

@@ -164,9 +164,10 @@ impl StreamReceiver {
             if stamp.index <= index {
                 // An old stamp with a new sequence number is a repeated frame, by which the server conceals loss in
                 // G.722.
-                match is_newest {
-                    true => self.fillers_in_row += 1,
-                    false => self.counts.disordered += 1,
+                if is_newest {
+                    self.fillers_in_row += 1;
+                } else {
+                    self.counts.disordered += 1;
                 }
                 return;
             }

@@ -144,7 +144,8 @@ impl MediaReport {
 
 impl fmt::Display for MediaReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (loss, times) = (&self.loss, &self.times);
+        let loss = &self.loss;
+        let times = &self.times;
         writeln!(
             f,
             "  streams {} (dead {}), packets sent {}, received {}, recognised by {}",

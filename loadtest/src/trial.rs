@@ -113,7 +113,8 @@ impl Trial {
 
     fn signalling(&self, uac: &Uac) -> Signalling {
         let count = |wanted| uac.states().filter(|state| *state == wanted).count();
-        let (answered, dropped) = (count(State::Answered), count(State::Dropped));
+        let answered = count(State::Answered);
+        let dropped = count(State::Dropped);
         Signalling {
             calls: self.plan.calls,
             answered,

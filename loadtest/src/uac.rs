@@ -305,7 +305,8 @@ impl Uac {
         let now = Instant::now();
         self.open += 1;
         let call = &mut self.calls[index];
-        (call.state, call.began) = (state, now);
+        call.state = state;
+        call.began = now;
         self.repeat_after(index, now, T1);
     }
 
@@ -318,12 +319,14 @@ impl Uac {
     fn close(&mut self, index: usize, state: State) {
         self.open -= 1;
         let call = &mut self.calls[index];
-        (call.state, call.resend) = (state, None);
+        call.state = state;
+        call.resend = None;
     }
 
     fn resend(&mut self, index: usize, now: Instant) {
         let call = &self.calls[index];
-        let (began, state) = (call.began, call.state);
+        let began = call.began;
+        let state = call.state;
         let Some((_, interval)) = call.resend else {
             return;
         };
@@ -449,7 +452,9 @@ impl Uac {
         extra: &str,
         body: &str,
     ) {
-        let (local, run, from) = (self.local, self.run, &self.calls[index].from);
+        let local = self.local;
+        let run = self.run;
+        let from = &self.calls[index].from;
         let message = format!(
             "{method} {uri} SIP/2.0\r\n\
              Via: SIP/2.0/UDP {local};branch=z9hG4bK-{run:x}-{index}-{branch};rport\r\n\

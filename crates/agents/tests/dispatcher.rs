@@ -31,7 +31,8 @@ fn id(worker: &str) -> WorkerId {
 
 impl Bench {
     fn new(workers: &[&str]) -> Self {
-        let (now, name) = (Instant::now(), RoomName::try_new("r").expect("short"));
+        let now = Instant::now();
+        let name = RoomName::try_new("r").expect("short");
         let timeouts = Timeouts {
             empty: Duration::MAX,
             departure: Duration::MAX,

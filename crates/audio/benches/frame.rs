@@ -55,7 +55,8 @@ fn resample(rate: u32) {
 }
 
 fn code(codec: Codec) {
-    let (mut encoder, mut decoder) = (Encoder::new(codec), Decoder::new(codec));
+    let mut encoder = Encoder::new(codec);
+    let mut decoder = Decoder::new(codec);
     let mut samples = [0; EDGE_FRAME];
     Sine::new(440.0, codec.sample_rate(), 8_000).fill(&mut samples);
     let mut payload = [0; Codec::FRAME_OCTETS];

@@ -191,7 +191,8 @@ mod tests {
         for codec in Codec::ALL {
             let rate = codec.sample_rate();
             let mut sine = Sine::new(1000.0, rate, 8000);
-            let (mut encoder, mut decoder) = (Encoder::new(codec), Decoder::new(codec));
+            let mut encoder = Encoder::new(codec);
+            let mut decoder = Decoder::new(codec);
             let mut heard = Vec::new();
             for _ in 0..50 {
                 let mut samples = [0; EDGE_FRAME];

@@ -47,7 +47,8 @@ impl ComfortNoise {
 
     /// Applies a new packet and keeps the filter state, so that the noise changes without a click.
     pub fn change(&mut self, payload: &[u8]) {
-        let (state, random) = (self.state, self.random);
+        let state = self.state;
+        let random = self.random;
         *self = Self {
             state,
             random,

@@ -36,7 +36,8 @@ impl Concealer {
             let blend = self.rate * 5 / 1000;
             for (index, sample) in frame.iter_mut().take(blend).enumerate() {
                 let old = i32::from(self.concealed_sample(self.concealed + index));
-                let (new_share, whole) = (signed(index), signed(blend));
+                let new_share = signed(index);
+                let whole = signed(blend);
                 let mixed = (old * (whole - new_share) + i32::from(*sample) * new_share) / whole;
                 *sample = saturated(mixed);
             }
@@ -60,7 +61,8 @@ impl Concealer {
 
     /// A sample of the generated signal: full volume for 10 ms, then a linear fade to silence at 60 ms.
     fn concealed_sample(&self, at: usize) -> i16 {
-        let (full, silent) = (self.rate * 10 / 1000, self.rate * 60 / 1000);
+        let full = self.rate * 10 / 1000;
+        let silent = self.rate * 60 / 1000;
         if at >= silent {
             return 0;
         }
@@ -209,7 +211,8 @@ mod tests {
     fn normalized_correlation(one: &[i16], other: &[i16]) -> f32 {
         let floats =
             |samples: &[i16]| -> Vec<f32> { samples.iter().copied().map(f32::from).collect() };
-        let (one, other) = (floats(one), floats(other));
+        let one = floats(one);
+        let other = floats(other);
         dot(&one, &other) / (dot(&one, &one) * dot(&other, &other)).sqrt().max(1.0)
     }
 

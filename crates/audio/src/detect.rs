@@ -37,7 +37,8 @@ impl DtmfDetector {
         if heard == self.last {
             self.frames = self.frames.saturating_add(1);
         } else {
-            (self.last, self.frames) = (heard, 1);
+            self.last = heard;
+            self.frames = 1;
         }
         self.gap = 0;
         heard.filter(|_| self.frames == MIN_FRAMES)

@@ -79,7 +79,8 @@ pub(crate) fn kaiser_sinc(factor: usize, taps: usize) -> Vec<f32> {
 
 /// The modified Bessel function of the first kind, order zero.
 fn bessel(x: f64) -> f64 {
-    let (mut sum, mut term) = (1.0, 1.0);
+    let mut sum = 1.0;
+    let mut term = 1.0;
     for index in 1..32 {
         let factor = x / (2.0 * as_f64(index));
         term *= factor * factor;

@@ -60,7 +60,10 @@ mod tests {
         let mut up = Upsampler::new(Prompt::RATE);
         let mut suppressor = NoiseSuppressor::new();
         let mut state = 1;
-        let (mut spoken, mut kept, mut hissed, mut left) = (Vec::new(), Vec::new(), 0.0, 0.0);
+        let mut spoken = Vec::new();
+        let mut kept = Vec::new();
+        let mut hissed = 0.0;
+        let mut left = 0.0;
         for _ in 0..150 {
             let mut room = [0; ROOM_FRAME];
             let samples: Vec<i16> = (0..320).map(|_| hiss(&mut state)).collect();

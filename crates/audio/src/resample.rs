@@ -39,7 +39,8 @@ impl Upsampler {
     /// Converts 20 ms.
     pub fn process(&mut self, samples: &[i16], room: &mut [i16; ROOM_FRAME]) {
         let factor = self.filter.factor();
-        let (kept, count) = (self.filter.taps() - 1, ROOM_FRAME / factor);
+        let kept = self.filter.taps() - 1;
+        let count = ROOM_FRAME / factor;
         let mut window = [0.0; LOW_FRAME + MAX_TAPS];
         window[..kept].copy_from_slice(&self.history[..kept]);
         // Each output uses one phase only, whose taps add up to 1/factor.
@@ -76,7 +77,8 @@ impl Downsampler {
         samples: &'a mut [i16; EDGE_FRAME],
     ) -> &'a [i16] {
         let factor = self.filter.factor();
-        let (kept, count) = (self.filter.taps() - 1, ROOM_FRAME / factor);
+        let kept = self.filter.taps() - 1;
+        let count = ROOM_FRAME / factor;
         let mut sums = [0.0; LOW_FRAME];
         let mut window = [0.0; LOW_FRAME + MAX_TAPS];
         // The newest input belongs to the first tap of the impulse response, which is in the first phase.
@@ -137,7 +139,8 @@ mod tests {
     const FRAMES: usize = 5;
 
     fn upsampled(rate: u32, hertz: f32) -> Vec<i16> {
-        let (mut sine, mut up) = (Sine::new(hertz, rate, AMPLITUDE), Upsampler::new(rate));
+        let mut sine = Sine::new(hertz, rate, AMPLITUDE);
+        let mut up = Upsampler::new(rate);
         let mut high = Vec::new();
         for _ in 0..2 * FRAMES {
             let mut samples = vec![0; ROOM_FRAME / up.filter.factor()];
@@ -220,7 +223,8 @@ mod tests {
     #[test]
     fn delay_is_at_most_2_ms() {
         for (rate, _) in BANDS {
-            let (mut up, mut down) = (Upsampler::new(rate), Downsampler::new(rate));
+            let mut up = Upsampler::new(rate);
+            let mut down = Downsampler::new(rate);
             let mut click = [0; EDGE_FRAME];
             click[0] = AMPLITUDE;
             let mut room = [0; ROOM_FRAME];

@@ -37,7 +37,8 @@ impl Sine {
 #[must_use]
 pub fn power(samples: &[i16], hertz: f32, rate: u32) -> f32 {
     let coefficient = 2.0 * f64::from(TAU * hertz / as_f32(rate)).cos();
-    let (mut one, mut two) = (0.0_f64, 0.0_f64);
+    let mut one = 0.0_f64;
+    let mut two = 0.0_f64;
     for sample in samples {
         let next = f64::from(*sample) + coefficient * one - two;
         two = std::mem::replace(&mut one, next);
@@ -82,7 +83,8 @@ mod tests {
 
     #[test]
     fn louder_ignores_gaps() {
-        let (mut samples, mut other) = ([0; 8000], [0; 8000]);
+        let mut samples = [0; 8000];
+        let mut other = [0; 8000];
         Sine::new(440.0, 8000, 8000).fill(&mut samples);
         Sine::new(1000.0, 8000, 80).fill(&mut other);
         for (sample, other) in samples.iter_mut().zip(other) {

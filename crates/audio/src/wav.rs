@@ -136,7 +136,8 @@ fn resampled(input: &[f32], from: usize, to: usize) -> Vec<i16> {
     let output = |index: usize| {
         let start = index as f64 * from as f64 / to as f64 - reach;
         let first = start.ceil().max(0.0);
-        let (mut at, mut sum) = ((first - start) * step, 0.0);
+        let mut at = (first - start) * step;
+        let mut sum = 0.0;
         for sample in input.iter().skip(first as usize) {
             let Some(tap) = filter.get(at as usize) else {
                 break;

@@ -60,7 +60,8 @@ mod tests {
 
     #[test]
     fn unanswered_check() {
-        let (mut liveness, now) = (Liveness::default(), Instant::now());
+        let mut liveness = Liveness::default();
+        let now = Instant::now();
         assert!(liveness.media_silent(SILENCE, now));
         assert!(!liveness.media_silent(SILENCE, now + SECOND), "it is open");
         assert!(!liveness.handle_timeout(now + SECOND * 7));
@@ -71,7 +72,8 @@ mod tests {
 
     #[test]
     fn each_silence_is_checked() {
-        let (mut liveness, start) = (Liveness::default(), Instant::now());
+        let mut liveness = Liveness::default();
+        let start = Instant::now();
         for round in 1..=10 {
             let now = start + SILENCE * round;
             assert!(liveness.media_silent(SILENCE, now), "{round}");
@@ -82,7 +84,8 @@ mod tests {
 
     #[test]
     fn recent_signalling_replaces_a_check() {
-        let (mut liveness, now) = (Liveness::default(), Instant::now());
+        let mut liveness = Liveness::default();
+        let now = Instant::now();
         liveness.signalled(now);
         assert!(!liveness.media_silent(SILENCE, now + SECOND * 14));
         assert!(liveness.media_silent(SILENCE, now + SECOND * 29));
@@ -90,7 +93,8 @@ mod tests {
 
     #[test]
     fn returning_media_ends_a_check() {
-        let (mut liveness, now) = (Liveness::default(), Instant::now());
+        let mut liveness = Liveness::default();
+        let now = Instant::now();
         assert!(liveness.media_silent(SILENCE, now));
         liveness.media_returned();
         assert!(!liveness.handle_timeout(now + SECOND * 9));

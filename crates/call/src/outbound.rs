@@ -192,9 +192,10 @@ impl OutboundCall {
             None => {}
         }
         if self.state_deadline().is_some_and(|at| now >= at) {
-            self.end(match self.is_answered() {
-                true => ReasonCode::AskerGone,
-                false => ReasonCode::NoAnswer,
+            self.end(if self.is_answered() {
+                ReasonCode::AskerGone
+            } else {
+                ReasonCode::NoAnswer
             });
         }
     }

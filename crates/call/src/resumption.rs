@@ -82,7 +82,8 @@ impl Resumption {
     }
 
     fn retry_at(&mut self, at: Instant) {
-        (self.invites_at, self.gives_up_at) = (Some(at), self.last_attempt_at);
+        self.invites_at = Some(at);
+        self.gives_up_at = self.last_attempt_at;
     }
 }
 
@@ -93,7 +94,8 @@ mod tests {
 
     #[test]
     fn only_passing_refusals_are_repeated() {
-        let (now, glare) = (Instant::now(), Duration::from_secs(3));
+        let now = Instant::now();
+        let glare = Duration::from_secs(3);
         for (is_contested, status, wait, step) in [
             (false, Some(491), glare, Invite),
             (false, Some(500), RETRY_PAUSE, Invite),

@@ -117,9 +117,10 @@ impl Transfer {
         self.poll_timeout().filter(|at| *at <= now)?;
         let is_complete = matches!(self.state, State::Completed { .. });
         self.state = State::Over;
-        Some(match is_complete {
-            true => TransferStep::Hangup,
-            false => TransferStep::Outcome(TransferOutcome::TimedOut),
+        Some(if is_complete {
+            TransferStep::Hangup
+        } else {
+            TransferStep::Outcome(TransferOutcome::TimedOut)
         })
     }
 

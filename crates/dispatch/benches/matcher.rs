@@ -216,10 +216,8 @@ impl Size {
     }
 
     fn print(&mut self) -> (u64, u64) {
-        let (median, apart) = (
-            percentile(&mut self.back_to_back, 500),
-            percentile(&mut self.apart, 500),
-        );
+        let median = percentile(&mut self.back_to_back, 500);
+        let apart = percentile(&mut self.apart, 500);
         println!(
             "{:<10} {:>6} ns  {:>6} ns  {:>13} ns  {:>6.1} µs  {:>6.1} µs  {:>12}  {} ms",
             self.trunks * RULES,
@@ -274,7 +272,8 @@ fn matches(
 ) -> Vec<u64> {
     let mut state = round as u64;
     let mut times = Vec::with_capacity(count);
-    let (mut entered, mut asked) = (0, 0);
+    let mut entered = 0;
+    let mut asked = 0;
     for index in 0..count {
         black_box(&mut *other_work)
             .iter_mut()

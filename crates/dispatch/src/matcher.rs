@@ -251,7 +251,8 @@ impl Matcher {
         recorder: &mut R,
     ) -> Result<Option<TrunkMatch<'_>>, Refusal> {
         let mut chosen = None;
-        let (mut is_source_refused, mut is_caller_refused) = (false, false);
+        let mut is_source_refused = false;
+        let mut is_caller_refused = false;
         for shape in self.trunk_shapes.present() {
             let Some(trunk) = self.trunk_index.get(call.key(shape)) else {
                 continue;

@@ -15,9 +15,10 @@ impl Prefixes {
             return;
         }
         let count = self.0.entry(prefix.into()).or_default();
-        *count = match is_added {
-            true => *count + 1,
-            false => count.saturating_sub(1),
+        *count = if is_added {
+            *count + 1
+        } else {
+            count.saturating_sub(1)
         };
         self.0.retain(|_, count| *count > 0);
     }
@@ -41,7 +42,8 @@ pub(crate) struct NormalizedNumbers<'a> {
 
 impl<'a> NormalizedNumbers<'a> {
     pub(crate) fn new(caller: &'a str, called: &'a str) -> Self {
-        let (caller, called) = (normalize(caller), normalize(called));
+        let caller = normalize(caller);
+        let called = normalize(called);
         Self { caller, called }
     }
 

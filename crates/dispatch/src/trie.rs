@@ -149,7 +149,8 @@ fn set_or_remove<T: Keyed>(
                 return Some(Node::Leaf(leaf));
             }
             (Some(at), None) => {
-                let (before, after) = (&leaf.values[..at], &leaf.values[at + 1..]);
+                let before = &leaf.values[..at];
+                let after = &leaf.values[at + 1..];
                 [before, after].concat()
             }
             (None, value) => leaf.values.iter().cloned().chain(value).collect(),

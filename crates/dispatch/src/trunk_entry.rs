@@ -105,7 +105,8 @@ impl EntryBase {
         let count = |few: &Option<Few>| few.as_ref().map_or(0, |few| few.len());
         let both_fit = count(&of_number) + count(&of_trunk) <= FEW;
         let of_trunk = of_trunk.filter(|_| both_fit);
-        let (has_number_rules, has_trunk_rules) = (of_number.is_some(), of_trunk.is_some());
+        let has_number_rules = of_number.is_some();
+        let has_trunk_rules = of_trunk.is_some();
         let rules = merged(of_number.unwrap_or_default(), of_trunk.unwrap_or_default());
         let bit = |(at, rule): (usize, &Candidate)| u16::from(rule.is_restricted) << at;
         let spec = &trunk_filter.trunk.spec;

@@ -419,7 +419,8 @@ fn index_agrees_with_linear_matcher() {
             let rebuilt = Matcher::from_catalog(&catalog).with_calls_without_trunk(setting);
             routing = routing.with_catalog(catalog.clone());
             for index in 0..60 {
-                let (called, caller) = (*dice.pick(&CALLED), *dice.pick(&CALLERS));
+                let called = *dice.pick(&CALLED);
+                let caller = *dice.pick(&CALLERS);
                 let source: IpAddr = dice.pick::<&str>(&SOURCES).parse().expect("an address");
                 let pin = match dice.roll(4) {
                     0 => PinInput::Skipped,

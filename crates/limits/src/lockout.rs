@@ -142,11 +142,13 @@ impl Lockout {
         if failures == 0 || matches!(self.penalty(source, user, now), Penalty::Locked(_)) {
             return None;
         }
-        let (key, source_limit) = (self.hasher.hash_one((source, user)), self.source_limit());
+        let key = self.hasher.hash_one((source, user));
+        let source_limit = self.source_limit();
         let locks_user = self.users.entry(key).add(failures, duration, now);
-        match self.sources.entry(source).add(source_limit, duration, now) {
-            true => Some(LockScope::Source),
-            false => locks_user.then_some(LockScope::User),
+        if self.sources.entry(source).add(source_limit, duration, now) {
+            Some(LockScope::Source)
+        } else {
+            locks_user.then_some(LockScope::User)
         }
     }
 
@@ -182,7 +184,8 @@ mod tests {
     #[test]
     fn delay_then_lockout_of_one_user_at_one_source() {
         let policy = LockoutPolicy::default();
-        let (mut lockout, now) = (Lockout::new(policy), Instant::now());
+        let mut lockout = Lockout::new(policy);
+        let now = Instant::now();
         for failures in 0..10_000 {
             let penalty = match failures {
                 0..3 => Penalty::None,
@@ -205,7 +208,8 @@ mod tests {
 
     #[test]
     fn successes_allow_no_endless_guessing() {
-        let (mut lockout, now) = (Lockout::new(LockoutPolicy::default()), Instant::now());
+        let mut lockout = Lockout::new(LockoutPolicy::default());
+        let now = Instant::now();
         for _ in 0..110 {
             lockout.record_success(source(1), b"a");
             lockout.record_failure(source(1), b"a", now);
@@ -218,7 +222,8 @@ mod tests {
 
     #[test]
     fn sweep_over_users_spares_earlier_users() {
-        let (mut lockout, now) = (Lockout::new(LockoutPolicy::default()), Instant::now());
+        let mut lockout = Lockout::new(LockoutPolicy::default());
+        let now = Instant::now();
         lockout.record_success(source(1), b"old");
         let begun: Vec<_> = (0..=255)
             .filter_map(|user| lockout.record_failure(source(1), &[user], now))

@@ -66,11 +66,9 @@ mod tests {
 
     #[test]
     fn burst_then_rate() {
-        let (mut bucket, rate, start) = (
-            TokenBucket::default(),
-            Rate::per_second(10, 5),
-            Instant::now(),
-        );
+        let mut bucket = TokenBucket::default();
+        let rate = Rate::per_second(10, 5);
+        let start = Instant::now();
         for (milliseconds, tokens, wait) in [(0, 5, 100), (230, 2, 70), (60_000, 5, 100)] {
             let now = start + Duration::from_millis(milliseconds);
             assert_eq!((0..99).filter(|_| bucket.take(rate, now)).count(), tokens);

@@ -118,9 +118,10 @@ pub fn international<'a>(number: &'a str, prefix: &str) -> Cow<'a, str> {
 pub fn normalize(text: &str) -> Cow<'_, str> {
     let number = cleaned(text);
     let is_plain = !number.is_empty() && number.bytes().all(|octet| octet.is_ascii_digit());
-    match is_plain {
-        true => Cow::Owned(["+", &*number].concat()),
-        false => number,
+    if is_plain {
+        Cow::Owned(["+", &*number].concat())
+    } else {
+        number
     }
 }
 

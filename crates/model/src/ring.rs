@@ -91,9 +91,10 @@ fn accounts(text: &str) -> Result<Vec<Box<str>>, String> {
         .filter(|name| !name.is_empty());
     let names: Vec<_> = names.map(Box::from).collect();
     let most = RingPolicy::MAX_ACCOUNTS;
-    match (1..=most).contains(&names.len()) {
-        true => Ok(names),
-        false => Err(format!("write 1 to {most} users, separated by commas")),
+    if (1..=most).contains(&names.len()) {
+        Ok(names)
+    } else {
+        Err(format!("write 1 to {most} users, separated by commas"))
     }
 }
 

@@ -193,9 +193,12 @@ impl WebhookUrl {
         };
         // The first three parts are the scheme, an empty string and the host.
         let segments = start.split('/').enumerate();
-        let segments = segments.map(|(at, segment)| match at > 2 && is_token(segment) {
-            true => Self::HIDDEN,
-            false => segment,
+        let segments = segments.map(|(at, segment)| {
+            if at > 2 && is_token(segment) {
+                Self::HIDDEN
+            } else {
+                segment
+            }
         });
         let start = segments.collect::<Vec<_>>().join("/");
         let Some(query) = query else {
@@ -207,9 +210,10 @@ impl WebhookUrl {
         });
         let shown = format!("{start}?{}", fields.collect::<Vec<_>>().join("&"));
         // Hiding many short values can make the URL too long.
-        match shown.len() > Self::MAX_BYTES {
-            true => Self(format!("{start}?{}", Self::HIDDEN).into()),
-            false => Self(shown.into()),
+        if shown.len() > Self::MAX_BYTES {
+            Self(format!("{start}?{}", Self::HIDDEN).into())
+        } else {
+            Self(shown.into())
         }
     }
 
@@ -285,9 +289,10 @@ fn authority(rest: &str) -> &str {
 
 /// The host, with the brackets of an IPv6 address, and the port if there is one.
 fn host_and_port(authority: &str) -> Option<(&str, Option<&str>)> {
-    let host_end = match authority.starts_with('[') {
-        true => authority.find(']')? + 1,
-        false => authority.find(':').unwrap_or(authority.len()),
+    let host_end = if authority.starts_with('[') {
+        authority.find(']')? + 1
+    } else {
+        authority.find(':').unwrap_or(authority.len())
     };
     let (host, rest) = authority.split_at(host_end);
     match rest {

@@ -53,7 +53,9 @@ fn main() {
 /// Measures creates and deletes while an older catalog is held, as readers hold one.
 fn measure_changes(catalog: &Catalog, ids: &[TrunkId], rules: u64) {
     let mut catalog = catalog.clone();
-    let (mut deciding, mut creating, mut deleting) = (vec![], vec![], vec![]);
+    let mut deciding = vec![];
+    let mut creating = vec![];
+    let mut deleting = vec![];
     for sample in 0..SAMPLES {
         let held = catalog.clone();
         let command = create_rule(ids, rules + sample);

@@ -69,9 +69,10 @@ pub(crate) fn trunk_prefix<'a>(catalog: &'a Catalog, id: &TrunkId) -> &'a str {
 /// Empty unless all prefixes are equal.
 pub(crate) fn shared_prefix<'a>(mut prefixes: impl Iterator<Item = &'a str>) -> &'a str {
     let first = prefixes.next().unwrap_or_default();
-    match prefixes.all(|prefix| prefix == first) {
-        true => first,
-        false => "",
+    if prefixes.all(|prefix| prefix == first) {
+        first
+    } else {
+        ""
     }
 }
 

@@ -232,7 +232,9 @@ fn deleting_trunk_keeps_rules() {
 fn absent_fields_are_kept() {
     let mut harness = Harness::default();
     let mut spec = inbound(&["1"], &[]);
-    (spec.name, spec.metadata, spec.auth.realm) = ("a".into(), "m".into(), "r".into());
+    spec.name = "a".into();
+    spec.metadata = "m".into();
+    spec.auth.realm = "r".into();
     let id = harness.inbound(spec);
     let trunk = harness.update_inbound(
         &id,
@@ -548,7 +550,8 @@ fn update_synchronizes_encryption_fields() {
         let (stored_media, stored, update_media, update, then_media, then) = case;
         let mut harness = Harness::default();
         let mut spec = inbound(&["1"], &[]);
-        (spec.media, spec.media_encryption) = (stored_media.clone(), stored);
+        spec.media = stored_media.clone();
+        spec.media_encryption = stored;
         let id = harness.inbound(spec);
         let trunk = harness.update_inbound(
             &id,
@@ -565,7 +568,8 @@ fn update_synchronizes_encryption_fields() {
         );
 
         let mut spec = outbound(&["1"]);
-        (spec.media, spec.media_encryption) = (stored_media, stored);
+        spec.media = stored_media;
+        spec.media_encryption = stored;
         let id = harness.outbound(spec);
         let trunk = harness.update_outbound(
             &id,

@@ -151,11 +151,10 @@ fn dialog_info(
 
 fn pidf(entity: &str, is_open: bool, is_busy: bool) -> String {
     let basic = if is_open { "open" } else { "closed" };
-    let person = match is_busy {
-        true => {
-            "<dm:person id=\"user\"><rpid:activities><rpid:on-the-phone/></rpid:activities></dm:person>\n"
-        }
-        false => "",
+    let person = if is_busy {
+        "<dm:person id=\"user\"><rpid:activities><rpid:on-the-phone/></rpid:activities></dm:person>\n"
+    } else {
+        ""
     };
     format!(
         "{XML_DECLARATION}\n<presence xmlns=\"urn:ietf:params:xml:ns:pidf\" \

@@ -114,8 +114,8 @@ impl Record {
         if let Some(other) = other.activity {
             let own = self.activity.get_or_insert_default();
             if other.messages_updated_at > own.messages_updated_at {
-                (own.messages, own.messages_updated_at) =
-                    (other.messages, other.messages_updated_at);
+                own.messages = other.messages;
+                own.messages_updated_at = other.messages_updated_at;
             }
             other
                 .dialogs
@@ -155,7 +155,8 @@ impl Record {
             .iter_mut()
             .filter(|one| !one.is_removed && is_over(one))
         {
-            (binding.is_removed, has_changed) = (true, true);
+            binding.is_removed = true;
+            has_changed = true;
         }
         has_changed
     }

@@ -111,8 +111,10 @@ impl Subscription {
     ) {
         let wanted = request.header(HeaderName::Expires).and_then(delta_seconds);
         let expiry = wanted.unwrap_or(MAX_EXPIRY).min(MAX_EXPIRY);
-        (self.expires_at, self.is_refreshed) = (Some(now + expiry), true);
-        let (expires, contact) = (expiry.as_secs().to_string(), self.dialog.contact(self.flow));
+        self.expires_at = Some(now + expiry);
+        self.is_refreshed = true;
+        let expires = expiry.as_secs().to_string();
+        let contact = self.dialog.contact(self.flow);
         let reply = Reply::new(200)
             .to_tag(&self.tag)
             .header("Expires", &expires)
@@ -132,7 +134,8 @@ impl Subscription {
         presence: &Presence,
         now: Instant,
     ) -> Option<(OutgoingRequest, Flow)> {
-        let (state, left) = (self.package.state(presence), self.time_left(now));
+        let state = self.package.state(presence);
+        let left = self.time_left(now);
         let (request, flow) = if left.is_zero() {
             self.terminate("timeout")
         } else if std::mem::take(&mut self.is_refreshed) || self.notified.as_ref() != Some(&state) {
@@ -141,7 +144,8 @@ impl Subscription {
             return None;
         };
         let body = state.body(self.notified.as_ref(), &self.entity, self.version);
-        (self.notified, self.version) = (Some(state), self.version.wrapping_add(1));
+        self.notified = Some(state);
+        self.version = self.version.wrapping_add(1);
         Some((
             request.with_body(self.package.content_type(), body.into()),
             flow,

@@ -77,9 +77,12 @@ impl Room {
     }
 
     pub(crate) fn report_left(&mut self, participant: &Participant, reason: Departure) {
-        self.report(|_| match participant.is_connected {
-            true => Lifecycle::Left(participant.info(), reason),
-            false => Lifecycle::Aborted(participant.info(), reason),
+        self.report(|_| {
+            if participant.is_connected {
+                Lifecycle::Left(participant.info(), reason)
+            } else {
+                Lifecycle::Aborted(participant.info(), reason)
+            }
         });
     }
 

@@ -215,11 +215,10 @@ impl Room {
 
     /// Connects a track to a participant that wants it, or denies it, as the publisher's audience says.
     fn subscribe(&mut self, subscriber: usize, publisher: usize, position: usize) {
-        let (profile, owner) = (
-            &self.participants[subscriber].profile,
-            &self.participants[publisher],
-        );
-        let (sid, track) = (profile.sid.clone(), owner.tracks[position].info.id.clone());
+        let profile = &self.participants[subscriber].profile;
+        let owner = &self.participants[publisher];
+        let sid = profile.sid.clone();
+        let track = owner.tracks[position].info.id.clone();
         let is_allowed = owner.audience.allows(profile, &track);
         let path = MediaPath::TrackToParticipant(track.clone(), sid.clone());
         let owner = &mut self.participants[publisher];
@@ -228,9 +227,10 @@ impl Room {
             denied,
             ..
         } = &mut owner.tracks[position];
-        let has_changed = match is_allowed {
-            true => denied.remove(&sid),
-            false => denied.insert(sid.clone()),
+        let has_changed = if is_allowed {
+            denied.remove(&sid)
+        } else {
+            denied.insert(sid.clone())
         };
         if has_changed {
             let publisher = owner.profile.sid.clone();
@@ -389,9 +389,10 @@ impl Room {
                     continue;
                 }
                 let path = MediaPath::TrackToMix(track.info.id.clone());
-                match is_mixed {
-                    true => self.outputs.connect(path),
-                    false => self.outputs.disconnect(path),
+                if is_mixed {
+                    self.outputs.connect(path)
+                } else {
+                    self.outputs.disconnect(path)
                 }
             }
         }
@@ -402,7 +403,8 @@ impl Room {
     /// as in LiveKit.
     fn can_mix(&self, publisher: usize, position: usize) -> bool {
         let publisher = &self.participants[publisher];
-        let (audience, info) = (&publisher.audience, &publisher.tracks[position].info);
+        let audience = &publisher.audience;
+        let info = &publisher.tracks[position].info;
         let mut listeners = self
             .participants
             .iter()

@@ -126,9 +126,10 @@ impl Room {
         }
         // An attendant is an agent or a person that publishes audio, and so can talk to a waiting caller.
         let is_heard = self.is_echo()
-            || match profile.has_wait_policy() {
-                true => self.has_attendant(),
-                false => self.participants.iter().any(Participant::is_audible),
+            || if profile.has_wait_policy() {
+                self.has_attendant()
+            } else {
+                self.participants.iter().any(Participant::is_audible)
             };
         let index = self.participants.len();
         self.agent_history.note_join(&mut profile);

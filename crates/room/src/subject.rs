@@ -67,7 +67,8 @@ impl Room {
 
     fn subjects(&self) -> BTreeSet<Subject> {
         let has_egress = self.egress.is_some() && self.has_been_entered;
-        let (has_call, has_recorder) = (self.has_recorded_call(), self.has_recorder());
+        let has_call = self.has_recorded_call();
+        let has_recorder = self.has_recorder();
         let mut subjects = BTreeSet::from_iter(has_egress.then_some(Subject::Room));
         for participant in &self.participants {
             let sid = || participant.profile.sid.clone();

@@ -35,7 +35,8 @@ fn round(suite: Suite) -> (f64, f64) {
         remote: key,
         remote_mki: Mki::NONE,
     };
-    let (mut from, mut to) = (Protector::new(&keys), Unprotector::new(&keys));
+    let mut from = Protector::new(&keys);
+    let mut to = Unprotector::new(&keys);
     let mut packets: Vec<_> = (0..PACKETS).map(packet).collect();
     let start = Instant::now();
     let mut length = 0;

@@ -30,7 +30,8 @@ pub fn audio_level(packet: &[u8], number: u8) -> Option<AudioLevel> {
     let words = usize::from(u16::from_be_bytes([head[2], head[3]]));
     let mut elements = rest.get(..4 * words)?;
     while let Some((head, rest)) = elements.split_first() {
-        let (id, length) = (head >> 4, usize::from(head & 0x0f) + 1);
+        let id = head >> 4;
+        let length = usize::from(head & 0x0f) + 1;
         match id {
             0 => elements = rest,
             END => return None,

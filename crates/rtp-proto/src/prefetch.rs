@@ -6,7 +6,8 @@ const LINE: usize = 64;
 /// A stream's state leaves the cache between two of its packets. Loading that of many streams at once overlaps the waits.
 #[inline]
 pub fn prefetch<T: ?Sized>(value: &T) {
-    let (start, size) = (std::ptr::from_ref(value).cast::<u8>(), size_of_val(value));
+    let start = std::ptr::from_ref(value).cast::<u8>();
+    let size = size_of_val(value);
     for offset in (0..size).step_by(LINE).chain(size.checked_sub(1)) {
         branches::prefetch_read_data::<_, 0>(start.wrapping_add(offset));
     }

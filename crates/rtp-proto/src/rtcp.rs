@@ -127,7 +127,8 @@ fn packet(count: u8, kind: u8, body: &[u8]) -> Vec<u8> {
 /// Reads the sender report, and the reception report about `ours`, from a compound packet. Other parts are skipped.
 #[must_use]
 pub fn parse_reports(octets: &[u8], ours: u32) -> (Option<SenderReport>, Option<ReceptionReport>) {
-    let (mut sender, mut reception) = (None, None);
+    let mut sender = None;
+    let mut reception = None;
     let mut rest = octets;
     while let Some(([first, kind, high, low], after)) = rest.split_first_chunk() {
         let length = 4 * usize::from(u16::from_be_bytes([*high, *low]));

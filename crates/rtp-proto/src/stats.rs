@@ -120,7 +120,8 @@ impl ReceiveStats {
     pub fn report(&mut self, now: Instant) -> ReceptionReport {
         let expected = self.expected() - self.expected_prior.min(self.expected());
         let received = self.received - self.received_prior;
-        (self.expected_prior, self.received_prior) = (self.expected(), self.received);
+        self.expected_prior = self.expected();
+        self.received_prior = self.received;
         let lost = expected.saturating_sub(received);
         let fraction = (lost << 8).checked_div(expected).unwrap_or(0).min(255);
         let (last_report, delay) = self.last_report.map_or((0, 0), |(ntp, at)| {

@@ -296,7 +296,8 @@ pub struct HostPort(pub SocketAddr);
 impl HostPort {
     /// The same as `to_string`, with one allocation.
     pub(crate) fn text(self) -> String {
-        let (ip, port) = (self.0.ip().to_canonical(), self.0.port());
+        let ip = self.0.ip().to_canonical();
+        let port = self.0.port();
         if ip.is_ipv6() {
             return format!("[{ip}]:{port}");
         }

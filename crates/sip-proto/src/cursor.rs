@@ -156,7 +156,9 @@ pub(crate) fn list(text: &[u8]) -> impl Iterator<Item = &[u8]> {
             rest = None;
             return Some(trim(text));
         }
-        let (mut in_quotes, mut in_brackets, mut escaped) = (false, false, false);
+        let mut in_quotes = false;
+        let mut in_brackets = false;
+        let mut escaped = false;
         for (index, octet) in text.iter().enumerate() {
             match octet {
                 _ if escaped => escaped = false,
@@ -178,7 +180,8 @@ pub(crate) fn list(text: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// Splits a value at a separator, except inside quotes.
 pub(crate) fn split_unquoted(text: &[u8], separator: u8) -> impl Iterator<Item = &[u8]> {
-    let (mut in_quotes, mut is_escaped) = (false, false);
+    let mut in_quotes = false;
+    let mut is_escaped = false;
     text.split(move |octet| {
         if is_escaped {
             is_escaped = false;

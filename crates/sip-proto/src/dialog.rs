@@ -358,7 +358,8 @@ impl Dialog {
         let address = parsed.and_then(|uri| Some(SocketAddr::new(uri.ip()?, port)));
         // Behind NAT, the Contact holds a private address that cannot be reached from here. Use the source address
         // instead.
-        let (transport, local) = (self.flow.transport, self.flow.local.ip());
+        let transport = self.flow.transport;
+        let local = self.flow.local.ip();
         let is_reachable = |address: &SocketAddr| {
             !self.refused.is_own(transport, *address, local)
                 && address.is_ipv4() == local.is_ipv4()

@@ -515,7 +515,8 @@ mod tests {
     #[test]
     fn nonce_valid_for_address_key_and_time() {
         let mut keeper = NonceKeeper::new([7; 32]);
-        let (source, other) = (IpAddr::from([192, 0, 2, 1]), IpAddr::from([192, 0, 2, 2]));
+        let source = IpAddr::from([192, 0, 2, 1]);
+        let other = IpAddr::from([192, 0, 2, 2]);
         let nonce = keeper.issue(source, 1000);
         let authorization = used(&nonce, "00000001");
         assert_eq!(keeper.accept(&authorization, other, 1000), Nonce::Foreign);

@@ -75,7 +75,8 @@ mod tests {
     #[test]
     fn digits_in_both_body_formats() {
         use DtmfInfoError::{OtherBody, Unreadable};
-        let (relay, plain) = ("application/dtmf-relay", "Application/DTMF ;x=y");
+        let relay = "application/dtmf-relay";
+        let plain = "Application/DTMF ;x=y";
         for (kind, body, expected) in [
             (relay, "Signal=5\r\nDuration=160\r\n", Ok(Some('5'))),
             (relay, "signal = #\nDuration=160", Ok(Some('#'))),

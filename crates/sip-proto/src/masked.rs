@@ -115,9 +115,12 @@ fn mask_parameter(field: &mut [u8], name: &[u8]) {
         at += count_while(&field[at..], is_space);
         let is_quoted = field.get(at) == Some(&b'"');
         at += usize::from(is_quoted);
-        let length = count_while(&field[at..], |octet| match is_quoted {
-            true => octet != b'"',
-            false => octet != b',' && !is_space(octet),
+        let length = count_while(&field[at..], |octet| {
+            if is_quoted {
+                octet != b'"'
+            } else {
+                octet != b',' && !is_space(octet)
+            }
         });
         mask(&mut field[at..at + length]);
         from = at + length;

@@ -53,7 +53,9 @@ impl<'a> NameAddr<'a> {
         let parsed = Uri::parse(trim(written));
         let has_bad_user = parsed.is_err();
         let uri = parsed.or_else(|error| Uri::parse_without_user(trim(written)).ok_or(error))?;
-        let (mut tag, mut tags, mut has_empty) = (None, 0_u8, false);
+        let mut tag = None;
+        let mut tags = 0_u8;
+        let mut has_empty = false;
         let params = Params::parse_each(&mut cursor, |parameter| match parameter {
             Some((name, value)) if name.eq_ignore_ascii_case(b"tag") => {
                 tag.get_or_insert(value);

@@ -173,7 +173,8 @@ fn push_params(octets: &mut Vec<u8>, params: Params<'_>) {
 /// Replaces white space outside of quotes by single spaces.
 fn plain_text(value: &[u8]) -> Vec<u8> {
     let mut plain: Vec<u8> = Vec::with_capacity(value.len());
-    let (mut in_quotes, mut escaped) = (false, false);
+    let mut in_quotes = false;
+    let mut escaped = false;
     for octet in value {
         let is_space = matches!(octet, b' ' | b'\t') && !in_quotes;
         if is_space && plain.last() == Some(&b' ') {

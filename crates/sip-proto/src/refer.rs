@@ -276,11 +276,14 @@ impl Replaces {
     /// The value to write.
     #[must_use]
     pub fn value(&self) -> Vec<u8> {
-        let early: &[u8] = match self.is_early_only {
-            true => b";early-only",
-            false => b"",
+        let early: &[u8] = if self.is_early_only {
+            b";early-only"
+        } else {
+            b""
         };
-        let (id, to, from) = (&*self.call_id, &*self.to_tag, &*self.from_tag);
+        let id = &*self.call_id;
+        let to = &*self.to_tag;
+        let from = &*self.from_tag;
         [id, b";to-tag=", to, b";from-tag=", from, early].concat()
     }
 }

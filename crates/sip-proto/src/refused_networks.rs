@@ -98,9 +98,10 @@ impl RefusedNetworks {
         let is_datagram = |transport| transport == Transport::Udp;
         self.own.iter().any(|own| {
             let own_ip = own.address.ip();
-            let is_same_host = match own_ip.is_unspecified() {
-                true => is_here && own_ip.is_ipv4() == ip.is_ipv4(),
-                false => own_ip.to_canonical() == ip,
+            let is_same_host = if own_ip.is_unspecified() {
+                is_here && own_ip.is_ipv4() == ip.is_ipv4()
+            } else {
+                own_ip.to_canonical() == ip
             };
             let is_same_protocol = own
                 .transport

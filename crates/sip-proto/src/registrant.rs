@@ -175,9 +175,10 @@ impl Registrant {
         self.release_open(endpoint, now);
         self.next = None;
         self.state = RegistrationState::Removing;
-        match may_be_there && !self.targets.is_empty() {
-            true => self.send(endpoint, now),
-            false => self.state = RegistrationState::Removed,
+        if may_be_there && !self.targets.is_empty() {
+            self.send(endpoint, now)
+        } else {
+            self.state = RegistrationState::Removed;
         }
     }
 

@@ -93,7 +93,8 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
     let (first, rest) = line(&octets[..head.end]);
     let first =
         StartLine::read(&octets, first).map_err(|(kind, reason)| unreadable(kind, reason))?;
-    let (mut headers, mut repaired) = (Headers::default(), first.repaired);
+    let mut headers = Headers::default();
+    let mut repaired = first.repaired;
     let broken = read_lines(&octets, rest, limits, &mut headers, &mut repaired);
     headers.parse_values(&octets);
     let mut message = Message {
@@ -211,12 +212,15 @@ impl Head {
 /// the folded part as a separate line.
 fn unfold(octets: &[u8], head_end: usize) -> (Bytes, Fault) {
     let mut unfolded = BytesMut::from(octets);
-    let (mut line_start, mut is_first, mut fault) = (0, true, None);
+    let mut line_start = 0;
+    let mut is_first = true;
+    let mut fault = None;
     for newline in memchr::memchr_iter(b'\n', &octets[..head_end]) {
         let is_fold =
             matches!(octets.get(newline + 1), Some(b' ' | b'\t')) && newline + 1 < head_end;
         if !is_fold {
-            (line_start, is_first) = (newline + 1, false);
+            line_start = newline + 1;
+            is_first = false;
             continue;
         }
         unfolded[newline] = b' ';
@@ -274,7 +278,8 @@ fn has_stray_newline(head: &[u8]) -> bool {
 /// Whether there is a NUL other than an escaped one in quotes (RFC 3261 §25.1, `quoted-pair`).
 pub(crate) fn has_stray_nul(head: &[u8]) -> bool {
     let has_nul = |line: &[u8]| {
-        let (mut in_quotes, mut is_escaped) = (false, false);
+        let mut in_quotes = false;
+        let mut is_escaped = false;
         line.iter().any(|octet| {
             let was_escaped = std::mem::replace(&mut is_escaped, false);
             if !was_escaped {

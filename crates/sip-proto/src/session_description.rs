@@ -110,7 +110,8 @@ impl<'a> Entity<'a> {
             let Some(colon) = memchr::memchr(b':', &line) else {
                 continue;
             };
-            let (name, value) = (trim(&line[..colon]), trim(&line[colon + 1..]).to_vec());
+            let name = trim(&line[..colon]);
+            let value = trim(&line[colon + 1..]).to_vec();
             let known = HeaderName::of(name);
             let field = if known == HeaderName::ContentType {
                 &mut entity.content_type
@@ -219,13 +220,14 @@ fn without_parameters(value: &[u8]) -> Cow<'_, [u8]> {
         .split(|octet| *octet == b';')
         .next()
         .unwrap_or_default();
-    match first.iter().any(u8::is_ascii_whitespace) {
-        true => first
+    if first.iter().any(u8::is_ascii_whitespace) {
+        first
             .iter()
             .copied()
             .filter(|octet| !octet.is_ascii_whitespace())
-            .collect(),
-        false => Cow::Borrowed(first),
+            .collect()
+    } else {
+        Cow::Borrowed(first)
     }
 }
 
@@ -242,7 +244,8 @@ fn parameter(value: &[u8], name: &[u8]) -> Option<Vec<u8>> {
 /// Splits off the first line, joined with its folded continuation and without line ends. Lines of a part may end in LF
 /// alone.
 fn unfolded_line(octets: &[u8]) -> (Vec<u8>, &[u8]) {
-    let (mut line, mut rest) = (Vec::new(), octets);
+    let mut line = Vec::new();
+    let mut rest = octets;
     loop {
         let end = memchr::memchr(b'\n', rest).map_or(rest.len(), |newline| newline + 1);
         line.extend_from_slice(rest[..end].trim_ascii_end());
@@ -257,7 +260,9 @@ fn unfolded_line(octets: &[u8]) -> (Vec<u8>, &[u8]) {
 /// Splits a multipart body at its delimiters (RFC 2046 §5.1.1). Text before the first and after the last delimiter is
 /// ignored. If the last delimiter is missing, the last part extends to the end of the body.
 fn parts<'a>(body: &'a [u8], boundary: &[u8]) -> Vec<&'a [u8]> {
-    let (mut parts, mut begin, mut at) = (Vec::new(), None, 0);
+    let mut parts = Vec::new();
+    let mut begin = None;
+    let mut at = 0;
     while at < body.len() && parts.len() < MAX_PARTS {
         let end = memchr::memchr(b'\n', &body[at..]).map_or(body.len(), |newline| at + newline + 1);
         if let Some(delimiter) = Delimiter::of(&body[at..end], boundary) {
@@ -428,8 +433,10 @@ mod tests {
         let marked = |handling: &str| {
             format!("Content-Type: a/b\r\nContent-Disposition: signal;handling={handling}\r\n\r\nx")
         };
-        let (optional, required) = (marked("optional"), marked("REQUIRED"));
-        let (sdp, mixed) = (sdp_part(""), "Content-Type: multipart/mixed;boundary=x\r\n");
+        let optional = marked("optional");
+        let required = marked("REQUIRED");
+        let sdp = sdp_part("");
+        let mixed = "Content-Type: multipart/mixed;boundary=x\r\n";
         let refused = Some(BodyRefusal::Type);
         for (lines, body, refusal) in [
             (mixed, joined("x", &[&sdp, place, &optional, ISUP]), None),

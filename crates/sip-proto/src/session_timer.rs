@@ -122,9 +122,10 @@ impl RefreshMethod {
     #[must_use]
     pub fn of(message: &Message) -> Self {
         let mut methods = message.list(HeaderName::Allow);
-        match methods.any(|method| method == Method::Update.as_bytes()) {
-            true => Self::Update,
-            false => Self::Invite,
+        if methods.any(|method| method == Method::Update.as_bytes()) {
+            Self::Update
+        } else {
+            Self::Invite
         }
     }
 
@@ -269,9 +270,10 @@ impl SessionTimer {
         };
         // Even after a long Retry-After, one more attempt is made before the session ends.
         let last_try = self.ends_at() - usual;
-        self.at = match now < last_try {
-            true => (now + wait).min(last_try),
-            false => self.ends_at(),
+        self.at = if now < last_try {
+            (now + wait).min(last_try)
+        } else {
+            self.ends_at()
         };
         false
     }
@@ -313,9 +315,10 @@ impl SessionTimer {
     /// session alive.
     fn next_wait(&mut self, usual: Duration) -> Duration {
         self.retries_at_once = self.retries_at_once.saturating_add(1);
-        match self.retries_at_once <= Self::RETRIES_AT_ONCE {
-            true => Duration::ZERO,
-            false => usual,
+        if self.retries_at_once <= Self::RETRIES_AT_ONCE {
+            Duration::ZERO
+        } else {
+            usual
         }
     }
 
@@ -497,9 +500,12 @@ mod tests {
     #[test]
     fn peer_that_refuses_only_one_method() {
         for refused in [RefreshMethod::Update, RefreshMethod::Invite] {
-            let (refreshes, end) = run(10, |_, method| match method == refused {
-                true => message("SIP/2.0 403 No", ""),
-                false => ok("90;refresher=uac"),
+            let (refreshes, end) = run(10, |_, method| {
+                if method == refused {
+                    message("SIP/2.0 403 No", "")
+                } else {
+                    ok("90;refresher=uac")
+                }
             });
             assert_eq!(end, None, "{refused:?}: {refreshes:?}");
         }

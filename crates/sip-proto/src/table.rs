@@ -40,7 +40,8 @@ impl<K: Eq + Hash, V> Table<K, V> {
 
     pub(crate) fn remove(&mut self, key: &K) -> Option<V> {
         let removed = self.0.remove(key);
-        let (len, capacity) = (self.0.len(), self.0.capacity());
+        let len = self.0.len();
+        let capacity = self.0.capacity();
         if capacity > MIN_CAPACITY && len < capacity / SHRINK_RATIO {
             self.0.shrink_to((2 * len).max(MIN_CAPACITY));
         }

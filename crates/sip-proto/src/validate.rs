@@ -111,11 +111,12 @@ impl NameAddr<'_> {
 fn check_name(name: &[u8]) -> Result<(), HeaderError> {
     let is_kept = |octet: u8| (octet > b' ') & (octet != 0x7f);
     // Without an early exit, so that the compiler vectorises it.
-    match name.iter().fold(true, |all, octet| all & is_kept(*octet)) {
-        true => Ok(()),
-        false => Err(HeaderError(
+    if name.iter().fold(true, |all, octet| all & is_kept(*octet)) {
+        Ok(())
+    } else {
+        Err(HeaderError(
             "Call-ID or a tag has white space or control characters",
-        )),
+        ))
     }
 }
 

@@ -79,7 +79,9 @@ impl<'a> Via<'a> {
         } else {
             None
         };
-        let (mut branch, mut rport, mut has_empty) = (None, None, false);
+        let mut branch = None;
+        let mut rport = None;
+        let mut has_empty = false;
         let params = Params::parse_each(&mut cursor, |parameter| match parameter {
             Some((name, value)) if name.eq_ignore_ascii_case(b"branch") => {
                 branch = branch.or(Some(value))

@@ -199,7 +199,8 @@ fn written(rng: &mut Rng) -> Bytes {
         "sips:h:5061;lr",
         "sip:+1;x=y@192.0.2.1;transport=TCP",
     ]);
-    let (one, other) = (space(rng), space(rng));
+    let one = space(rng);
+    let other = space(rng);
     let params = rng.one_of(&["", ";x", ";x=y;z=\"a;b\\\"\"", ";q=0.5"]);
     let via = rng.one_of(&["Via", "v", "VIA"]);
     let mut lines = [

@@ -150,7 +150,8 @@ async fn cut(plan: &Plan, arguments: &Arguments) -> anyhow::Result<()> {
 }
 
 async fn join(plan: &Plan, arguments: &Arguments, number: &str) -> anyhow::Result<()> {
-    let (http, sip) = (arguments.nodes.last(), arguments.gateways.last());
+    let http = arguments.nodes.last();
+    let sip = arguments.gateways.last();
     let newcomer = JoinPlan {
         node: plan.nodes.len(),
         http: *http.context("--join requires --nodes")?,

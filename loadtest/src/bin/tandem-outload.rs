@@ -107,7 +107,8 @@ fn main() -> anyhow::Result<()> {
     let mut rounds = Vec::new();
     for round in 0..arguments.rounds.max(1) {
         let measure = |work: &mut dyn FnMut() -> anyhow::Result<()>| {
-            let (before, began) = (meter.read()?, Instant::now());
+            let before = meter.read()?;
+            let began = Instant::now();
             work()?;
             let spent = meter.read()?.since(before);
             anyhow::Ok(Cost::of(spent, began.elapsed(), arguments.calls))
@@ -124,7 +125,8 @@ fn main() -> anyhow::Result<()> {
     let outcome = outcome(&arguments, &rounds, &callee);
     let text = serde_json::to_string_pretty(&outcome)?;
     writeln!(std::io::stdout(), "{text}")?;
-    let (ratio, most) = (outcome.sip_ratio, arguments.most_sip_ratio);
+    let ratio = outcome.sip_ratio;
+    let most = arguments.most_sip_ratio;
     ensure!(
         most.is_none_or(|most| ratio <= most),
         "an outbound call costs the SIP threads {ratio:.2} times an inbound one"
@@ -299,7 +301,9 @@ async fn send_requests(
     let began = tokio::time::Instant::now();
     let mut clients = tokio::task::JoinSet::new();
     for _ in 0..plan.connections {
-        let (next, body, places) = (Arc::clone(&next), body.clone(), Arc::clone(&places));
+        let next = Arc::clone(&next);
+        let body = body.clone();
+        let places = Arc::clone(&places);
         clients.spawn(async move {
             let mut client = Client::new(plan.http, Store::Tandem.authorization());
             loop {

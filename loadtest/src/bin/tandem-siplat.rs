@@ -83,7 +83,8 @@ fn main() -> anyhow::Result<()> {
     let mut uac = Uac::new(plan, &vec![nowhere; arguments.calls]).context("a socket for SIP")?;
     let meter = arguments.server_pid.map(Meter::new);
     let before = meter.as_ref().and_then(look);
-    let (mut held, mut per_second) = (None, None);
+    let mut held = None;
+    let mut per_second = None;
     if arguments.hold_all {
         uac.place_all();
         held = meter.as_ref().and_then(look);

@@ -45,9 +45,10 @@ struct Arguments {
 
 fn main() -> anyhow::Result<()> {
     let arguments = Arguments::parse();
-    let behaviours = match arguments.behaviours.is_empty() {
-        true => Behaviour::value_variants().to_vec(),
-        false => arguments.behaviours,
+    let behaviours = if arguments.behaviours.is_empty() {
+        Behaviour::value_variants().to_vec()
+    } else {
+        arguments.behaviours
     };
     let plan = Plan {
         sip: arguments.sip,

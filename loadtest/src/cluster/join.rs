@@ -68,7 +68,8 @@ pub async fn run(plan: &Plan, newcomer: &JoinPlan) -> anyhow::Result<JoinReport>
     let called = callers.finish().await?;
     let serving = begun.elapsed();
     let written = writers.finish().await;
-    let (mut before, mut during) = (Histogram::default(), Histogram::default());
+    let mut before = Histogram::default();
+    let mut during = Histogram::default();
     for ack in &written.acks {
         let times = if ack.answered < begun {
             &mut before

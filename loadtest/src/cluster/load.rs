@@ -153,7 +153,8 @@ impl fmt::Display for LoadReport {
         };
         writeln!(f, "{label}: writes/s\t{:.0}", self.per_second)?;
         if let Some((nodes, own)) = self.cost {
-            let (nodes, own) = (nodes.as_micros(), own.as_micros());
+            let nodes = nodes.as_micros();
+            let own = own.as_micros();
             writeln!(f, "{label}: CPU of all nodes, a write (µs)\t{nodes}")?;
             writeln!(f, "{label}: CPU of the generator, a write (µs)\t{own}")?;
         }

@@ -109,7 +109,8 @@ async fn judge(
     written: &Written,
     recoveries: Vec<Duration>,
 ) -> anyhow::Result<OutageReport> {
-    let (mut lost, mut doubled) = (Vec::new(), Vec::new());
+    let mut lost = Vec::new();
+    let mut doubled = Vec::new();
     for client in clients {
         let deadline = Instant::now() + TIMEOUT;
         let (missing, twice) = loop {

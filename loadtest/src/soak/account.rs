@@ -22,7 +22,8 @@ pub(super) fn authorization(
             .and_then(|(_, rest)| rest.split('"').next());
         value.with_context(|| format!("the challenge has no {name}"))
     };
-    let (realm, nonce) = (parameter("realm")?, parameter("nonce")?);
+    let realm = parameter("realm")?;
+    let nonce = parameter("nonce")?;
     let hash = |parts: &[&str]| format!("{:x}", Md5::digest(parts.join(":")));
     let response = hash(&[
         &hash(&[user, realm, PASSWORD]),

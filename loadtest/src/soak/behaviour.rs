@@ -94,7 +94,8 @@ impl Call<'_> {
 
     async fn call_account(&mut self, mut caller: Phone) -> anyhow::Result<()> {
         let mut callee = Phone::new(self.plan.sip, PhonePolicy::default()).await?;
-        let (time, [from, to]) = (self.talk_time(), &self.users);
+        let time = self.talk_time();
+        let [from, to] = &self.users;
         try_join!(
             caller.register(from, EXPIRES_S),
             callee.register(to, EXPIRES_S)
@@ -132,7 +133,8 @@ impl Call<'_> {
     }
 
     async fn outlast_refreshes(&mut self, phone: &mut Phone) -> anyhow::Result<()> {
-        let (before, time) = (phone.policy.refreshes, self.left(PhonePolicy::SESSION * 2));
+        let before = phone.policy.refreshes;
+        let time = self.left(PhonePolicy::SESSION * 2);
         phone.stay(time).await?;
         let has_refreshed = phone.policy.refreshes > before;
         ensure!(

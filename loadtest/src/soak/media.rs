@@ -72,7 +72,8 @@ impl MediaSockets {
     }
 
     pub(super) fn start(&mut self, sends: MediaMode) {
-        (self.sends, self.next) = (sends, Instant::now());
+        self.sends = sends;
+        self.next = Instant::now();
     }
 
     /// When [`Self::send_due`] must run.

@@ -62,7 +62,8 @@ pub struct Plan {
 pub async fn run(plan: Plan) -> anyhow::Result<Report> {
     let api = Api::new(plan.http);
     api.set_up(plan.phones).await?;
-    let (mut client, meter) = (api.client(), Meter::new(plan.pid));
+    let mut client = api.client();
+    let meter = Meter::new(plan.pid);
     // This first reading opens the connection for later ones, and the pause lets those of the set-up close.
     Usage::read(&mut client, &meter).await?;
     sleep(MAX_DELAY).await;

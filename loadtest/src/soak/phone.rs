@@ -211,12 +211,14 @@ impl Phone {
         };
         let text = self.dialog.request(method, &lines, content_type, body);
         let began = Instant::now();
-        let (mut interval, mut is_proceeding) = (T1, false);
+        let mut interval = T1;
+        let mut is_proceeding = false;
         while began.elapsed() < TIMER_B {
             self.send(&text, self.node).await?;
-            let again = match is_proceeding {
-                true => began + TIMER_B,
-                false => Instant::now() + interval,
+            let again = if is_proceeding {
+                began + TIMER_B
+            } else {
+                Instant::now() + interval
             };
             while let Some(event) = self.next(again).await? {
                 let Event::Response(response) = event else {

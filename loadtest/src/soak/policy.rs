@@ -34,12 +34,13 @@ impl PhonePolicy {
 
     /// Header lines for the session timer in the phone's requests.
     pub(super) fn session_lines(&self) -> String {
-        match self.refuses_refreshes {
-            true => format!(
+        if self.refuses_refreshes {
+            format!(
                 "Supported: timer\r\nSession-Expires: {};refresher=uas\r\n",
                 Self::SESSION.as_secs()
-            ),
-            false => String::new(),
+            )
+        } else {
+            String::new()
         }
     }
 

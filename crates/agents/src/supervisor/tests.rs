@@ -104,7 +104,8 @@ fn automatic_dispatch_is_repeated_only_for_a_lone_caller() {
 #[test]
 fn agent_without_audio_and_answers_is_replaced() {
     let mut room = Room::new("parrot").join();
-    (room.agent_answers, room.agent_speaks) = (false, true);
+    room.agent_answers = false;
+    room.agent_speaks = true;
     assert_eq!(room.run(60), []);
     room.agent_speaks = false;
     assert_eq!(room.run(1), []);
@@ -114,9 +115,11 @@ fn agent_without_audio_and_answers_is_replaced() {
 #[test]
 fn own_outage_replaces_no_agent() {
     let mut room = Room::new("parrot").join();
-    (room.agent_answers, room.is_connected) = (false, false);
+    room.agent_answers = false;
+    room.is_connected = false;
     assert_eq!(room.run(10), []);
-    (room.agent_answers, room.is_connected) = (true, true);
+    room.agent_answers = true;
+    room.is_connected = true;
     assert_eq!(room.run(10), []);
 }
 

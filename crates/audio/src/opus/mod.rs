@@ -232,7 +232,9 @@ mod tests {
             ..OpusPreferences::default()
         };
         let packets = packets(preferences, &spoken());
-        let (mut whole, mut recovered, mut made_up) = (Vec::new(), 0.0, 0.0);
+        let mut whole = Vec::new();
+        let mut recovered = 0.0;
+        let mut made_up = 0.0;
         let mut decoder = Decoder::new(Codec::Opus);
         for packet in &packets {
             whole.push(decoder.decode(packet, &mut [0; EDGE_FRAME]).to_vec());
@@ -331,8 +333,8 @@ mod tests {
             };
             let count = usize::from(rate) / 50;
             let mut sine = Sine::new(440.0, rate.into(), 8000);
-            let (mut encoder, mut decoder) =
-                (Encoder::opus(preferences), Decoder::new(Codec::Opus));
+            let mut encoder = Encoder::opus(preferences);
+            let mut decoder = Decoder::new(Codec::Opus);
             let mut heard = Vec::new();
             for frame in 0..50 {
                 let mut samples = [0; EDGE_FRAME];

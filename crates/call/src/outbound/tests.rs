@@ -166,7 +166,8 @@ fn refused_lead_stays_until_settled() {
 #[test]
 fn callee_without_an_agent_follows_the_wait_policy() {
     let (mut call, _) = after(false, &[]);
-    let (now, timeout) = (Instant::now(), Duration::from_secs(5));
+    let now = Instant::now();
+    let timeout = Duration::from_secs(5);
     call.set_wait_policy(&WaitPolicy {
         timeout: Some(timeout),
         ..WaitPolicy::default()

@@ -47,8 +47,10 @@ pub(super) fn callees(search: &Search<'_>) -> Option<String> {
 
 /// Cause and remedy, if the account itself is refused or has dialled an unknown number.
 pub(super) fn refusal(search: &Search<'_>) -> Option<(String, String)> {
-    let (account, source) = (caller(search)?, search.values.source());
-    let (name, options) = (name(account), account.spec.options());
+    let account = caller(search)?;
+    let source = search.values.source();
+    let name = name(account);
+    let options = account.spec.options();
     if options.is_disabled {
         return Some((
             format!("Account {name} is disabled."),

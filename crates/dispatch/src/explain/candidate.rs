@@ -54,9 +54,10 @@ impl Candidate {
 
 /// The first criterion of the matcher's order in which the chosen candidate is better.
 fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
-    let names_numbers = match other.numbers().is_empty() && !chosen.numbers().is_empty() {
-        true => "names the called number",
-        false => "names the caller",
+    let names_numbers = if other.numbers().is_empty() && !chosen.numbers().is_empty() {
+        "names the called number"
+    } else {
+        "names the caller"
     };
     let (Subject::Rule(rule), Subject::Rule(other_rule)) = (chosen, other) else {
         return names_numbers;

@@ -138,11 +138,11 @@ impl<'a> Comparison<'a> {
                     .next()
                     .is_some()
         };
-        let of_callers =
-            match has(subject.callers(), called) && subject.callers().iter().all(is_own) {
-                true => Mismatch::CalledAmongCallers,
-                false => Mismatch::Caller,
-            };
+        let of_callers = if has(subject.callers(), called) && subject.callers().iter().all(is_own) {
+            Mismatch::CalledAmongCallers
+        } else {
+            Mismatch::Caller
+        };
         note(of_callers, lacks(subject.callers(), caller));
         note(
             Mismatch::CallerPattern,
@@ -212,7 +212,8 @@ impl<'a> Comparison<'a> {
     }
 
     fn describe(&self, mismatch: Mismatch) -> FailedPredicate {
-        let (subject, values) = (self.subject, &self.values);
+        let subject = self.subject;
+        let values = &self.values;
         let numbers =
             |numbers: &'a [PhoneNumber]| numbers.iter().map(PhoneNumber::as_str).collect();
         let not_listed =

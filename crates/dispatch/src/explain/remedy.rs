@@ -149,7 +149,8 @@ fn new_trunk_id() -> TrunkId {
 }
 
 fn try_new_trunk(search: &Search<'_>) -> Option<Trial> {
-    let (called, source) = (search.call.called, search.values.source().to_string());
+    let called = search.call.called;
+    let source = search.values.source().to_string();
     let mut spec = InboundTrunkSpec {
         allowed_addresses: vec![AllowedAddress::try_new(&source).ok()?],
         ..InboundTrunkSpec::default()
@@ -192,11 +193,10 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
     let Comparison {
         subject, values, ..
     } = compared;
-    let (mut numbers, mut callers) = (subject.numbers().to_vec(), subject.callers().to_vec());
-    let (mut sources, mut patterns) = (
-        subject.sources().to_vec(),
-        subject.caller_patterns().to_vec(),
-    );
+    let mut numbers = subject.numbers().to_vec();
+    let mut callers = subject.callers().to_vec();
+    let mut sources = subject.sources().to_vec();
+    let mut patterns = subject.caller_patterns().to_vec();
     let mut trunk_ids = subject.trunk_ids().to_vec();
     for mismatch in &compared.mismatches {
         match mismatch {

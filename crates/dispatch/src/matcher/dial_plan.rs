@@ -96,9 +96,10 @@ impl Matcher {
         called: &str,
     ) -> Verdict<&'m Arc<DispatchRule>> {
         let lacks_rule = matches!(verdict, Verdict::Refuse(Refusal::NoRule));
-        match lacks_rule && self.accounts.by_number(called).is_some() {
-            true => Verdict::Enter(BuiltInRule::Account.rule()),
-            false => verdict,
+        if lacks_rule && self.accounts.by_number(called).is_some() {
+            Verdict::Enter(BuiltInRule::Account.rule())
+        } else {
+            verdict
         }
     }
 }

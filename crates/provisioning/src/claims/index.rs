@@ -174,7 +174,9 @@ mod tests {
 
     #[test]
     fn hash_collisions_are_resolved() {
-        let (one, two, three) = (trunk("a", "+1"), trunk("b", "+2"), trunk("c", "+3"));
+        let one = trunk("a", "+1");
+        let two = trunk("b", "+2");
+        let three = trunk("c", "+3");
         let mut index = ClaimIndex::default();
         for trunk in [&one, &two] {
             index.entries.insert(Entry::new(7, trunk));

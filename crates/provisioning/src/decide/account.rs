@@ -117,7 +117,9 @@ mod tests {
     }
 
     fn account(text: &str, user: &str, number: &str) -> Object {
-        let (id, stamps, spec) = (id(text), Stamps::default(), spec(user, number));
+        let id = id(text);
+        let stamps = Stamps::default();
+        let spec = spec(user, number);
         Object::Account(Arc::new(Account { id, stamps, spec }))
     }
 

@@ -100,7 +100,8 @@ fn check_is_free(
     let Some(other) = owners.iter().flatten().find(|other| other.id != account.id) else {
         return Ok(());
     };
-    let (id, user) = (&other.id, &other.spec.user);
+    let id = &other.id;
+    let user = &other.spec.user;
     Err(Refusal::Conflict {
         other: id.to_string(),
         text: format!(

@@ -60,7 +60,8 @@ impl LocationService {
             }
         }
         if cursor.shard >= SHARDS {
-            (cursor.since, cursor.shard) = (cursor.until, 0);
+            cursor.since = cursor.until;
+            cursor.shard = 0;
         }
     }
 

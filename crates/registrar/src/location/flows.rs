@@ -95,7 +95,8 @@ impl LocationService {
         for id in accounts {
             self.change(&id, Revision::ZERO, |record| {
                 for binding in record.bindings.iter_mut().filter(is_taken) {
-                    (binding.node, binding.flow) = (node, flow.into());
+                    binding.node = node;
+                    binding.flow = flow.into();
                     // The smallest step, so that a REGISTER at any gateway wins.
                     binding.updated_at = after(binding.updated_at, Duration::from_nanos(1));
                 }

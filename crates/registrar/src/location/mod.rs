@@ -120,7 +120,8 @@ impl LocationService {
         (role, state): (DialogRole, DialogState),
         now: Timestamp,
     ) {
-        let (id, process) = (hash::of(call.as_str().bytes()), self.process);
+        let id = hash::of(call.as_str().bytes());
+        let process = self.process;
         self.change(account, revision, |record| {
             let activity = record.activity.get_or_insert_default();
             let old = activity.dialogs.iter().find(|dialog| dialog.id == id);
@@ -164,12 +165,14 @@ impl LocationService {
     /// Drops expired and revoked state, and extends the dialogs of this process. Call it every 4 s for each shard below
     /// [`SHARDS`].
     pub fn sweep(&mut self, shard: usize, directory: &impl Directory, now: Timestamp) {
-        let (shard, revision) = (&mut self.shards[shard], directory.revision());
+        let shard = &mut self.shards[shard];
+        let revision = directory.revision();
         let is_checked = std::mem::replace(&mut shard.checked, revision) == revision;
         if is_checked && now < shard.due_at {
             return;
         }
-        (shard.own_bindings, shard.due_at) = (0, NEVER);
+        shard.own_bindings = 0;
+        shard.due_at = NEVER;
         shard.entries.retain(|id, Entry { record, changed }| {
             // An emptied record has stayed for one round, so that subscribers have seen the change.
             if record.is_empty() {
@@ -178,7 +181,8 @@ impl LocationService {
             let is_revoked = !is_checked && revoke(record, directory.account(id), revision);
             if record.sweep(self.process, now) || is_revoked {
                 self.changes += 1;
-                (*changed, shard.changed) = (self.changes, self.changes);
+                *changed = self.changes;
+                shard.changed = self.changes;
             }
             shard.own_bindings += record.bindings_at(self.node);
             shard.due_at = shard.due_at.min(record.due_at());
@@ -208,7 +212,8 @@ impl LocationService {
                 self.listeners.share(&mut binding.flow);
             }
             self.changes += 1;
-            (entry.changed, shard.changed) = (self.changes, self.changes);
+            entry.changed = self.changes;
+            shard.changed = self.changes;
             // The writer may not have known of a change of the account.
             shard.checked = shard.checked.min(revision);
         }

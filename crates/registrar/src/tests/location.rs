@@ -37,7 +37,8 @@ fn older_catalog_does_not_revoke() {
 #[test]
 fn paging_misses_no_concurrent_change() {
     let mut service = LocationService::new(1, 1);
-    let (mut cursor, mut copy) = (Cursor::default(), HashMap::new());
+    let mut cursor = Cursor::default();
+    let mut copy = HashMap::new();
     let mut rounds = 1..=2;
     while cursor != service.cursor() {
         if let Some(new) = rounds.next() {
@@ -81,7 +82,8 @@ fn dialogs_lapse_without_their_process() {
 #[test]
 fn only_outbound_bindings_end_with_their_connection() {
     let mut node = Node::new(1);
-    (node.flow.transport, node.flow.connection) = (Transport::Tcp, 7);
+    node.flow.transport = Transport::Tcp;
+    node.flow.connection = 7;
     node.register(CONTACT).unwrap();
     node.register(&format!("m: <sip:h>{OUTBOUND}")).unwrap();
     node.service.handle_connection_lost(7);

@@ -22,10 +22,8 @@ impl Rig {
     }
 
     fn subscribe(&mut self, tag: &str) {
-        let (message, flow) = (
-            request("SUBSCRIBE", 1, "", "Event: dialog"),
-            udp("192.0.2.7:5060"),
-        );
+        let message = request("SUBSCRIBE", 1, "", "Event: dialog");
+        let flow = udp("192.0.2.7:5060");
         let dialog = (Dialog::uas(&message, tag, flow).unwrap(), tag.to_owned());
         let subscription =
             Subscription::new((&message, flow), dialog, &ann(), Some(&ann())).unwrap();

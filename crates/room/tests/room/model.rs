@@ -145,7 +145,8 @@ impl Model {
             is_heard,
             profile,
         };
-        let (sid, ids) = (person.profile.sid.clone(), person.tracks.clone());
+        let sid = person.profile.sid.clone();
+        let ids = person.tracks.clone();
         self.people.push(person);
         self.subscribe(|receiver, track| receiver.profile.sid == sid || ids.contains(track));
         self.notify_heard();
@@ -217,9 +218,10 @@ impl Model {
 
     fn new_track(&mut self, is_video: bool) -> TrackInfo {
         self.next_id += 1;
-        let track = match is_video {
-            true => video(self.next_id),
-            false => audio(self.next_id),
+        let track = if is_video {
+            video(self.next_id)
+        } else {
+            audio(self.next_id)
         };
         TrackInfo {
             is_muted: self.next_id.is_multiple_of(3),
@@ -390,10 +392,8 @@ fn assert_same(room: &mut Observed, model: &mut Model) {
     infos.sort_by(|one, other| one.sid.cmp(&other.sid));
     assert_eq!(infos, model.infos());
     let by_text = |one: &(ParticipantSid, Notification)| format!("{one:?}");
-    let (mut received, mut expected) = (
-        room.notifications(),
-        std::mem::take(&mut model.notifications),
-    );
+    let mut received = room.notifications();
+    let mut expected = std::mem::take(&mut model.notifications);
     received.sort_by_key(by_text);
     expected.sort_by_key(by_text);
     assert_eq!(received, expected);

@@ -82,10 +82,11 @@ impl EventPacket {
             return !is_restarted || is_bare_end || (has_wrapped && is_unmarked);
         }
         let gap = moved.checked_sub(last_duration);
-        let is_segment = match last.duration > MAX_DURATION / 2 {
+        let is_segment = if last.duration > MAX_DURATION / 2 {
             // Some senders set the marker on each segment. A new key would come after an end bit.
-            true => gap.is_some_and(|gap| gap <= MAX_SEGMENT_GAP),
-            false => gap == Some(0) && is_unmarked,
+            gap.is_some_and(|gap| gap <= MAX_SEGMENT_GAP)
+        } else {
+            gap == Some(0) && is_unmarked
         };
         // Where the timestamp increases within a key, it increases no faster than the duration.
         let has_grown = !is_restarted && moved <= self.duration.into();

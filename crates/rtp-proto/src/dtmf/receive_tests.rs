@@ -39,7 +39,9 @@ type Packet = (RtpHeader, [u8; 4]);
 
 /// The packets of some keys. Each key is an event code and the number of packets that it is held for.
 fn send(habit: Habit, keys: &[(u8, u32)]) -> Vec<Packet> {
-    let (mut packets, mut clock, mut sequence) = (Vec::new(), 65_000_u32, 65_500_u16);
+    let mut packets = Vec::new();
+    let mut clock = 65_000_u32;
+    let mut sequence = 65_500_u16;
     for (code, held) in keys {
         let mut begin = clock;
         for number in 1..=held + 2 {
@@ -153,13 +155,17 @@ fn invalid_payloads() {
 
 /// Drops up to two packets in a row, repeats some, and swaps others with the one before.
 fn disturb(packets: &[Packet], draws: &[u8]) -> Vec<Packet> {
-    let (mut arrived, mut lost, mut in_order) = (Vec::new(), 0, 0);
+    let mut arrived = Vec::new();
+    let mut lost = 0;
+    let mut in_order = 0;
     for (packet, draw) in packets.iter().zip(draws.iter().cycle()) {
         if draw % 4 == 0 && (in_order > 2 || lost == 1) {
-            (lost, in_order) = (lost + 1, 0);
+            lost = lost + 1;
+            in_order = 0;
             continue;
         }
-        (lost, in_order) = (0, in_order + 1);
+        lost = 0;
+        in_order = in_order + 1;
         arrived.push(*packet);
         if draw % 7 == 1 {
             arrived.push(*packet);

@@ -92,7 +92,8 @@ impl Link {
         let step = u64::try_from(step).expect("positive");
         let mut packets = Vec::new();
         for index in (0..).take_while(|index| index * step < seconds * 1_000_000) {
-            let (is_lost, late) = (self.is_lost(&mut random), self.late_us(&mut random));
+            let is_lost = self.is_lost(&mut random);
+            let late = self.late_us(&mut random);
             let ticks = u32::try_from(index * self.ptime_ms * 8).expect("short");
             if !is_lost {
                 packets.push(Packet {
@@ -481,7 +482,8 @@ fn opus_packets_in_parts_of_10_ms() {
         let start = Instant::now();
         let at = |ms: u64| start + Duration::from_millis(ms);
         let mut buffer = JitterBuffer::new(Codec::Opus);
-        let (mut parts, mut recovered) = (Vec::new(), Vec::new());
+        let mut parts = Vec::new();
+        let mut recovered = Vec::new();
         for tick in 0..120_u64 {
             for sent in (tick * 20..tick * 20 + 20).filter(|sent| sent % ms == 0) {
                 let number = u8::try_from(sent / ms).expect("few");

@@ -36,7 +36,8 @@ fn last_verdict(latch: &mut SourceLatch, source: &str) -> Latched {
 
 #[test]
 fn packets_to_an_address_that_sends_none() {
-    let (victim, own) = ("203.0.113.1:4000", "198.51.100.1:4000");
+    let victim = "203.0.113.1:4000";
+    let own = "198.51.100.1:4000";
     for (media, trust, wanted, elsewhere) in [
         (victim, Trust::Unconfirmed, 0, 0),
         (own, Trust::Unconfirmed, 0, 0),

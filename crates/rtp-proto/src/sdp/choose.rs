@@ -315,7 +315,8 @@ fn level_extension(description: &Description<'_>, media: &Media<'_>) -> Option<u
     let mut maps = attributes.filter(|one| one.name == "extmap");
     maps.find_map(|one| {
         let mut words = one.value?.split_ascii_whitespace();
-        let (number, name) = (words.next()?, words.next()?);
+        let number = words.next()?;
+        let name = words.next()?;
         let (number, direction) = number.split_once('/').unwrap_or((number, "sendrecv"));
         let number = number
             .parse()

@@ -77,7 +77,8 @@ impl<'t> Description<'t> {
         Bound::Octets.check(text.len())?;
         let mut description = Self::default();
         let mut grammar = Grammar::new(text);
-        let (mut lines, mut unreadable) = (0, 0);
+        let mut lines = 0;
+        let mut unreadable = 0;
         for line in split(text, |octet| matches!(octet, b'\r' | b'\n')) {
             if line.trim_ascii().is_empty() {
                 continue;
@@ -167,7 +168,9 @@ impl<'t> Media<'t> {
     fn parse(value: &'t str) -> Result<Self, SdpError> {
         let mut words = value.split_ascii_whitespace();
         let mut word = || words.next().unwrap_or_default();
-        let (kind, port, profile) = (word(), word(), word());
+        let kind = word();
+        let port = word();
+        let profile = word();
         // The port may be `PORT/COUNT`, a range; only the first port is used.
         let port = port.split('/').next().and_then(|port| port.parse().ok());
         Bound::Formats.check(words.clone().count())?;
@@ -189,9 +192,10 @@ impl<'t> Attribute<'t> {
             None => (text, None),
         };
         let name = name.trim_ascii();
-        let name = match name.bytes().any(|octet| octet.is_ascii_uppercase()) {
-            true => Cow::Owned(name.to_ascii_lowercase()),
-            false => Cow::Borrowed(name),
+        let name = if name.bytes().any(|octet| octet.is_ascii_uppercase()) {
+            Cow::Owned(name.to_ascii_lowercase())
+        } else {
+            Cow::Borrowed(name)
         };
         Self { name, value }
     }

@@ -164,11 +164,11 @@ impl Formats {
             return;
         }
         let is_taken = self.0.iter().any(|one| one.payload_type == payload_type);
-        let payload_type = match is_taken {
-            true => self
-                .free_payload_type(&Self(FormatList::new()))
-                .unwrap_or(payload_type),
-            false => payload_type,
+        let payload_type = if is_taken {
+            self.free_payload_type(&Self(FormatList::new()))
+                .unwrap_or(payload_type)
+        } else {
+            payload_type
         };
         self.0.push(Format { payload_type, kind });
     }

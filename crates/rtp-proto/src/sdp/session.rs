@@ -349,9 +349,10 @@ impl Session {
 
     /// Our own direction, without regard to the peer's.
     fn own_direction(&self) -> Direction {
-        match self.is_holding {
-            true => Direction::SendOnly,
-            false => Direction::SendRecv,
+        if self.is_holding {
+            Direction::SendOnly
+        } else {
+            Direction::SendRecv
         }
     }
 
@@ -432,9 +433,12 @@ fn answered_formats(stream: &AudioStream) -> FormatList {
 /// A section for our descriptions. Parts that are missing in the peer's get a usual value, because the grammar requires
 /// them.
 fn section(media: &Media<'_>) -> Section {
-    let or = |word: &str, usual: &'static str| match word.is_empty() || word == usual {
-        true => Cow::Borrowed(usual),
-        false => Cow::Owned(word.to_owned()),
+    let or = |word: &str, usual: &'static str| {
+        if word.is_empty() || word == usual {
+            Cow::Borrowed(usual)
+        } else {
+            Cow::Owned(word.to_owned())
+        }
     };
     Section {
         media: or(media.kind, "audio"),

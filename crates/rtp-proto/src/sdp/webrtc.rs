@@ -226,7 +226,9 @@ impl WebRtc {
             Some(DtlsRole::Server) => "passive",
         };
         let IceCredentials { ufrag, password } = &self.parameters.ice;
-        let (fingerprint, ip, port) = (&self.fingerprint, local.ip(), local.port());
+        let fingerprint = &self.fingerprint;
+        let ip = local.ip();
+        let port = local.port();
         // Without `msid`, a page would get a track that belongs to no stream.
         let _ = write!(
             text,

@@ -232,7 +232,8 @@ impl Unprotector {
     /// As [`Protector::with_sources`].
     #[must_use]
     pub fn with_sources(mut self, bound: NonZero<usize>) -> Self {
-        (self.sources.bound, self.rtcp_sources.bound) = (bound.get(), bound.get());
+        self.sources.bound = bound.get();
+        self.rtcp_sources.bound = bound.get();
         self
     }
 
@@ -241,9 +242,10 @@ impl Unprotector {
     /// # Errors
     /// [`BadSrtp`]. The octets may have changed.
     pub fn unprotect(&mut self, packet: &mut [u8]) -> Result<usize, BadSrtp> {
-        match self.sources.windows.is_empty() {
-            true => self.unprotect_first(packet),
-            false => self.unprotect_with(packet, 0),
+        if self.sources.windows.is_empty() {
+            self.unprotect_first(packet)
+        } else {
+            self.unprotect_with(packet, 0)
         }
     }
 
@@ -322,7 +324,8 @@ impl Unprotector {
         let word: [u8; 4] = word.try_into().map_err(|_| BadSrtp::Malformed)?;
         let length = rest.len();
         let number = u32::from_be_bytes(word);
-        let (index, is_encrypted) = (u64::from(number & !ENCRYPTED), number & ENCRYPTED != 0);
+        let index = u64::from(number & !ENCRYPTED);
+        let is_encrypted = number & ENCRYPTED != 0;
         let mut window = self.rtcp_sources.window(ssrc);
         // Unencrypted SRTCP is never agreed on: `a=crypto` lines with UNENCRYPTED_SRTCP are skipped.
         if !is_encrypted || length < RTCP_HEAD {

@@ -322,7 +322,8 @@ fn webrtc_context(suite: Suite) -> rtc_srtp::context::Context {
 fn agrees_with_the_srtp_of_webrtc() {
     let report = crate::report(77, None, None, "name");
     for suite in Suite::ALL {
-        let (mut ours, mut theirs) = (Ends::new(suite), webrtc_context(suite));
+        let mut ours = Ends::new(suite);
+        let mut theirs = webrtc_context(suite);
         for sequence in [65_533, 65_535, 0, 65_534, 1] {
             let sealed = theirs.encrypt_rtp(&plain(sequence, 1)).expect("RTP");
             assert_eq!(ours.sealed(sequence, 1), sealed, "{suite:?}: {sequence}");

@@ -52,7 +52,8 @@ fuzz_target!(|octets: &[u8]| {
             Some(&account),
         )
     {
-        let (mut notifier, now) = (Notifier::default(), Instant::now());
+let mut notifier = Notifier::default();
+let now = Instant::now();
         let mut endpoint = Endpoint::new(EndpointConfig::default());
         let _ = notifier.subscribe(subscription, (&message, ServerTx(0)), &mut endpoint, now);
         notifier.notify(0, |_| Ok(Presence::default()), &mut endpoint, now);

@@ -57,7 +57,8 @@ fn drain(endpoint: &mut Endpoint, registrant: &mut Registrant, probe: &mut Probe
 
 fuzz_target!(|octets: &[u8]| {
     let mut endpoint = Endpoint::new(EndpointConfig::default());
-    let (mut now, mut vias) = (Instant::now(), Vec::new());
+let mut now = Instant::now();
+let mut vias = Vec::new();
     let mut registrant = registrant();
     let targets = vec![flow("192.0.2.1:5060"), flow("192.0.2.2:5060")];
     registrant.set_targets(targets, now);

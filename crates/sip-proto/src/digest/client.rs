@@ -252,7 +252,8 @@ impl Realm {
         self.count += 1;
         let challenge = &self.challenge;
         let hash = |parts: &[&[u8]]| challenge.algorithm.hash(parts);
-        let (nonce, cnonce) = (&challenge.nonce[..], self.cnonce.as_bytes());
+        let nonce = &challenge.nonce[..];
+        let cnonce = self.cnonce.as_bytes();
         let count = format!("{:08x}", self.count);
         let mut secret = hash(&[
             login.username.as_bytes(),
@@ -263,7 +264,8 @@ impl Realm {
             secret = hash(&[secret.as_bytes(), nonce, cnonce]);
         }
         let request = hash(&[method.as_bytes(), uri]);
-        let (secret, request) = (secret.as_bytes(), request.as_bytes());
+        let secret = secret.as_bytes();
+        let request = request.as_bytes();
         let response = if challenge.has_qop {
             hash(&[secret, nonce, count.as_bytes(), cnonce, b"auth", request])
         } else {

@@ -307,7 +307,8 @@ impl Endpoint {
         };
         state_machine.cancelled(&timing, now);
         invite.is_cancel_wanted = false;
-        let (flow, branch) = (client.flow, client.branch.clone());
+        let flow = client.flow;
+        let branch = client.branch.clone();
         let bytes = invite.request.write_for_invite(
             Method::Cancel,
             &branch,
@@ -350,7 +351,8 @@ impl Endpoint {
         let Some(id) = self.client_by_key.get(&key).copied() else {
             return;
         };
-        let (timing, status) = (self.config.timing, message.status());
+        let timing = self.config.timing;
+        let status = message.status();
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
@@ -434,7 +436,8 @@ impl Endpoint {
                 state: ForkState::Acknowledged(ack, ack_flow),
                 ..
             }) => {
-                let (ack, ack_flow) = (ack.clone(), *ack_flow);
+                let ack = ack.clone();
+                let ack_flow = *ack_flow;
                 self.repeat(ack_flow, ack);
             }
             Some(Fork {
@@ -491,7 +494,8 @@ impl Endpoint {
             self.report_failure(id, failure);
             return self.drop_client(id);
         };
-        let (timing, old) = (self.config.timing, client.flow);
+        let timing = self.config.timing;
+        let old = client.flow;
         client.flow = flow;
         match &mut client.state_machine {
             StateMachine::Invite(state_machine, _) => {

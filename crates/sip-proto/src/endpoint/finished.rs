@@ -36,9 +36,10 @@ impl Finished {
     }
 
     pub(super) fn find(&self, request: u64, key: Key) -> Option<Repetition> {
-        Some(match *self.key_by_request.get(&request)? == key.short() {
-            true => Repetition::Retransmission,
-            false => Repetition::OtherPath,
+        Some(if *self.key_by_request.get(&request)? == key.short() {
+            Repetition::Retransmission
+        } else {
+            Repetition::OtherPath
         })
     }
 

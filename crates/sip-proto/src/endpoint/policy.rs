@@ -27,9 +27,10 @@ impl Endpoint {
     /// The response is stateless: each retransmission of the request gets the same one (§8.2.7).
     pub(super) fn refuse_unserved(&mut self, request: &Message, flow: Flow) -> bool {
         let required = request.list(HeaderName::Require);
-        let of_method: &[&[u8]] = match request.method() == Method::Register {
-            true => &OF_REGISTRAR,
-            false => &[],
+        let of_method: &[&[u8]] = if request.method() == Method::Register {
+            &OF_REGISTRAR
+        } else {
+            &[]
         };
         let is_unserved = |tag: &&[u8]| {
             !SUPPORTED

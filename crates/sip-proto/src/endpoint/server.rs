@@ -259,7 +259,8 @@ impl Endpoint {
             return self.handle_ack(request, flow);
         }
         self.counters.retransmissions_in += 1;
-        let (flow, last) = (server.reply_flow(), server.repeated());
+        let flow = server.reply_flow();
+        let last = server.repeated();
         if let Some(bytes) = last {
             self.repeat(flow, bytes);
         }

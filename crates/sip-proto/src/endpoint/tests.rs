@@ -38,7 +38,8 @@ fn flow(rng: &mut Rng) -> Flow {
 /// other.
 fn request(rng: &mut Rng) -> Message {
     let method = ["INVITE", "ACK", "CANCEL", "BYE", "OPTIONS"][rng.below(5) as usize];
-    let (branch, call) = (rng.below(6), rng.below(4));
+    let branch = rng.below(6);
+    let call = rng.below(4);
     let tag = ["", ";tag=b1", ";tag=b2"][rng.below(3) as usize];
     let text = format!(
         "{method} sip:a@192.0.2.10 SIP/2.0\r\nVia: SIP/2.0/UDP 192.0.2.1;branch=z9hG4bK{branch}\r\n\
@@ -49,7 +50,8 @@ fn request(rng: &mut Rng) -> Message {
 
 /// A response that may match one of our requests.
 fn response(rng: &mut Rng) -> Message {
-    let (status, id) = (100 + rng.below(200), rng.below(40));
+    let status = 100 + rng.below(200);
+    let id = rng.below(40);
     let text = format!(
         "SIP/2.0 {status} x\r\nVia: SIP/2.0/UDP 192.0.2.10;branch=z9hG4bK0-{id:x}\r\nFrom: <sip:a@h>;tag=1\r\n\
          To: <sip:b@h>;tag=2\r\nCall-ID: 1\r\nCSeq: 1 BYE\r\n\r\n"
@@ -132,7 +134,8 @@ fn retransmission_of_a_late_invite_is_refused() {
     let invite = std::iter::repeat_with(|| request(&mut rng))
         .find(is_new_call)
         .expect("an INVITE");
-    let (flow, now) = (flow(&mut rng), Instant::now());
+    let flow = flow(&mut rng);
+    let now = Instant::now();
     let mut endpoint = Endpoint::new(EndpointConfig::default());
     endpoint.handle_late_message(invite.clone(), flow, now);
     endpoint.handle_message(invite, flow, now);

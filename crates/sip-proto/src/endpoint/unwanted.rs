@@ -64,7 +64,8 @@ impl Endpoint {
         else {
             return;
         };
-        let (owner, digest) = (*owner, invite.digest.clone());
+        let owner = *owner;
+        let digest = invite.digest.clone();
         // A 2xx without Contact or another dialog field cannot be acknowledged. Its sender will time out.
         let Ok(dialog) = Dialog::uac(&invite.request, success, flow) else {
             return;

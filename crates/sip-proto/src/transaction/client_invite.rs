@@ -208,7 +208,8 @@ mod tests {
 
     #[test]
     fn provisional_response_stops_all_timers() {
-        let (now, timing) = (Instant::now(), Timing::default());
+        let now = Instant::now();
+        let timing = Timing::default();
         let mut machine = machine(false, now);
         for status in [100, 180] {
             let response = machine.handle_response(status, &timing, now);
@@ -221,7 +222,8 @@ mod tests {
 
     #[test]
     fn rejection_acknowledged_until_timer_d() {
-        let (now, timing) = (Instant::now(), Timing::default());
+        let now = Instant::now();
+        let timing = Timing::default();
         let mut machine = machine(false, now);
         assert_eq!(
             machine.handle_response(486, &timing, now),
@@ -244,7 +246,8 @@ mod tests {
 
     #[test]
     fn all_2xx_reported_until_timer_m() {
-        let (now, timing) = (Instant::now(), Timing::default());
+        let now = Instant::now();
+        let timing = Timing::default();
         let mut machine = machine(false, now);
         machine.handle_response(180, &timing, now);
         for _ in 0..3 {

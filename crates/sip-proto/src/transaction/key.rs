@@ -41,7 +41,8 @@ impl Keys {
         let is_of_invite = method == Method::Ack || (method == Method::Cancel && of_invite);
         let method = if is_of_invite { Method::Invite } else { method };
         let port = via.port().unwrap_or(0).to_be_bytes();
-        let (from, call_id) = (request.from().ok()?, request.call_id().ok()?);
+        let from = request.from().ok()?;
+        let call_id = request.call_id().ok()?;
         let tag = from.tag().unwrap_or_default();
         let branch = via.branch().unwrap_or_default();
         if branch.len() > MAGIC_COOKIE.len() && branch.starts_with(MAGIC_COOKIE) {

@@ -47,9 +47,10 @@ struct Unconfirmed {
 impl Unconfirmed {
     /// Schedules the next retransmission.
     fn postpone(&mut self, timing: &Timing, now: Instant) {
-        self.interval = match self.is_rare {
-            true => self.interval * RARE_GROWTH,
-            false => (self.interval * 2).min(timing.t2),
+        self.interval = if self.is_rare {
+            self.interval * RARE_GROWTH
+        } else {
+            (self.interval * 2).min(timing.t2)
         };
         self.again_at = now + self.interval;
     }

@@ -119,7 +119,8 @@ fn route_into_refused_network() {
     let refused: RefusedNetworks = ["198.51.100.0/24".parse().expect("a network")]
         .into_iter()
         .collect();
-    let (peer, proxy) = ("192.0.2.1:5060", "198.51.100.1:5060");
+    let peer = "192.0.2.1:5060";
+    let proxy = "198.51.100.1:5060";
     for (source, route, goes_to) in [
         (peer, "<sip:198.51.100.7:5090;lr>", peer),
         (peer, "<sip:198.51.100.7>", peer),

@@ -188,7 +188,8 @@ fn failover_and_waits() {
     assert_eq!(again[0].flow.peer, udp().peer);
     // No responses: 8 s for each target, then growing waits of up to five minutes.
     bench.advance(seconds(3600));
-    let (failures, start) = (bench.registrant.failures(), bench.rig.now);
+    let failures = bench.registrant.failures();
+    let start = bench.rig.now;
     bench.advance(seconds(3600));
     let rounds = bench.registrant.failures() - failures;
     assert!((3600 / 317..=3600 / 166 + 1).contains(&rounds), "{rounds}");

@@ -50,7 +50,9 @@ impl Link {
         packets.sort_by_key(|packet| packet.arrival);
         let mut packets = packets.into_iter().peekable();
         let mut buffer = JitterBuffer::new(Codec::Pcmu);
-        let (mut frames, mut concealed, mut place) = (Vec::new(), 0, 0);
+        let mut frames = Vec::new();
+        let mut concealed = 0;
+        let mut place = 0;
         for tick in 0..seconds * 50 {
             let now = tick * 20_000 + self.phase_ms * 1000;
             while let Some(packet) = packets.next_if(|packet| packet.arrival <= now) {

@@ -12,7 +12,9 @@ fn encryption_policies_for_offers() {
     let plain = "m=audio 4000 RTP/AVP 0\r\n".to_owned();
     let keyless = "m=audio 4000 RTP/SAVP 0\r\n".to_owned();
     let suite = Some(Suite::AesCm128HmacSha1_32);
-    let (disable, allow, require) = (Encryption::Disable, Encryption::Allow, Encryption::Require);
+    let disable = Encryption::Disable;
+    let allow = Encryption::Allow;
+    let require = Encryption::Require;
     let refused = |reason: Rejected| Err(NotAgreed::Rejected(reason));
     for (policy, offer, wanted) in [
         (disable, &secure, refused(Rejected::Encrypted)),
@@ -50,9 +52,12 @@ fn encryption_policies_for_answers() {
     let keys = |tag: u8, suite: &str, profile: &str| {
         format!("m=audio 4000 {profile} 0\r\na=crypto:{tag} {suite} inline:{KEY}\r\n")
     };
-    let (long, short) = ("AES_CM_128_HMAC_SHA1_80", "AES_CM_128_HMAC_SHA1_32");
+    let long = "AES_CM_128_HMAC_SHA1_80";
+    let short = "AES_CM_128_HMAC_SHA1_32";
     let plain = "m=audio 4000 RTP/AVP 0\r\n".to_owned();
-    let (disable, allow, require) = (Encryption::Disable, Encryption::Allow, Encryption::Require);
+    let disable = Encryption::Disable;
+    let allow = Encryption::Allow;
+    let require = Encryption::Require;
     let refused = |reason: Rejected| Err(NotAgreed::Rejected(reason));
     for (policy, answer, wanted) in [
         (disable, keys(1, long, "RTP/AVP"), Ok(None)),

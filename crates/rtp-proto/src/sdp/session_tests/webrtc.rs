@@ -85,7 +85,8 @@ fn incomplete_offers_are_rejected() {
 
 #[test]
 fn only_the_first_offer_may_be_plain() {
-    let (mut session, plain) = (gateway(), format!("{HEAD}{PLAIN}"));
+    let mut session = gateway();
+    let plain = format!("{HEAD}{PLAIN}");
     assert!(
         !answer(&mut gateway(), &plain)
             .expect("accepted")

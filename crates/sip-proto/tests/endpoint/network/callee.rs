@@ -119,7 +119,9 @@ impl Callee {
             .split('-')
             .map(|part| part.parse::<u64>().expect("a number"));
         let mut next = || parts.next().expect("a part of the plan");
-        let (status, after, hangs_up) = (next(), next(), next() == 1);
+        let status = next();
+        let after = next();
+        let hangs_up = next() == 1;
         let tag = format!("b{}", tx.0);
         let dialog = Dialog::uas(invite, &tag, flow).expect("a dialog");
         if after > 0 {

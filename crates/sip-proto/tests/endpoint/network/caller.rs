@@ -134,12 +134,14 @@ impl Caller {
             }
             return;
         }
-        (transaction.again, transaction.give_up_at) = (None, None);
+        transaction.again = None;
+        transaction.give_up_at = None;
         let is_first = transaction.finals.insert(octets.clone());
         if !is_invite {
             return;
         }
-        let (invite, plan) = (transaction.request.clone(), transaction.plan);
+        let invite = transaction.request.clone();
+        let plan = transaction.plan;
         let is_success = status < 300;
         self.outbox
             .push(invite.ack(&field(octets, "To"), is_success).bytes());
@@ -179,7 +181,8 @@ impl Caller {
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         for transaction in self.transactions.values_mut() {
             if transaction.give_up_at.is_some_and(|at| at <= now) {
-                (transaction.again, transaction.give_up_at) = (None, None);
+                transaction.again = None;
+                transaction.give_up_at = None;
             }
             if let Some((at, interval)) = &mut transaction.again
                 && *at <= now

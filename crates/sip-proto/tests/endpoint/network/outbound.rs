@@ -169,7 +169,8 @@ impl Simulation {
     }
 
     fn handle_event(&mut self, event: Event) {
-        let (endpoint, now) = (&mut self.endpoint, self.now);
+        let endpoint = &mut self.endpoint;
+        let now = self.now;
         match event {
             Event::Response {
                 tx,
@@ -191,7 +192,8 @@ impl Simulation {
                 for call in &mut self.calls {
                     let dialog = call.dialog.as_mut();
                     if dialog.is_some_and(|dialog| dialog.accept(&message).is_ok()) {
-                        (call.dialog, call.hangs_up_at) = (None, None);
+                        call.dialog = None;
+                        call.hangs_up_at = None;
                         status = 200;
                     }
                 }

@@ -192,7 +192,8 @@ fn late_offer() {
     );
     let answered = bench.answered.take().expect("an answer");
     let answer = ("application/sdp", Bytes::from_static(b"v=0\r\n"));
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     bench.uac.acknowledge(&answered, answer, endpoint, now);
     let sent = bench.rig.sent();
     assert_eq!(methods(&sent), ["ACK"]);

@@ -76,7 +76,8 @@ fn no_failover_after_ringing() {
 fn failover_after_connection_loss() {
     let targets = vec![tcp(0), second()];
     let mut bench = Bench::with(invitation(), UacPolicy::default(), targets);
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     endpoint.handle_connected(&bench.invite.flow, 9);
     endpoint.handle_connection_lost(9, Failure::Unreachable, now);
     bench.settle();
@@ -101,7 +102,8 @@ fn redirection_followed_once() {
     else {
         panic!("a response is reported")
     };
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     bench.uac.handle_response(tx, message, flow, endpoint, now);
     let Some(UacEvent::Redirected { contacts, .. }) = bench.uac.poll_event() else {
         panic!("it is followed")
@@ -143,7 +145,8 @@ fn large_request_falls_back_to_udp() {
             .header("Via")
             .starts_with("SIP/2.0/TCP 192.0.2.10:5070;")
     );
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     endpoint.handle_unreachable(&flow, Failure::Unreachable, now);
     bench.settle();
     bench.invite = bench.rig.sent().remove(0);

@@ -31,7 +31,8 @@ fn receive(
     text: String,
 ) -> (Option<RequestOutcome>, Vec<Sent>) {
     let mut sent = bench.rig.receive_on(udp(), Bytes::from(text));
-    let (mut outcome, now) = (None, bench.rig.now);
+    let mut outcome = None;
+    let now = bench.rig.now;
     for event in bench.rig.events() {
         if let Event::Response {
             tx, message, owner, ..
@@ -55,7 +56,8 @@ fn refer_with_credentials_and_progress() {
     let mut refer = request(Method::Refer);
     let target = ("Refer-To".to_owned(), "<sip:new@x>".to_owned());
     refer.headers.push(target);
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     assert_eq!(client.ask(&mut dialog, refer, endpoint, now), Ok(()));
     let first = bench.rig.sent().remove(0);
     assert_eq!(first.header("Refer-To"), "<sip:new@x>");
@@ -108,7 +110,8 @@ fn refer_with_credentials_and_progress() {
 #[test]
 fn reinvite_acknowledged_and_target_refreshed() {
     let (mut bench, mut dialog, mut client) = answered_call(None);
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     assert_eq!(
         client.ask(&mut dialog, request(Method::Invite), endpoint, now),
         Ok(())
@@ -137,7 +140,8 @@ fn reinvite_acknowledged_and_target_refreshed() {
 #[test]
 fn timeouts_and_limit_of_open_requests() {
     let (mut bench, mut dialog, mut client) = answered_call(None);
-    let (endpoint, now) = (&mut bench.rig.endpoint, bench.rig.now);
+    let endpoint = &mut bench.rig.endpoint;
+    let now = bench.rig.now;
     for _ in 0..DialogClient::MAX_OPEN {
         assert_eq!(
             client.ask(&mut dialog, request(Method::Info), endpoint, now),
