@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use tandem_model::{DispatchId, JobId, RoomName, WorkerId};
+use tandem_model::{JobId, RoomName, WorkerId};
 use tandem_room::{Departure, RoomSnapshot};
 
 use crate::pause::PauseDetector;
 use crate::pool::Pool;
-use crate::{Job, JobFault, JobPhase, JobState, Worker, WorkerStatus};
+use crate::{Job, JobFault, JobPhase, JobState, Output, Worker, WorkerStatus};
 
 /// The jobs of the rooms on one node, and all workers.
 ///
@@ -22,23 +22,6 @@ pub struct Dispatcher {
     ids_by_room: BTreeMap<RoomName, Vec<JobId>>,
     pool: Pool,
     pauses: PauseDetector,
-}
-
-/// An action for the adapter.
-#[derive(Clone, Debug)]
-pub enum Output {
-    /// Ask a worker whether it takes a job.
-    Offer(WorkerId, JobId),
-    /// Tell a worker to end a job.
-    Terminate(WorkerId, JobId),
-    /// Remove the agent with this identity from a room, if it is there.
-    Remove(RoomName, Box<str>),
-    /// Tell the operator that a job is delayed or interrupted.
-    Report(JobId, JobFault),
-    /// Tell the application that a job has entered another [`JobPhase`].
-    NewPhase(Box<Job>),
-    /// The agent of this dispatch has placed a call, so the room must not request it again on another node.
-    Dialled(RoomName, DispatchId),
 }
 
 /// A worker's answer to an offer.

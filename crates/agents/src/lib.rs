@@ -6,12 +6,14 @@
 
 mod dispatcher;
 mod job;
+mod output;
 mod pause;
 mod pool;
 mod supervisor;
 mod worker;
 
-pub use dispatcher::{Availability, Dispatcher, Output};
+pub use dispatcher::{Availability, Dispatcher};
 pub use job::{Job, JobFault, JobKind, JobPhase, JobState};
+pub use output::Output;
 pub use supervisor::{Action, ListedDispatch, Supervisor};
 pub use worker::{Worker, WorkerStatus};

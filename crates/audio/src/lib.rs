@@ -17,7 +17,6 @@ mod resample;
 mod signal;
 mod sound;
 pub mod tone;
-mod wav;
 
 pub use codec::{Decoder, Encoder};
 pub use comfort::ComfortNoise;
@@ -29,8 +28,7 @@ pub use opus::{encoder_rate, is_same_encoding};
 pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
 pub use signal::{Ringback, Signal, SignalTone};
-pub use sound::Sound;
-pub use wav::WavError;
+pub use sound::{Sound, WavError};
 
 /// Sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;

@@ -1,8 +1,12 @@
+mod wav;
+
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
+pub use wav::WavError;
+
 use crate::prompt::decoded;
-use crate::{Prompt, Ringback, Signal, SignalTone, WavError, wav};
+use crate::{Prompt, Ringback, Signal, SignalTone};
 
 /// Audio in memory that can be played to callers. Clones share the samples.
 #[derive(Clone, PartialEq, Eq)]

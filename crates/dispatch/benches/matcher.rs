@@ -185,29 +185,36 @@ impl Size {
     fn round(&mut self, round: usize) {
         let stop = Arc::new(AtomicBool::new(false));
         let writer = writer(
-            (self.rules, self.trunks),
+            self.rules,
+            self.trunks,
             Arc::clone(&self.matcher),
             Arc::clone(&stop),
         );
         // The cache still holds the other size: warm it up.
         matches(
-            (self.rules, self.trunks),
+            self.rules,
+            self.trunks,
             &self.matcher,
-            (ROUNDS, WARM_UP),
+            ROUNDS,
+            WARM_UP,
             &mut [],
         );
         let back_to_back = matches(
-            (self.rules, self.trunks),
+            self.rules,
+            self.trunks,
             &self.matcher,
-            (round, MATCHES),
+            round,
+            MATCHES,
             &mut [],
         );
         self.back_to_back.extend(back_to_back);
         let mut other_work = vec![0_u64; OTHER_WORK / 8];
         let apart = matches(
-            (self.rules, self.trunks),
+            self.rules,
+            self.trunks,
             &self.matcher,
-            (round, APART),
+            round,
+            APART,
             &mut other_work,
         );
         self.apart.extend(apart);
@@ -235,7 +242,8 @@ impl Size {
 
 /// Replaces random rules and publishes each change until `stop` is set.
 fn writer(
-    (rules, trunks): (Rules, usize),
+    rules: Rules,
+    trunks: usize,
     shared: Arc<RwLock<Arc<Matcher>>>,
     stop: Arc<AtomicBool>,
 ) -> std::thread::JoinHandle<Vec<u64>> {
@@ -265,9 +273,11 @@ fn writer(
 }
 
 fn matches(
-    (rules, trunks): (Rules, usize),
+    rules: Rules,
+    trunks: usize,
     shared: &RwLock<Arc<Matcher>>,
-    (round, count): (usize, usize),
+    round: usize,
+    count: usize,
     other_work: &mut [u64],
 ) -> Vec<u64> {
     let mut state = round as u64;

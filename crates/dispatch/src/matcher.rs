@@ -18,8 +18,8 @@ use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
 use crate::options::{Caller, takes_calls};
 use crate::prefixes::{NormalizedNumbers, Prefixes, prefix};
-use crate::rule_set::{RuleSet, best_admitting};
-use crate::rules::{RuleSets, Rules};
+use crate::rule_set::{RuleSet, RuleSets, best_admitting};
+use crate::rules::Rules;
 use crate::trie::Trie;
 use crate::trunk_entry::{EntryBase, TrunkFilter, TrunkMatch};
 use crate::trunk_index::TrunkIndex;
@@ -100,7 +100,7 @@ impl Matcher {
         matcher
     }
 
-    /// Updates the index with the events of one envelope, and takes over its revision. [`Self::share_accounts`] must
+    /// Updates the index with the events of one envelope, and adopts its revision. [`Self::share_accounts`] must
     /// follow.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
@@ -174,7 +174,7 @@ impl Matcher {
         let numbers = self.expand_prefix(plain, attempt.source);
         let (call, caller) = self.keys(&numbers, attempt.source);
         if let Some(account) = attempt.account {
-            return self.decide_for_account(account, attempt, (call, caller), recorder);
+            return self.decide_for_account(account, attempt, call, caller, recorder);
         }
         let (verdict, trunk) = match self.find_trunk(call, caller, recorder) {
             Err(refusal) => (Verdict::Refuse(refusal), None),
@@ -183,17 +183,12 @@ impl Matcher {
             }
             Ok(None) if !self.calls_without_trunk.admits(attempt.source) => {
                 if let Some(rules) = self.rules.without_trunks().filter(|_| R::IS_RECORDING) {
-                    rules.record(
-                        call,
-                        None,
-                        (caller, attempt.pin),
-                        &mut WithoutTrunk(recorder),
-                    );
+                    rules.record(call, None, caller, attempt.pin, &mut WithoutTrunk(recorder));
                 }
                 (Verdict::Refuse(Refusal::NoTrunk), None)
             }
             Ok(trunk) => {
-                let rule = self.find_rule(trunk, call, (caller, attempt.pin), recorder);
+                let rule = self.find_rule(trunk, call, caller, attempt.pin, recorder);
                 let verdict = verdict(rule, trunk.is_some(), attempt.pin);
                 (self.or_direct_inward(verdict, &numbers.called), trunk)
             }
@@ -290,7 +285,8 @@ impl Matcher {
         &'m self,
         trunk: Option<TrunkMatch<'m>>,
         call: Numbers,
-        (caller, pin): (Caller<'_>, PinInput),
+        caller: Caller<'_>,
+        pin: PinInput,
         recorder: &mut R,
     ) -> Result<Option<Found<'m>>, Refusal> {
         let mut refusal = None;
@@ -299,7 +295,7 @@ impl Matcher {
         let mut admitted = |first: Option<Found<'m>>, sets: Sets<'_, 'm>| {
             let best = match first {
                 Some(first) if first.is_restricted => {
-                    best_admitting(sets(), call, (caller, pin), &mut refusal)
+                    best_admitting(sets(), call, caller, pin, &mut refusal)
                 }
                 first => first,
             };
@@ -309,7 +305,7 @@ impl Matcher {
                     recorder.rule(&rule.id, Outcome::Chosen);
                 }
                 for set in sets().into_iter().flatten() {
-                    set.record(call, rule, (caller, pin), recorder);
+                    set.record(call, rule, caller, pin, recorder);
                 }
             }
             best

@@ -8,7 +8,7 @@ use crate::considered::Recorder;
 use crate::key::{Numbers, Shapes};
 use crate::map::Map;
 use crate::options::{Caller, rule_rejection};
-use crate::rules::RuleSets;
+
 use crate::{MAX_CONSIDERED, Outcome, PinInput, Refusal};
 
 /// The maximum number of candidates for a linear search; larger sets are indexed.
@@ -16,6 +16,9 @@ pub(crate) const FEW: usize = 16;
 
 /// A contiguous list of rules, best first.
 pub(crate) type Few = Arc<[Candidate]>;
+
+/// The sets with the rules of a trunk for one call.
+pub(crate) type RuleSets<'m> = [Option<&'m RuleSet>; 2];
 
 /// The rules of one trunk, or the rules without trunks, for each pair of numbers that they name.
 #[derive(Clone)]
@@ -103,7 +106,8 @@ impl RuleSet {
         &self,
         call: Numbers,
         best: Option<&DispatchRule>,
-        (caller, pin): (Caller<'_>, PinInput),
+        caller: Caller<'_>,
+        pin: PinInput,
         recorder: &mut impl Recorder,
     ) {
         let mut record = |candidate: &Candidate| {
@@ -154,7 +158,8 @@ pub(crate) fn merged(one: Few, other: Few) -> Few {
 pub(crate) fn best_admitting<'m>(
     sets: RuleSets<'m>,
     call: Numbers,
-    (caller, pin): (Caller<'_>, PinInput),
+    caller: Caller<'_>,
+    pin: PinInput,
     refusal: &mut Option<Refusal>,
 ) -> Option<Found<'m>> {
     let sets = sets.into_iter().flatten();

@@ -5,7 +5,7 @@ use tandem_model::DispatchRule;
 use crate::candidate::Candidate;
 use crate::key::{Hasher, Key, Numbers};
 use crate::map::Map;
-use crate::rule_set::RuleSet;
+use crate::rule_set::{RuleSet, RuleSets};
 
 /// All rules, indexed by trunk and number.
 #[derive(Clone, Default)]
@@ -18,9 +18,6 @@ pub(crate) struct Rules {
     /// Rules without trunks.
     without_trunks: Option<RuleSet>,
 }
-
-/// The sets with the rules of a trunk for one call.
-pub(crate) type RuleSets<'m> = [Option<&'m RuleSet>; 2];
 
 impl Rules {
     pub(crate) fn len(&self) -> usize {

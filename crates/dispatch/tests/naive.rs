@@ -323,10 +323,8 @@ fn naive_rule<'a>(
     };
     let open = |rule: &&Arc<DispatchRule>| rule.spec.scope.trunk_ids.is_empty();
     let fitting: Vec<_> = catalog.dispatch_rules().filter(fits).collect();
-    let (mut specific, mut open): (Vec<_>, Vec<_>) = (
-        fitting.iter().copied().filter(specific).collect(),
-        fitting.iter().copied().filter(open).collect(),
-    );
+    let mut specific: Vec<_> = fitting.iter().copied().filter(specific).collect();
+    let mut open: Vec<_> = fitting.iter().copied().filter(open).collect();
     specific.sort_by_key(priority);
     open.sort_by_key(priority);
     let in_order = || specific.iter().chain(&open).copied();

@@ -1,8 +1,6 @@
 use std::time::Duration;
 
-use crate::{
-    AllowedAddress, CallerPattern, DispatchRule, HeaderRules, Registration, TrunkId, UsageLimits,
-};
+use crate::{AllowedAddress, CallerPattern, HeaderRules, Registration, TrunkId, UsageLimits};
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -97,13 +95,4 @@ impl TrunkOptions {
 #[must_use]
 pub fn international_prefix(options: Option<&TrunkOptions>) -> &str {
     options.map_or("", |options| &options.international_prefix)
-}
-
-impl DispatchRule {
-    /// The direction of the calls that the rule applies to.
-    #[must_use]
-    pub fn direction(&self) -> RuleDirection {
-        let options = self.spec.options.as_ref();
-        options.map_or(RuleDirection::Inbound, |options| options.direction)
-    }
 }

@@ -29,3 +29,12 @@ pub struct Timestamp {
     /// Nanoseconds since the epoch; overflows in the year 2554.
     pub unix_nanos: u64,
 }
+
+/// When an object was created and last changed, by the clock of the deciding node.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct Stamps {
+    /// Set once, at creation.
+    pub created_at: Timestamp,
+    /// Set by every change.
+    pub updated_at: Timestamp,
+}

@@ -4,11 +4,19 @@ use crate::{Attributes, Sealed};
 
 /// The attribute of a caller that requests a recording of the call, with the value `true`.
 pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
+/// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
+/// have left it, the last one is hung up.
+pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
+
+/// The participant attribute of a transfer target in a bridge: the `sip.callID` of the referrer. The two calls count as
+/// one party of the bridge.
+pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
+
 /// The attributes that tie a participant to a call or an account. No request and no header field sets them.
 pub const RESERVED_ATTRIBUTES: [&str; 5] = [
     "sip.callID",
-    crate::BRIDGE_ATTRIBUTE,
-    crate::REFERRER_ATTRIBUTE,
+    BRIDGE_ATTRIBUTE,
+    REFERRER_ATTRIBUTE,
     "sip.accountID",
     "sip.accountUser",
 ];

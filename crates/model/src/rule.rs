@@ -1,6 +1,6 @@
 use crate::{
     Attributes, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, RoomConfig, RoomName,
-    RuleOptions, SealedPin, Stamps, TrunkId,
+    RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
 };
 
 /// Selects the room that a call enters.
@@ -12,6 +12,15 @@ pub struct DispatchRule {
     pub stamps: Stamps,
     /// The settings that clients write.
     pub spec: DispatchRuleSpec,
+}
+
+impl DispatchRule {
+    /// The direction of the calls that the rule applies to.
+    #[must_use]
+    pub fn direction(&self) -> RuleDirection {
+        let options = self.spec.options.as_ref();
+        options.map_or(RuleDirection::Inbound, |options| options.direction)
+    }
 }
 
 /// The settings of a dispatch rule that clients write.

@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use crate::{
-    AllowedAddress, Attributes, CountryCode, Headers, PhoneNumber, Sealed, Timestamp, TrunkId,
-    TrunkOptions,
+    AllowedAddress, CountryCode, HeaderRules, MediaConfig, MediaEncryption, PhoneNumber, Sealed,
+    Stamps, TrunkId, TrunkOptions,
 };
 
 /// A trunk that accepts incoming calls.
@@ -85,13 +85,14 @@ pub struct OutboundTrunkSpec {
     pub options: Option<Box<TrunkOptions>>,
 }
 
-/// When an object was created and last changed, by the clock of the deciding node.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct Stamps {
-    /// Set once, at creation.
-    pub created_at: Timestamp,
-    /// Set by every change.
-    pub updated_at: Timestamp,
+impl OutboundTrunkSpec {
+    /// The country of national numbers that are dialled over this trunk: its destination country, or else that of its
+    /// first international number.
+    #[must_use]
+    pub fn home_country(&self) -> Option<CountryCode> {
+        let of_numbers = || self.numbers.iter().find_map(PhoneNumber::country);
+        self.destination_country.or_else(of_numbers)
+    }
 }
 
 /// Digest credentials.
@@ -105,31 +106,6 @@ pub struct Auth {
     pub realm: Box<str>,
 }
 
-/// How SIP headers and participant attributes map to each other.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct HeaderRules {
-    /// Headers with fixed values: sent in the 200 of an inbound call and in the INVITE of an outbound call.
-    pub literal: Headers,
-    /// Header names to attribute names.
-    pub to_attributes: Headers,
-    /// Attribute names to header names.
-    pub from_attributes: Attributes,
-    /// Headers that are copied to `sip.h.*` attributes without a mapping.
-    pub include: IncludeHeaders,
-}
-
-/// Headers that are copied to `sip.h.*` attributes without a mapping. Each variant includes the ones before it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
-pub enum IncludeHeaders {
-    /// None.
-    #[default]
-    None,
-    /// Headers whose name begins with `X-`.
-    X,
-    /// Every header.
-    All,
-}
-
 /// Time limits of a trunk's calls; `None` uses the server's default.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct CallLimits {
@@ -139,18 +115,6 @@ pub struct CallLimits {
     pub ringing_timeout_status: Option<u16>,
     /// Maximum duration of a call; 24 hours by default and at most.
     pub max_call_duration: Option<Duration>,
-}
-
-/// Encryption of a call's media.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub enum MediaEncryption {
-    /// Plain RTP.
-    #[default]
-    Disable,
-    /// SRTP if the peer offers it, else plain RTP.
-    Allow,
-    /// SRTP only; other calls are rejected.
-    Require,
 }
 
 /// The transport of an outbound trunk's SIP messages.
@@ -178,73 +142,6 @@ impl SipTransport {
             Self::Tls => Some("tls"),
         }
     }
-}
-
-/// Media settings of a trunk or a rule.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct MediaConfig {
-    /// Use `codecs` in place of the default codecs, not in addition to them.
-    pub only_listed_codecs: bool,
-    /// Codecs by name and clock rate.
-    pub codecs: Vec<CodecChoice>,
-    /// `None` inherits the setting of the object that this one is merged with.
-    pub encryption: Option<MediaEncryption>,
-    /// Time without RTP after which a call ends, 0 to 10 minutes.
-    pub media_timeout: Option<Duration>,
-    /// Also detects DTMF as tones in the audio, for peers that send no telephone-events (RFC 4733). `None` inherits;
-    /// off by default.
-    pub inband_dtmf: Option<bool>,
-    /// Sends no audio from the first to the last packet of a telephone event. Without it, audio resumes beside the
-    /// packets that repeat the end of the event.
-    pub drop_audio_during_dtmf: bool,
-}
-
-impl MediaConfig {
-    /// Whether calls may use the codec with this `rtpmap` name and RTP clock in Hz. A usual codec need not be listed, unless
-    /// `only_listed_codecs` is set.
-    #[must_use]
-    pub fn allows_codec(&self, name: &str, clock: u32, is_usual: bool) -> bool {
-        let names_it = |choice: &CodecChoice| {
-            choice.name.eq_ignore_ascii_case(name) && [0, clock].contains(&choice.rate)
-        };
-        (is_usual && !self.only_listed_codecs) || self.codecs.iter().any(names_it)
-    }
-
-    /// An object's media settings. The deprecated field sets the encryption when `own` does not.
-    #[must_use]
-    pub fn with_legacy(own: Option<&Self>, legacy: MediaEncryption) -> Self {
-        let mut media = own.cloned().unwrap_or_default();
-        let legacy = Some(legacy).filter(|legacy| *legacy != MediaEncryption::Disable);
-        media.encryption = media.encryption.or(legacy);
-        media
-    }
-
-    /// Overrides these settings by more specific ones, such as a trunk's by its rule's. `Disable` overrides no other
-    /// encryption setting.
-    #[must_use]
-    pub fn overlaid(mut self, over: Self) -> Self {
-        let wanted = over.encryption;
-        if wanted.is_some_and(|wanted| wanted != MediaEncryption::Disable) {
-            self.encryption = wanted;
-        }
-        self.media_timeout = over.media_timeout.or(self.media_timeout);
-        self.inband_dtmf = over.inband_dtmf.or(self.inband_dtmf);
-        self.drop_audio_during_dtmf |= over.drop_audio_during_dtmf;
-        if !over.codecs.is_empty() {
-            self.codecs = over.codecs;
-            self.only_listed_codecs = over.only_listed_codecs;
-        }
-        self
-    }
-}
-
-/// A codec in a client's request.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct CodecChoice {
-    /// The encoding name of the `rtpmap`, in any case.
-    pub name: Box<str>,
-    /// The clock rate in Hz; 0 uses the codec's default.
-    pub rate: u32,
 }
 
 #[cfg(test)]

@@ -3,7 +3,8 @@ use tandem_model::{
     Region, Sealed, TrunkId,
 };
 
-use crate::merge::{change_list, check_list, merge_attributes, set};
+use crate::list_change::{change_list, check_list};
+use crate::merge::{merge_attributes, set};
 use crate::{ListChange, Refusal};
 
 /// A partial change of an account. `None` keeps a field, and `Some(None)` removes its value.

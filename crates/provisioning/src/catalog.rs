@@ -1,16 +1,16 @@
-mod difference;
-
 use std::sync::Arc;
 
 use imbl::OrdMap;
+use imbl::ordmap::DiffItem;
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
     PhoneNumber, PolicyTest, Revision, TrunkId, Webhook, WebhookId, WebhookKey,
+    international_prefix,
 };
 
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::numbers::{NumberIndex, contains_number};
-use crate::{Accounts, Change, Envelope, Event};
+use crate::{Accounts, Change, Envelope, Event, Object, ObjectId};
 
 /// All trunks, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
@@ -141,6 +141,30 @@ impl Catalog {
         &self.policy_tests
     }
 
+    /// The object of this kind and id.
+    #[must_use]
+    pub fn object(&self, id: &ObjectId) -> Option<Object> {
+        Some(match id {
+            ObjectId::InboundTrunk(id) => Object::InboundTrunk(self.inbound_trunk(id)?.clone()),
+            ObjectId::OutboundTrunk(id) => Object::OutboundTrunk(self.outbound_trunk(id)?.clone()),
+            ObjectId::DispatchRule(id) => Object::DispatchRule(self.dispatch_rule(id)?.clone()),
+            ObjectId::CountryRoute(id) => Object::CountryRoute(self.country_route(*id)?.clone()),
+            ObjectId::Webhook(id) => Object::Webhook(self.webhook(id)?.clone()),
+            ObjectId::Account(id) => Object::Account(self.accounts().by_id(id.as_str())?.clone()),
+        })
+    }
+
+    /// All objects by ascending [`ObjectId`].
+    pub fn objects(&self) -> impl Iterator<Item = Object> {
+        let inbound = self.inbound_trunks().cloned().map(Object::InboundTrunk);
+        inbound
+            .chain(self.outbound_trunks().cloned().map(Object::OutboundTrunk))
+            .chain(self.dispatch_rules().cloned().map(Object::DispatchRule))
+            .chain(self.country_routes().cloned().map(Object::CountryRoute))
+            .chain(self.webhooks().cloned().map(Object::Webhook))
+            .chain(self.accounts().iter().cloned().map(Object::Account))
+    }
+
     /// The number of inbound trunks and dispatch rules.
     #[must_use]
     pub fn inbound_object_count(&self) -> usize {
@@ -194,6 +218,43 @@ impl Catalog {
         }
         catalog.revision = revision;
         catalog
+    }
+
+    /// A copy at the same revision, with events that are not recorded yet.
+    #[must_use]
+    pub fn assuming(&self, events: &[Event]) -> Self {
+        let mut catalog = self.clone();
+        catalog.apply_events(events);
+        catalog
+    }
+
+    /// The events that lead from these inbound trunks and rules to those of `other`.
+    ///
+    /// Shared parts of the maps are skipped: if one catalog was made from the other, the time depends only on the
+    /// number of changes.
+    #[must_use]
+    pub fn inbound_changes_to(&self, other: &Self) -> Vec<Event> {
+        let rules = self.dispatch_rules.diff(&other.dispatch_rules);
+        let rules = rules.map(|item| match item {
+            DiffItem::Add(_, rule) => Event::DispatchRuleCreated(rule.clone()),
+            DiffItem::Update { new, .. } => Event::DispatchRuleUpdated(new.1.clone()),
+            DiffItem::Remove(id, _) => Event::DispatchRuleDeleted(id.clone()),
+        });
+        let trunks = self.inbound_trunks.diff(&other.inbound_trunks);
+        let trunks = trunks.map(|item| match item {
+            DiffItem::Add(_, trunk) => Event::InboundTrunkCreated(trunk.clone()),
+            DiffItem::Update { new, .. } => Event::InboundTrunkUpdated(new.1.clone()),
+            DiffItem::Remove(id, _) => Event::InboundTrunkDeleted(id.clone()),
+        });
+        rules.chain(trunks).collect()
+    }
+
+    /// The international prefix of a trunk of either direction; empty for a missing trunk.
+    pub(crate) fn trunk_prefix(&self, id: &TrunkId) -> &str {
+        let inbound = self.inbound_trunk(id).map(|trunk| &trunk.spec.options);
+        let outbound = || self.outbound_trunk(id).map(|trunk| &trunk.spec.options);
+        let options = inbound.or_else(outbound);
+        international_prefix(options.and_then(|options| options.as_deref()))
     }
 
     /// Finds the first claim of `scope` that another trunk than `own_id` has, and passes both to `report`.

@@ -23,9 +23,9 @@ impl Change {
     #[must_use]
     pub fn event(&self) -> Event {
         match (&self.before, self.after.clone()) {
-            (None, Some(after)) => after.created(),
-            (Some(_), Some(after)) => after.updated(),
-            (_, None) => self.id.clone().deleted(),
+            (None, Some(after)) => Event::created(after),
+            (Some(_), Some(after)) => Event::updated(after),
+            (_, None) => Event::deleted(self.id.clone()),
         }
     }
 }

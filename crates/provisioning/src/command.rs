@@ -9,11 +9,12 @@ use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Registration,
-    RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, UsageLimits, WebhookId,
-    WebhookKey, WebhookSpec,
+    RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, TrunkOptions, UsageLimits,
+    WebhookId, WebhookKey, WebhookSpec,
 };
 
-use crate::{AccountUpdate, Draft, Rollback};
+use crate::merge::set;
+use crate::{AccountUpdate, Draft, ListChange, Rollback};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,26 +71,12 @@ pub enum Command {
     UpdateAccount(AccountId, Box<AccountUpdate>),
     /// Removes an account.
     DeleteAccount(AccountId),
-    /// Stores and deletes many objects; refused with the first problem that [`crate::plan`] finds.
+    /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.
     Rollback(Rollback),
     /// Several commands in order: all are accepted, or none.
     All(Vec<Command>),
-}
-
-/// A change of a list. LiveKit's API allows contradictory combinations of these fields; they are refused when the
-/// command is decided, with the texts of the reference.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ListChange<T> {
-    /// Replaces the list.
-    pub set: Vec<T>,
-    /// Appends the values that the list does not have.
-    pub add: Vec<T>,
-    /// Removes values, before `add`.
-    pub remove: Vec<T>,
-    /// Empties the list.
-    pub clear: bool,
 }
 
 /// A partial change of an inbound trunk; `None` keeps the field.
@@ -198,6 +185,33 @@ pub struct TrunkOptionsUpdate {
     pub international_prefix: Option<Box<str>>,
     /// Replaces the allowed destinations and all limits on the volume of calls.
     pub limits: Option<UsageLimits>,
+}
+
+impl TrunkOptionsUpdate {
+    /// Changes the options. A trunk with numbers is not idle.
+    pub(crate) fn apply_to(&self, stored: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
+        let mut options = stored.take().map(|options| *options).unwrap_or_default();
+        set(&mut options.allowed_callers, self.allowed_callers.as_ref());
+        set(&mut options.geo_region, self.geo_region.as_ref());
+        set(&mut options.tags, self.tags.as_ref());
+        set(&mut options.recording, self.recording.as_ref());
+        set(&mut options.dtmf, self.dtmf.as_ref());
+        set(
+            &mut options.noise_suppression,
+            self.noise_suppression.as_ref(),
+        );
+        set(&mut options.health_interval, self.health_interval.as_ref());
+        set(&mut options.registration, self.registration.as_ref());
+        set(&mut options.refer_trunk, self.refer_trunk.as_ref());
+        set(&mut options.advertised_host, self.advertised_host.as_ref());
+        set(
+            &mut options.international_prefix,
+            self.international_prefix.as_ref(),
+        );
+        set(&mut options.limits, self.limits.as_ref());
+        options.is_idle &= numbers.is_empty();
+        *stored = options.boxed();
+    }
 }
 
 /// A partial change of a routing rule; `None` keeps the field.

@@ -2,16 +2,15 @@ mod account;
 mod follow;
 mod inbound;
 mod outbound;
-pub(crate) mod plan;
-pub(crate) mod rollback;
+
 mod route;
 mod routing;
 mod rule;
 mod webhook;
 
-use tandem_model::{EventId, Revision, Stamps, Timestamp, TrunkId};
+use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 
-use crate::{Actor, Catalog, Command, Envelope, Event, Refusal};
+use crate::{Actor, Catalog, Command, Envelope, Event, Refusal, plan};
 
 /// Inputs of a decision besides the catalog and the command.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -118,7 +117,8 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             *direction,
             change,
             &facts.actor,
-            (random, recorded_at),
+            random,
+            recorded_at,
         ),
         Command::UpdateRoutingRule(id, change) => routing::update(catalog, id, change, recorded_at),
         Command::DetachNumber(number) => Ok(routing::detach(catalog, number, recorded_at)),
@@ -163,12 +163,4 @@ fn first_free<I>(random: u128, name: fn(u128) -> I, is_free: impl Fn(&I) -> bool
         .map(|step| name(random.wrapping_add(step)))
         .find(is_free)
         .expect("a catalog holds fewer objects than there are ids")
-}
-
-/// The timestamps of a created or changed object; `before` are those of the stored object.
-fn stamps(before: Option<Stamps>, now: Timestamp) -> Stamps {
-    Stamps {
-        created_at: before.map_or(now, |before| before.created_at),
-        updated_at: now,
-    }
 }

@@ -3,10 +3,10 @@ use std::sync::Arc;
 
 use tandem_model::{TrunkId, WebhookKey, international_prefix};
 
-use crate::numbers::{replace_prefix, shared_prefix, trunk_prefix};
+use crate::numbers::{replace_prefix, shared_prefix};
 use crate::{Catalog, Object, ObjectId};
 
-/// The wanted state of some objects. [`crate::plan`] finds the events that lead there.
+/// The wanted state of some objects. [`crate::plan()`] finds the events that lead there.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Draft {
     /// Objects to store under their ids, with exactly these settings. Their times are ignored.
@@ -31,7 +31,7 @@ impl Draft {
             let trunks = spec.scope.trunk_ids.iter();
             let prefix = shared_prefix(trunks.map(|id| match prefixes.get(id) {
                 Some(drafted) => &**drafted,
-                None => trunk_prefix(catalog, id),
+                None => catalog.trunk_prefix(id),
             }));
             replace_prefix(&mut spec.scope.numbers, prefix);
             replace_prefix(&mut spec.scope.inbound_numbers, prefix);

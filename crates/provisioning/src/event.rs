@@ -6,9 +6,7 @@ use tandem_model::{
     WebhookKey,
 };
 
-use crate::Actor;
-
-use crate::{Object, ObjectId};
+use crate::{Actor, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -64,6 +62,41 @@ enum ObjectRef<'a> {
 }
 
 impl Event {
+    /// The event that creates an object.
+    #[must_use]
+    pub fn created(object: Object) -> Self {
+        match object {
+            Object::InboundTrunk(trunk) => Self::InboundTrunkCreated(trunk),
+            Object::OutboundTrunk(trunk) => Self::OutboundTrunkCreated(trunk),
+            Object::DispatchRule(rule) => Self::DispatchRuleCreated(rule),
+            Object::CountryRoute(route) => Self::CountryRouteSet(route),
+            Object::Webhook(webhook) => Self::WebhookCreated(webhook),
+            Object::Account(account) => Self::AccountCreated(account),
+        }
+    }
+
+    pub(crate) fn updated(object: Object) -> Self {
+        match object {
+            Object::InboundTrunk(trunk) => Self::InboundTrunkUpdated(trunk),
+            Object::OutboundTrunk(trunk) => Self::OutboundTrunkUpdated(trunk),
+            Object::DispatchRule(rule) => Self::DispatchRuleUpdated(rule),
+            Object::CountryRoute(route) => Self::CountryRouteSet(route),
+            Object::Webhook(webhook) => Self::WebhookUpdated(webhook),
+            Object::Account(account) => Self::AccountUpdated(account),
+        }
+    }
+
+    pub(crate) fn deleted(id: ObjectId) -> Self {
+        match id {
+            ObjectId::InboundTrunk(id) => Self::InboundTrunkDeleted(id),
+            ObjectId::OutboundTrunk(id) => Self::OutboundTrunkDeleted(id),
+            ObjectId::DispatchRule(id) => Self::DispatchRuleDeleted(id),
+            ObjectId::CountryRoute(destination) => Self::CountryRouteDeleted(destination),
+            ObjectId::Webhook(id) => Self::WebhookDeleted(id),
+            ObjectId::Account(id) => Self::AccountDeleted(id),
+        }
+    }
+
     /// The inbound trunk that the event creates or changes.
     #[must_use]
     pub fn inbound_trunk(&self) -> Option<&Arc<InboundTrunk>> {

@@ -14,10 +14,13 @@ mod command;
 mod decide;
 mod draft;
 mod event;
+mod list_change;
 mod merge;
 mod numbers;
 mod object;
+mod plan;
 mod refusal;
+mod rollback;
 pub mod texts;
 mod validate;
 
@@ -27,14 +30,15 @@ pub use actor::{Actor, Origin};
 pub use catalog::Catalog;
 pub use change::Change;
 pub use command::{
-    Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate,
-    RoutingRuleUpdate, RuleSwitches, TrunkOptionsUpdate,
+    Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
+    RuleSwitches, TrunkOptionsUpdate,
 };
-pub use decide::plan::{Plan, Problem, plan};
-pub use decide::rollback::Rollback;
 pub use decide::{Facts, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event};
+pub use list_change::ListChange;
 pub use object::{Object, ObjectId};
+pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
+pub use rollback::Rollback;
 pub use validate::{check_call, check_inline_trunk};

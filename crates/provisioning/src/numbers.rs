@@ -3,9 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use imbl::OrdSet;
-use tandem_model::{PhoneNumber, TrunkId, international_prefix};
-
-use crate::Catalog;
+use tandem_model::PhoneNumber;
 
 /// An index from phone numbers to objects. It stores hashes of the numbers, so that each result must be compared with
 /// the number.
@@ -51,19 +49,6 @@ pub(crate) fn replace_prefix(numbers: &mut [PhoneNumber], prefix: &str) {
     for number in numbers.iter_mut().filter(|_| !prefix.is_empty()) {
         *number = number.without_prefix(prefix);
     }
-}
-
-/// The international prefix that all these trunks share; empty if they differ.
-pub(crate) fn common_prefix<'a>(catalog: &'a Catalog, trunks: &[TrunkId]) -> &'a str {
-    shared_prefix(trunks.iter().map(|id| trunk_prefix(catalog, id)))
-}
-
-/// The international prefix of a trunk of either direction; empty for a missing trunk.
-pub(crate) fn trunk_prefix<'a>(catalog: &'a Catalog, id: &TrunkId) -> &'a str {
-    let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
-    let outbound = || catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options);
-    let options = inbound.or_else(outbound);
-    international_prefix(options.and_then(|options| options.as_deref()))
 }
 
 /// Empty unless all prefixes are equal.

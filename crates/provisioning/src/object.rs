@@ -3,10 +3,8 @@ use std::sync::Arc;
 
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk,
-    OutboundTrunk, Stamps, TrunkId, Webhook, WebhookId,
+    OutboundTrunk, Stamps, Timestamp, TrunkId, Webhook, WebhookId,
 };
-
-use crate::{Catalog, Event};
 
 /// An object of the catalog, of any kind. Clones share the settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -113,30 +111,6 @@ impl Object {
         }
         self
     }
-
-    /// The event that creates this object.
-    #[must_use]
-    pub fn created(self) -> Event {
-        match self {
-            Self::InboundTrunk(trunk) => Event::InboundTrunkCreated(trunk),
-            Self::OutboundTrunk(trunk) => Event::OutboundTrunkCreated(trunk),
-            Self::DispatchRule(rule) => Event::DispatchRuleCreated(rule),
-            Self::CountryRoute(route) => Event::CountryRouteSet(route),
-            Self::Webhook(webhook) => Event::WebhookCreated(webhook),
-            Self::Account(account) => Event::AccountCreated(account),
-        }
-    }
-
-    pub(crate) fn updated(self) -> Event {
-        match self {
-            Self::InboundTrunk(trunk) => Event::InboundTrunkUpdated(trunk),
-            Self::OutboundTrunk(trunk) => Event::OutboundTrunkUpdated(trunk),
-            Self::DispatchRule(rule) => Event::DispatchRuleUpdated(rule),
-            Self::CountryRoute(route) => Event::CountryRouteSet(route),
-            Self::Webhook(webhook) => Event::WebhookUpdated(webhook),
-            Self::Account(account) => Event::AccountUpdated(account),
-        }
-    }
 }
 
 impl ObjectId {
@@ -164,17 +138,6 @@ impl ObjectId {
             Self::Account(id) => id.as_str(),
         }
     }
-
-    pub(crate) fn deleted(self) -> Event {
-        match self {
-            Self::InboundTrunk(id) => Event::InboundTrunkDeleted(id),
-            Self::OutboundTrunk(id) => Event::OutboundTrunkDeleted(id),
-            Self::DispatchRule(id) => Event::DispatchRuleDeleted(id),
-            Self::CountryRoute(destination) => Event::CountryRouteDeleted(destination),
-            Self::Webhook(id) => Event::WebhookDeleted(id),
-            Self::Account(id) => Event::AccountDeleted(id),
-        }
-    }
 }
 
 impl fmt::Display for ObjectId {
@@ -183,28 +146,10 @@ impl fmt::Display for ObjectId {
     }
 }
 
-impl Catalog {
-    /// The object of this kind and id.
-    #[must_use]
-    pub fn object(&self, id: &ObjectId) -> Option<Object> {
-        Some(match id {
-            ObjectId::InboundTrunk(id) => Object::InboundTrunk(self.inbound_trunk(id)?.clone()),
-            ObjectId::OutboundTrunk(id) => Object::OutboundTrunk(self.outbound_trunk(id)?.clone()),
-            ObjectId::DispatchRule(id) => Object::DispatchRule(self.dispatch_rule(id)?.clone()),
-            ObjectId::CountryRoute(id) => Object::CountryRoute(self.country_route(*id)?.clone()),
-            ObjectId::Webhook(id) => Object::Webhook(self.webhook(id)?.clone()),
-            ObjectId::Account(id) => Object::Account(self.accounts().by_id(id.as_str())?.clone()),
-        })
-    }
-
-    /// All objects by ascending [`ObjectId`].
-    pub fn objects(&self) -> impl Iterator<Item = Object> {
-        let inbound = self.inbound_trunks().cloned().map(Object::InboundTrunk);
-        inbound
-            .chain(self.outbound_trunks().cloned().map(Object::OutboundTrunk))
-            .chain(self.dispatch_rules().cloned().map(Object::DispatchRule))
-            .chain(self.country_routes().cloned().map(Object::CountryRoute))
-            .chain(self.webhooks().cloned().map(Object::Webhook))
-            .chain(self.accounts().iter().cloned().map(Object::Account))
+/// The timestamps of a created or changed object; `before` are those of the stored object.
+pub(crate) fn stamps(before: Option<Stamps>, now: Timestamp) -> Stamps {
+    Stamps {
+        created_at: before.map_or(now, |before| before.created_at),
+        updated_at: now,
     }
 }

@@ -12,10 +12,12 @@ mod notifier;
 mod package;
 mod presence;
 mod record;
+mod refusal;
 mod register;
 mod subscription;
 #[cfg(test)]
 mod tests;
+mod time;
 
 pub use binding::{Binding, ContactTexts};
 pub use binding_flow::BindingFlow;
@@ -24,5 +26,6 @@ pub use notifier::Notifier;
 pub use package::Package;
 pub use presence::{AccountDialog, DialogRole, DialogState, MessageSummary, Presence};
 pub use record::{Activity, Record};
-pub use register::{Policy, Refusal, Register};
+pub use refusal::Refusal;
+pub use register::{Policy, Register};
 pub use subscription::Subscription;

@@ -3,6 +3,7 @@ use std::time::Duration;
 
 use tandem_model::{Revision, Timestamp};
 
+use crate::time::{NEVER, after, next_version};
 use crate::{AccountDialog, Binding, DialogState, MessageSummary, Presence, Refusal, Register};
 
 /// The most removed bindings that an account keeps.
@@ -11,9 +12,6 @@ const MAX_REMOVED: usize = 8;
 const MAX_DIALOGS: usize = 32;
 /// A dialog lasts this long after its process has last confirmed it: three rounds of sweeps.
 pub(crate) const DIALOG_LEASE: Duration = Duration::from_secs(12);
-pub(crate) const NEVER: Timestamp = Timestamp {
-    unix_nanos: u64::MAX,
-};
 
 /// The soft state of one account, as nodes exchange it. The newest copy of each binding, of each dialog and of the
 /// message counts wins, so records can be merged in any order.
@@ -226,16 +224,4 @@ impl Activity {
         });
         self.dialogs.truncate(MAX_DIALOGS);
     }
-}
-
-pub(crate) fn after(time: Timestamp, duration: Duration) -> Timestamp {
-    let nanos = u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-    Timestamp {
-        unix_nanos: time.unix_nanos.saturating_add(nanos),
-    }
-}
-
-/// The time of a change: later than the previous one, even if that came from a node whose clock is ahead.
-pub(crate) fn next_version(previous: Timestamp, now: Timestamp) -> Timestamp {
-    now.max(after(previous, Duration::from_micros(1)))
 }

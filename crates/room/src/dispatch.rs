@@ -1,10 +1,8 @@
 use std::sync::Arc;
 
-use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, ParticipantSid, Timestamp,
-};
+use tandem_model::{AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, Timestamp};
 
-use crate::{Departure, ParticipantInfo, ParticipantKind, Profile, Room, RoomInfo};
+use crate::{Departure, ParticipantInfo, ParticipantKind, Profile, RoomInfo};
 
 /// The most dispatches of a room.
 const MAX_DISPATCHES: usize = 64;
@@ -42,15 +40,90 @@ pub struct AgentDeparture {
     pub reason: Departure,
 }
 
-/// Past events that decide whether an agent is started again. A snapshot may come too late to see them itself.
+/// The dispatches of a room, with the past events that decide whether an agent is started again. A snapshot may come too
+/// late to see these events itself.
 #[derive(Default)]
-pub(crate) struct AgentHistory {
+pub(crate) struct Dispatches {
+    all: Vec<Arc<Dispatch>>,
     departures: Vec<AgentDeparture>,
     dialled_calls: u64,
     dialling_dispatches: Vec<DispatchId>,
 }
 
-impl AgentHistory {
+impl Dispatches {
+    pub(crate) fn add(&mut self, dispatch: Dispatch) -> Result<(), TooManyDispatches> {
+        if self.all.len() >= MAX_DISPATCHES {
+            return Err(TooManyDispatches);
+        }
+        self.all.push(Arc::new(dispatch));
+        Ok(())
+    }
+
+    pub(crate) fn remove(&mut self, id: &str) {
+        self.all.retain(|dispatch| dispatch.id.as_str() != id);
+    }
+
+    /// Keeps only the dispatches of `agent_name`, and adds one if there is none.
+    pub(crate) fn replace_agents(
+        &mut self,
+        agent_name: Option<&str>,
+        id: DispatchId,
+        created_at: Timestamp,
+    ) {
+        let first = self.all.first().map(|first| first.agent.clone());
+        self.all
+            .retain(|dispatch| Some(&*dispatch.agent.agent_name) == agent_name);
+        if let Some(name) = agent_name.filter(|_| self.all.is_empty()) {
+            let agent = AgentDispatch {
+                agent_name: name.into(),
+                deployment: "".into(),
+                ..first.unwrap_or_default()
+            };
+            self.all.push(Arc::new(Dispatch {
+                id,
+                agent,
+                created_at,
+            }));
+        }
+    }
+
+    pub(crate) fn mark_dialled(&mut self, id: &DispatchId) {
+        // Withdrawn dispatches are forgotten here, which bounds the list.
+        self.dialling_dispatches
+            .retain(|other| other != id && self.all.iter().any(|one| one.id == *other));
+        self.dialling_dispatches.push(id.clone());
+    }
+
+    pub(crate) fn names_agent(&self) -> bool {
+        self.all
+            .iter()
+            .any(|dispatch| !dispatch.agent.agent_name.is_empty())
+    }
+
+    /// The agents that may be started again if the room is created on another node.
+    pub(crate) fn repeatable_agents(&self) -> Vec<AgentDispatch> {
+        self.all
+            .iter()
+            .filter(|dispatch| !self.dialling_dispatches.contains(&dispatch.id))
+            .filter(|dispatch| dispatch.agent.restart_policy != Dispatch::RESTART_NEVER)
+            .map(|dispatch| dispatch.agent.clone())
+            .collect()
+    }
+
+    pub(crate) fn snapshot(
+        &self,
+        info: RoomInfo,
+        participants: Vec<ParticipantInfo>,
+    ) -> RoomSnapshot {
+        RoomSnapshot {
+            info,
+            participants,
+            dispatches: self.all.clone(),
+            departed_agents: self.departures.clone(),
+            dialled_calls: self.dialled_calls,
+        }
+    }
+
     pub(crate) fn note_join(&mut self, profile: &mut Profile) {
         self.departures
             .retain(|gone| gone.identity != profile.identity);
@@ -78,97 +151,9 @@ impl AgentHistory {
         let identity = profile.identity.clone();
         self.departures.push(AgentDeparture { identity, reason });
     }
-
-    pub(crate) fn has_dialled(&self, dispatch: &DispatchId) -> bool {
-        self.dialling_dispatches.contains(dispatch)
-    }
 }
 
 /// The room cannot request another agent.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the room has its maximum of {MAX_DISPATCHES} dispatches: delete one")]
 pub struct TooManyDispatches;
-
-impl Room {
-    /// Requests an agent.
-    ///
-    /// # Errors
-    /// [`TooManyDispatches`].
-    pub fn add_dispatch(&mut self, dispatch: Dispatch) -> Result<(), TooManyDispatches> {
-        if self.dispatches.len() >= MAX_DISPATCHES {
-            return Err(TooManyDispatches);
-        }
-        self.dispatches.push(Arc::new(dispatch));
-        Ok(())
-    }
-
-    /// Withdraws a request for an agent. Does nothing if the room does not have it.
-    pub fn remove_dispatch(&mut self, id: &str) {
-        self.dispatches
-            .retain(|dispatch| dispatch.id.as_str() != id);
-    }
-
-    /// Notes that the agent of a dispatch has placed a call. [`Self::config`] then leaves it out, because on the room's
-    /// next node it would dial again. Returns the phones, which now have [`AGENT_DIALLED_ATTRIBUTE`].
-    pub fn mark_dialled(&mut self, id: &DispatchId) -> Vec<ParticipantSid> {
-        let marked = &mut self.agent_history.dialling_dispatches;
-        marked.retain(|other| other != id && self.dispatches.iter().any(|one| one.id == *other));
-        marked.push(id.clone());
-
-        let profiles = self.participants.iter().map(|one| &one.profile);
-        let phones: Vec<_> = profiles
-            .filter(|profile| profile.kind == ParticipantKind::Sip)
-            .map(|profile| profile.sid.clone())
-            .collect();
-        for phone in &phones {
-            self.set_attributes(phone, &[(AGENT_DIALLED_ATTRIBUTE, "true")])
-                .expect("the phone is in the room");
-        }
-        phones
-    }
-
-    /// Withdraws all requests for agents, except for `agent_name`. If that agent is new, it is requested with `id`, and
-    /// with the metadata and attributes of the room's first agent.
-    pub fn replace_agents(
-        &mut self,
-        agent_name: Option<&str>,
-        id: DispatchId,
-        created_at: Timestamp,
-    ) {
-        let first = self.dispatches.first().map(|first| first.agent.clone());
-        self.dispatches
-            .retain(|dispatch| Some(&*dispatch.agent.agent_name) == agent_name);
-        if let Some(name) = agent_name.filter(|_| self.dispatches.is_empty()) {
-            let agent = AgentDispatch {
-                agent_name: name.into(),
-                deployment: "".into(),
-                ..first.unwrap_or_default()
-            };
-            self.dispatches.push(Arc::new(Dispatch {
-                id,
-                agent,
-                created_at,
-            }));
-        }
-    }
-
-    /// Whether a dispatch names its agent.
-    #[must_use]
-    pub fn names_agent(&self) -> bool {
-        self.dispatches
-            .iter()
-            .any(|dispatch| !dispatch.agent.agent_name.is_empty())
-    }
-
-    /// The room with its participants and dispatches.
-    #[must_use]
-    pub fn snapshot(&self) -> RoomSnapshot {
-        RoomSnapshot {
-            info: self.info(),
-            participants: self.participants(),
-            dispatches: self.dispatches.clone(),
-            departed_agents: self.agent_history.departures.clone(),
-            dialled_calls: self.agent_history.dialled_calls,
-        }
-    }
-}

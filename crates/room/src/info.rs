@@ -1,6 +1,6 @@
 use tandem_model::{Attributes, CallStatus, ParticipantSid, RoomName, RoomSid, Timestamp};
 
-use crate::{ClientFeatures, Permissions, TrackInfo};
+use crate::{ClientFeatures, ParticipantKind, Permissions, TrackInfo};
 
 /// A snapshot of a room.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -59,26 +59,5 @@ impl ParticipantInfo {
             .is_some_and(|id| **id == *call);
         let is_leaving = CallStatus::of(&self.attributes) == Some(CallStatus::Hangup);
         self.kind != ParticipantKind::Sip || !(is_same_call || is_leaving)
-    }
-}
-
-/// The kind of a participant. Values on the wire are those of LiveKit's `ParticipantInfo.Kind`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ParticipantKind {
-    /// A LiveKit client.
-    Standard,
-    /// A phone call.
-    Sip,
-    /// An agent.
-    Agent,
-    /// A recorder.
-    Egress,
-}
-
-impl ParticipantKind {
-    /// Whether the participant only serves others. It then neither keeps a room alive nor counts towards its maximum.
-    #[must_use]
-    pub fn is_dependent(self) -> bool {
-        matches!(self, Self::Agent | Self::Egress)
     }
 }

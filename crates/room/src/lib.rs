@@ -5,29 +5,27 @@
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
 
 mod audience;
-mod bridge;
+mod departure;
 mod dispatch;
 mod info;
 mod lifecycle;
-mod listeners;
-mod media;
-mod muting;
 mod output;
 mod participant;
+mod profile;
 mod room;
-mod subject;
 mod timeouts;
 mod track;
-mod waiting;
 
 pub use audience::{Audience, TrackPermission};
+pub use departure::{Departure, RemovalReason};
 pub use dispatch::{AgentDeparture, Dispatch, RoomSnapshot, TooManyDispatches};
-pub use info::{ParticipantInfo, ParticipantKind, RoomInfo};
+pub use info::{ParticipantInfo, RoomInfo};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
-pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
-pub use output::{Departure, MediaPath, Notification, Output, RemovalReason};
-pub use participant::{ClientFeatures, Permissions, Profile, Publishing, Reception};
-pub use room::{JoinError, Room, UnknownParticipant};
-pub use subject::Subject;
+pub use output::{MediaPath, Notification, Output};
+pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
+pub use room::{
+    JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError, UnknownParticipant,
+    UnknownTrack,
+};
 pub use timeouts::Timeouts;
 pub use track::{TrackFeatures, TrackInfo, TrackKind, TrackSource};

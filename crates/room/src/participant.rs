@@ -1,140 +1,37 @@
-use tandem_model::{Attributes, ParticipantSid, Timestamp};
+use tandem_model::{
+    BRIDGE_ATTRIBUTE, CallStatus, Hold, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
+    TrackId, is_listening,
+};
 
+use crate::output::Outputs;
 use crate::track::Track;
-use crate::{Audience, ParticipantInfo, ParticipantKind, TrackInfo, TrackKind, TrackSource};
-
-/// A participant as it joins a room.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Profile {
-    /// Unique to this participation.
-    pub sid: ParticipantSid,
-    /// Unique in the room: a participant that already has it is removed.
-    pub identity: Box<str>,
-    /// The display name.
-    pub name: Box<str>,
-    /// For API clients; not interpreted.
-    pub metadata: Box<str>,
-    /// Key-value pairs, such as `sip.callStatus`.
-    pub attributes: Attributes,
-    pub kind: ParticipantKind,
-    pub joined_at: Timestamp,
-    pub permissions: Permissions,
-    pub reception: Reception,
-    pub client: ClientFeatures,
-}
-
-/// The abilities of a participant's program, by which other clients choose formats. Not interpreted.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct ClientFeatures {
-    /// LiveKit's `client_protocol`; 0 for the simplest formats.
-    pub protocol: i32,
-    /// Values of LiveKit's `ClientInfo.Capability`.
-    pub capabilities: Vec<i32>,
-}
-
-/// Restrictions of a participant. By default, there are none.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Permissions {
-    /// Whether the participant may receive tracks of others.
-    pub can_subscribe: bool,
-    /// The tracks that the participant may publish.
-    pub publishing: Publishing,
-    /// Whether the participant may send messages to others.
-    pub can_publish_data: bool,
-    /// Whether the participant may change its own name, metadata and attributes.
-    pub can_update_metadata: bool,
-    /// Whether the other participants do not see this one.
-    pub is_hidden: bool,
-}
-
-/// The tracks that a participant may publish.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Publishing {
-    All,
-    /// Only tracks from these sources.
-    Only(Vec<TrackSource>),
-    Forbidden,
-}
-
-/// The form in which a participant receives the tracks of others.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reception {
-    /// One stream with the mixed audio of all others, as for a phone.
-    Mix,
-    /// Each subscribed track on its own.
-    Tracks {
-        /// Whether the participant is subscribed to every track without a request.
-        auto_subscribe: bool,
-    },
-}
-
-impl Publishing {
-    /// From LiveKit's `canPublish` and `canPublishSources`, where an empty list allows all sources.
-    #[must_use]
-    pub fn new(can_publish: bool, sources: Vec<TrackSource>) -> Self {
-        match can_publish {
-            false => Self::Forbidden,
-            true if sources.is_empty() => Self::All,
-            true => Self::Only(sources),
-        }
-    }
-
-    /// LiveKit's `canPublishSources`.
-    #[must_use]
-    pub fn sources(&self) -> &[TrackSource] {
-        match self {
-            Self::All | Self::Forbidden => &[],
-            Self::Only(sources) => sources,
-        }
-    }
-}
-
-impl Default for Permissions {
-    fn default() -> Self {
-        Self {
-            can_subscribe: true,
-            publishing: Publishing::All,
-            can_publish_data: true,
-            can_update_metadata: true,
-            is_hidden: false,
-        }
-    }
-}
-
-impl Permissions {
-    /// Whether a track from this source may be published.
-    #[must_use]
-    pub fn allow_source(&self, source: TrackSource) -> bool {
-        match &self.publishing {
-            Publishing::All => true,
-            Publishing::Only(sources) => sources.contains(&source),
-            Publishing::Forbidden => false,
-        }
-    }
-}
+use crate::{
+    Audience, MediaPath, Notification, Output, ParticipantInfo, ParticipantKind, Permissions,
+    Profile, Reception, TrackInfo, TrackKind,
+};
 
 /// One participation, from joining to leaving.
 pub(crate) struct Participant {
-    pub(crate) profile: Profile,
-    pub(crate) tracks: Vec<Track>,
-    pub(crate) audience: Audience,
-    pub(crate) version: u32,
+    profile: Profile,
+    tracks: Vec<Track>,
+    audience: Audience,
+    version: u32,
     /// Whether the participant has had something to hear.
-    pub(crate) is_heard: bool,
+    is_heard: bool,
     /// Whether the caller has a wait policy. Then `is_heard` requires an attendant: an agent or a person with audio.
-    pub(crate) needs_attendant: bool,
+    needs_attendant: bool,
     /// Whether the participant is connected to the room's mix.
-    pub(crate) hears_mix: bool,
+    hears_mix: bool,
     /// Whether the participant's media can flow. A client is in the room before that.
-    pub(crate) is_connected: bool,
-    /// Whether the participant has had [`Notification::EncryptedAudio`](crate::Notification::EncryptedAudio).
-    pub(crate) knows_encryption: bool,
+    is_connected: bool,
+    /// Whether the participant has had [`Notification::EncryptedAudio`].
+    knows_encryption: bool,
 }
 
 impl Participant {
-    pub(crate) fn new(profile: Profile, is_heard: bool) -> Self {
+    pub(crate) fn new(profile: Profile, needs_attendant: bool, is_heard: bool) -> Self {
         Self {
-            needs_attendant: profile.has_wait_policy(),
+            needs_attendant,
             profile,
             tracks: Vec::new(),
             audience: Audience::All,
@@ -144,6 +41,38 @@ impl Participant {
             is_connected: false,
             knows_encryption: false,
         }
+    }
+
+    pub(crate) fn profile(&self) -> &Profile {
+        &self.profile
+    }
+
+    pub(crate) fn into_profile(self) -> Profile {
+        self.profile
+    }
+
+    pub(crate) fn sid(&self) -> &ParticipantSid {
+        &self.profile.sid
+    }
+
+    pub(crate) fn tracks(&self) -> &[Track] {
+        &self.tracks
+    }
+
+    pub(crate) fn tracks_mut(&mut self) -> &mut [Track] {
+        &mut self.tracks
+    }
+
+    pub(crate) fn audience(&self) -> &Audience {
+        &self.audience
+    }
+
+    pub(crate) fn hears_mix(&self) -> bool {
+        self.hears_mix
+    }
+
+    pub(crate) fn is_connected(&self) -> bool {
+        self.is_connected
     }
 
     /// Whether the participant follows the room by signalling, and not only by its sound.
@@ -197,6 +126,218 @@ impl Participant {
             permissions: profile.permissions.clone(),
             client: profile.client.clone(),
             tracks: self.tracks.iter().map(shown).collect(),
+        }
+    }
+
+    /// Only calls form bridges. Clients may set their own attributes, and must not end calls that way.
+    pub(crate) fn bridge(&self) -> Option<&str> {
+        let profile = Some(&self.profile).filter(|profile| profile.kind == ParticipantKind::Sip)?;
+        profile.attributes.get(BRIDGE_ATTRIBUTE).map(|id| &**id)
+    }
+
+    pub(crate) fn is_referred_by(&self, other: &Self) -> bool {
+        let referrer = self.profile.attributes.get(REFERRER_ATTRIBUTE);
+        referrer.is_some() && referrer == other.profile.attributes.get("sip.callID")
+    }
+
+    /// Whether a ringing call is answered for this participant. Another phone counts while it rings, or two callers would
+    /// wait for each other.
+    pub(crate) fn is_audible(&self) -> bool {
+        let is_phone = self.profile.kind == ParticipantKind::Sip;
+        !self.profile.permissions.is_hidden && (is_phone || self.has_audio_track())
+    }
+
+    fn has_audio_track(&self) -> bool {
+        self.tracks
+            .iter()
+            .any(|track| track.info.kind == TrackKind::Audio)
+    }
+
+    /// Whether this is a phone that the audio of its room reaches now.
+    pub(crate) fn is_listening_phone(&self) -> bool {
+        self.profile.kind == ParticipantKind::Sip
+            && self.hears_mix
+            && is_listening(&self.profile.attributes)
+    }
+
+    pub(crate) fn has_encrypted_audio(&self) -> bool {
+        let mut infos = self.tracks.iter().map(|track| &track.info);
+        infos.any(|info| info.kind == TrackKind::Audio && info.features.encryption != 0)
+    }
+
+    /// Only calls are held. Clients may set any attribute on themselves.
+    fn hold(&self) -> Option<Hold> {
+        if self.profile.kind != ParticipantKind::Sip {
+            return None;
+        }
+        Hold::of(&self.profile.attributes)
+    }
+
+    pub(crate) fn is_answered_call(&self) -> bool {
+        self.profile.kind == ParticipantKind::Sip
+            && CallStatus::of(&self.profile.attributes).is_some_and(CallStatus::is_answered)
+    }
+
+    pub(crate) fn is_recorded_call(&self) -> bool {
+        self.attribute(RECORDING_ATTRIBUTE) == Some("true") && self.is_answered_call()
+    }
+
+    fn attribute(&self, name: &str) -> Option<&str> {
+        self.profile.attributes.get(name).map(AsRef::as_ref)
+    }
+
+    /// The tracks that can be decoded.
+    pub(crate) fn audio_tracks(&self) -> impl Iterator<Item = &TrackId> {
+        let infos = self.tracks.iter().map(|track| &track.info);
+        infos
+            .filter(|info| info.kind == TrackKind::Audio && info.features.encryption == 0)
+            .map(|info| &info.id)
+    }
+
+    /// Whether the participant can talk to waiting callers. Presence is not enough: an agent may join and do nothing,
+    /// and a phone is in the room while it rings.
+    pub(crate) fn is_attendant(&self) -> bool {
+        let profile = &self.profile;
+        let status = CallStatus::of(&profile.attributes);
+        !self.needs_attendant
+            && !profile.permissions.is_hidden
+            && self.has_audio_track()
+            && (profile.kind != ParticipantKind::Sip || status == Some(CallStatus::Active))
+    }
+
+    /// Whether this is a caller with a wait policy that has no attendant.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.needs_attendant && !self.is_heard
+    }
+}
+
+/// Changes.
+impl Participant {
+    /// Increments the version, by which clients recognise outdated updates.
+    pub(crate) fn mark_changed(&mut self) {
+        self.version += 1;
+    }
+
+    /// An empty value removes the attribute.
+    pub(crate) fn merge_attributes(&mut self, changes: &[(&str, &str)]) {
+        let attributes = &mut self.profile.attributes;
+        for (name, value) in changes {
+            if value.is_empty() {
+                attributes.remove(*name);
+            } else if let Some(old) = attributes.get_mut(*name) {
+                // Unlike `insert`, this does not allocate the name again.
+                *old = (*value).into();
+            } else {
+                attributes.insert((*name).into(), (*value).into());
+            }
+        }
+    }
+
+    /// Empty texts change nothing.
+    pub(crate) fn set_description(&mut self, name: &str, metadata: &str) {
+        if !name.is_empty() {
+            self.profile.name = name.into();
+        }
+        if !metadata.is_empty() {
+            self.profile.metadata = metadata.into();
+        }
+    }
+
+    /// Returns the former permissions.
+    pub(crate) fn replace_permissions(&mut self, permissions: Permissions) -> Permissions {
+        std::mem::replace(&mut self.profile.permissions, permissions)
+    }
+
+    pub(crate) fn set_audience(&mut self, audience: Audience) {
+        self.audience = audience;
+    }
+
+    /// Notes that the participant's media can flow. Returns whether that is new.
+    pub(crate) fn set_connected(&mut self) -> bool {
+        !std::mem::replace(&mut self.is_connected, true)
+    }
+
+    /// Returns the position of the new track.
+    pub(crate) fn add_track(&mut self, info: TrackInfo) -> usize {
+        self.tracks.push(Track::new(info));
+        self.tracks.len() - 1
+    }
+
+    pub(crate) fn remove_track(&mut self, position: usize) -> Track {
+        self.tracks.remove(position)
+    }
+
+    pub(crate) fn remove_all_tracks(&mut self) -> Vec<Track> {
+        std::mem::take(&mut self.tracks)
+    }
+
+    /// Removes the tracks that the permissions do not allow.
+    pub(crate) fn remove_forbidden_tracks(&mut self) -> Vec<Track> {
+        let permissions = &self.profile.permissions;
+        let is_forbidden = |track: &mut Track| !permissions.allow_source(track.info.source);
+        self.tracks.extract_if(.., is_forbidden).collect()
+    }
+
+    pub(crate) fn connect_mix(&mut self, outputs: &mut Outputs) {
+        self.hears_mix = true;
+        outputs.connect(MediaPath::MixToParticipant(self.sid().clone()));
+    }
+
+    /// Does nothing unless the participant hears the mix.
+    pub(crate) fn disconnect_mix(&mut self, outputs: &mut Outputs) {
+        if std::mem::take(&mut self.hears_mix) {
+            outputs.disconnect(MediaPath::MixToParticipant(self.sid().clone()));
+        }
+    }
+
+    /// Stops or resumes the tracks after a change.
+    pub(crate) fn update_muting(&mut self, outputs: &mut Outputs) {
+        let hold = self.hold();
+        for track in &mut self.tracks {
+            let is_muted = track.info.is_muted || hold == Some(Hold::ByApplication);
+            if track.is_stopped != is_muted {
+                track.is_stopped = is_muted;
+                let track = track.info.id.clone();
+                outputs.push(Output::SetMuted { track, is_muted });
+            }
+            // An agent would take the peer's music for speech, but a person at another phone expects to hear it.
+            let is_withheld = hold == Some(Hold::ByPeer);
+            if track.is_withheld != is_withheld {
+                track.is_withheld = is_withheld;
+                let track = track.info.id.clone();
+                outputs.push(Output::SetWithheld { track, is_withheld });
+            }
+        }
+    }
+
+    /// Tells the participant once that the room has something to hear. A caller with a wait policy needs more than that:
+    /// see [`Self::set_attended`].
+    pub(crate) fn notify_heard(&mut self, outputs: &mut Outputs) {
+        if !self.needs_attendant && !self.is_heard {
+            self.is_heard = true;
+            outputs.notify(self.sid().clone(), Notification::Heard);
+        }
+    }
+
+    /// Tells a caller with a wait policy that it has got an attendant, or has lost it.
+    pub(crate) fn set_attended(&mut self, is_attended: bool, outputs: &mut Outputs) {
+        if !self.needs_attendant || self.is_heard == is_attended {
+            return;
+        }
+        self.is_heard = is_attended;
+        let notification = if is_attended {
+            Notification::Heard
+        } else {
+            Notification::Unattended
+        };
+        outputs.notify(self.sid().clone(), notification);
+    }
+
+    /// Tells a phone once that the room has audio which it cannot hear.
+    pub(crate) fn notify_encrypted(&mut self, outputs: &mut Outputs) {
+        if self.profile.kind == ParticipantKind::Sip && !self.knows_encryption {
+            self.knows_encryption = true;
+            outputs.notify(self.sid().clone(), Notification::EncryptedAudio);
         }
     }
 }

@@ -27,7 +27,10 @@ fn main() {
 }
 
 fn round(suite: Suite) -> (f64, f64) {
-    let key = MasterKey::new(suite, &[7; Suite::LONGEST_MASTER][..suite.master_octets()]);
+    let key = MasterKey::new(
+        suite,
+        &[7; Suite::MAX_MASTER_OCTETS][..suite.master_octets()],
+    );
     let key = key.expect("as long as the suite's");
     let keys = SrtpKeys {
         suite,

@@ -1,5 +1,5 @@
 /// The longest duration of an Opus packet (RFC 6716 §3.4 R5).
-const LONGEST_MS: u16 = 120;
+const MAX_PACKET_MS: u16 = 120;
 
 /// The duration of an Opus packet in milliseconds, read from its first two octets (RFC 6716 §3.1, §3.2): 10 to 120.
 ///
@@ -20,12 +20,12 @@ pub fn opus_ms(packet: &[u8]) -> Option<u16> {
         _ => u16::from(*packet.get(1)? & 0x3f),
     };
     let ms = frame_quarters * frames / 4;
-    let fits = (frame_quarters * frames).is_multiple_of(40) && ms <= LONGEST_MS;
+    let fits = (frame_quarters * frames).is_multiple_of(40) && ms <= MAX_PACKET_MS;
     (fits && ms > 0).then_some(ms)
 }
 
 /// The most octets of a packet that are not its frames: two, and a length for each frame but the last (§3.2.5).
-const MAX_HEADER_OCTETS: usize = 2 + OpusFrames::MOST;
+const MAX_HEADER_OCTETS: usize = 2 + OpusFrames::MAX_FRAMES;
 
 /// Opus frames that wait to be sent in packets (RFC 6716 §3.2). All have the same mode and duration.
 #[derive(Default, Debug)]
@@ -39,7 +39,7 @@ pub struct OpusFrames {
 
 impl OpusFrames {
     /// The most frames: six of 10 ms for a packet of 60 ms, and one more, as frames may be added in pairs.
-    pub const MOST: usize = 7;
+    pub const MAX_FRAMES: usize = 7;
     /// The largest packet whose frames have this many octets in total.
     #[must_use]
     pub const fn longest(octets: usize) -> usize {
@@ -62,7 +62,7 @@ impl OpusFrames {
         let Some((lengths, frames)) = frames_of(*toc, rest) else {
             return false;
         };
-        if self.lengths.len() + lengths.len() > Self::MOST {
+        if self.lengths.len() + lengths.len() > Self::MAX_FRAMES {
             return false;
         }
         self.toc = kind;
@@ -126,7 +126,7 @@ fn frames_of(toc: u8, rest: &[u8]) -> Option<(Vec<u8>, &[u8])> {
     }
     let (head, rest) = rest.split_first()?;
     let count = usize::from(head & 0x3f);
-    if toc & 3 != 3 || head & 0xc0 != 0x80 || !(1..=OpusFrames::MOST).contains(&count) {
+    if toc & 3 != 3 || head & 0xc0 != 0x80 || !(1..=OpusFrames::MAX_FRAMES).contains(&count) {
         return None;
     }
     let (lengths, frames) = rest.split_at_checked(count - 1)?;

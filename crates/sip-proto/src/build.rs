@@ -4,7 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use bytes::Bytes;
 
 use crate::cursor::{is_token, list};
-use crate::scan::has_stray_nul;
+use crate::message::has_stray_nul;
 use crate::{HeaderName, Message, Method, Rport, Via};
 
 /// Why a header field cannot be written.
@@ -246,7 +246,7 @@ impl Builder {
     /// Copies the first occurrence of a field that must not be repeated.
     pub(crate) fn copy(&mut self, request: &Message, name: HeaderName) {
         match request.header(name) {
-            Some(value) if request.is_plain => self.plain_header(name.as_str(), value),
+            Some(value) if request.is_plain() => self.plain_header(name.as_str(), value),
             Some(value) => self.raw_header(name.as_str(), value),
             None => {}
         }

@@ -132,8 +132,7 @@ pub(crate) const fn alphanumeric_and(others: &[u8]) -> [bool; 256] {
 }
 
 pub(crate) fn trim(text: &[u8]) -> &[u8] {
-    let text = text.trim_ascii_start();
-    text.trim_ascii_end()
+    text.trim_ascii()
 }
 
 /// Parses a decimal number; `None` if it exceeds `u32`.

@@ -1,15 +1,17 @@
+mod names;
 mod saved;
 
 use std::net::{IpAddr, SocketAddr};
 
 use smallvec::SmallVec;
 
-use crate::dialog_names::DialogNames;
 use crate::name_addr::with_tag;
+use crate::uri::is_sips;
 use crate::{
     Flow, HeaderError, HeaderName, HostName, Message, Method, NameAddr, OutgoingRequest,
     RefusedNetworks, Transport, Uri, Via,
 };
+use names::DialogNames;
 
 pub use saved::SavedDialog;
 
@@ -83,11 +85,10 @@ impl Dialog {
         Ok(Self {
             names: DialogNames::new(
                 invite.call_id()?,
-                (&with_tag(to, local_tag), local_tag.as_bytes()),
-                (
-                    invite.header(HeaderName::From).unwrap_or_default(),
-                    from.tag().unwrap_or_default(),
-                ),
+                &with_tag(to, local_tag),
+                local_tag.as_bytes(),
+                invite.header(HeaderName::From).unwrap_or_default(),
+                from.tag().unwrap_or_default(),
             ),
             remote_target: target.as_target().into(),
             route_set: routes(invite),
@@ -119,11 +120,10 @@ impl Dialog {
         let mut dialog = Self {
             names: DialogNames::new(
                 invite.header("Call-ID"),
-                (&[invite.header("From")], from.tag().unwrap_or_default()),
-                (
-                    response.header(HeaderName::To).unwrap_or_default(),
-                    to.tag().unwrap_or_default(),
-                ),
+                &[invite.header("From")],
+                from.tag().unwrap_or_default(),
+                response.header(HeaderName::To).unwrap_or_default(),
+                to.tag().unwrap_or_default(),
             ),
             remote_target: invite.uri.as_slice().into(),
             route_set: Vec::new(),
@@ -426,11 +426,6 @@ fn is_secure(invite: &Message, flow: Flow) -> bool {
         None => invite.contact().is_some_and(named),
     };
     flow.transport.is_secure() && (is_sips(invite.request_uri()) || last_hop())
-}
-
-pub(crate) fn is_sips(uri: &[u8]) -> bool {
-    let scheme = uri.get(..5);
-    scheme.is_some_and(|scheme| scheme.eq_ignore_ascii_case(b"sips:"))
 }
 
 /// The Record-Route values, without malformed ones, which cannot be followed.

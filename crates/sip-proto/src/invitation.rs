@@ -1,8 +1,9 @@
 use bytes::Bytes;
 
 use crate::build::check_header;
-use crate::dialog::{contact, is_sips};
+use crate::dialog::contact;
 use crate::endpoint::ALLOW;
+use crate::uri::is_sips;
 use crate::{Flow, HeaderName, HostName, Method, NameAddr, OutgoingRequest, UnsafeHeader, Uri};
 
 /// The content of an outgoing INVITE.

@@ -13,39 +13,34 @@ mod cseq;
 mod cursor;
 mod dialog;
 mod dialog_client;
-mod dialog_names;
 pub mod digest;
 mod dtmf_info;
 mod endpoint;
 mod flow;
 mod header_name;
-mod headers;
 mod host_name;
 mod invitation;
 mod keep_alive;
 mod limits;
 pub mod locate;
-mod malformed;
 mod masked;
 mod message;
 mod method;
 mod name_addr;
-mod normal;
+mod outgoing_request;
 mod probe;
 mod refer;
 mod refused_networks;
 mod registrant;
 mod reliable;
-mod scan;
-mod session_description;
 pub mod session_timer;
+mod span;
 mod stream;
 mod table;
 mod timer;
 mod transaction;
 mod uac;
 mod uri;
-mod validate;
 mod via;
 
 pub use build::{HostPort, UnsafeHeader, check_header, reason_phrase};
@@ -56,8 +51,8 @@ pub use dialog::{Dialog, DialogError, SavedDialog};
 pub use dialog_client::{DialogClient, DialogRequest, RequestOutcome, TooManyOpen, glare_wait};
 pub use dtmf_info::{DTMF_BODIES, DtmfInfoError, dtmf_from_info};
 pub use endpoint::{
-    ALLOW, ClientTx, Counters, Endpoint, EndpointConfig, Event, Failure, LARGE_OCTETS,
-    OutgoingRequest, Reply, SESSION_BODIES, ServerTx,
+    ALLOW, ClientTx, Counters, Endpoint, EndpointConfig, Event, Failure, LARGE_OCTETS, Reply,
+    SESSION_BODIES, ServerTx,
 };
 pub use flow::{Flow, PeerName, Transmit, Transport};
 pub use header_name::HeaderName;
@@ -65,12 +60,11 @@ pub use host_name::HostName;
 pub use invitation::{Invitation, InvitationError};
 pub use keep_alive::KeepAlive;
 pub use limits::Limits;
-pub use malformed::{Malformed, MalformedKind};
 pub use masked::masked;
-pub use message::Message;
+pub use message::{HeaderField, Malformed, MalformedKind, Message};
 pub use method::Method;
 pub use name_addr::NameAddr;
-pub use normal::HeaderField;
+pub use outgoing_request::OutgoingRequest;
 pub use probe::{Health, Probe};
 pub use refer::{ReferProgress, ReferRequest, ReferTo, Replaces, sipfrag_status};
 pub use refused_networks::{OwnPort, RefusedNetworks};

@@ -324,5 +324,4 @@ impl Rng {
 }
 
 #[cfg(test)]
-#[path = "locate/tests.rs"]
 mod tests;

@@ -2,7 +2,7 @@ use std::borrow::Cow;
 
 use crate::Uri;
 use crate::cursor::{Cursor, HeaderError, Params, is_token, trim};
-use crate::scan::Span;
+use crate::span::Span;
 use crate::uri::UriParts;
 
 /// The value of From, To, Contact, Route or Record-Route (RFC 3261 §20.10).

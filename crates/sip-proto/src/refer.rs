@@ -2,7 +2,7 @@
 
 use crate::build::check_header;
 use crate::cursor::{Cursor, HeaderError, number, trim};
-use crate::normal::long_form;
+use crate::message::long_form;
 use crate::uri::percent_octets;
 use crate::{HeaderName, Message, NameAddr};
 

@@ -17,11 +17,11 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The wait after the first failure. Each further failure doubles it.
 const FIRST_WAIT: Duration = Duration::from_secs(2);
 /// The longest wait after a temporary failure, and the shortest one after a rejection.
-const LONGEST_WAIT: Duration = Duration::from_secs(300);
+const MAX_WAIT: Duration = Duration::from_secs(300);
 /// The longest `Retry-After` that is respected, in seconds.
-const LONGEST_RETRY_AFTER_S: u32 = 3600;
+const MAX_RETRY_AFTER_S: u32 = 3600;
 /// The longest `Min-Expires` that is accepted, in seconds: a day.
-const LONGEST_EXPIRES_S: u32 = 86_400;
+const MAX_EXPIRES_S: u32 = 86_400;
 
 /// A registration to create, and its registrar.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -176,7 +176,7 @@ impl Registrant {
         self.next = None;
         self.state = RegistrationState::Removing;
         if may_be_there && !self.targets.is_empty() {
-            self.send(endpoint, now)
+            self.send(endpoint, now);
         } else {
             self.state = RegistrationState::Removed;
         }
@@ -245,7 +245,7 @@ impl Registrant {
                 self.wait_at_least(at_least, now);
             }
             _ => {
-                let at_least = retry_after(message).max(LONGEST_WAIT);
+                let at_least = retry_after(message).max(MAX_WAIT);
                 self.record_failure(now);
                 self.wait_at_least(at_least, now);
             }
@@ -264,7 +264,7 @@ impl Registrant {
         let least = message.header_by_text(b"Min-Expires");
         let least = least.and_then(|value| number(value.trim_ascii()));
         let raised = least.filter(|least| {
-            *least > self.expires_s && *least <= LONGEST_EXPIRES_S && !self.is_ending()
+            *least > self.expires_s && *least <= MAX_EXPIRES_S && !self.is_ending()
         });
         self.expires_s = raised.unwrap_or(self.expires_s);
         raised.is_some()
@@ -300,7 +300,7 @@ impl Registrant {
         });
         let expires = expires.or_else(|| message.header_by_text(b"Expires"));
         let granted = expires.and_then(seconds).unwrap_or(self.expires_s);
-        granted.min(LONGEST_EXPIRES_S)
+        granted.min(MAX_EXPIRES_S)
     }
 
     fn is_ours(&self, uri: Uri<'_>, flow: &Flow) -> bool {
@@ -335,7 +335,7 @@ impl Registrant {
             self.state = RegistrationState::Failed;
         }
         let doubled = FIRST_WAIT.saturating_mul(1 << (self.failures - 1).min(16));
-        let longest = doubled.min(LONGEST_WAIT);
+        let longest = doubled.min(MAX_WAIT);
         // Between half of the wait and all of it, so that registrations that failed together do not retry together.
         let part = u32::try_from(500 + self.random() % 501).unwrap_or(1000);
         let wait = longest * part / 1000;
@@ -410,5 +410,5 @@ pub(crate) fn retry_after(message: &Message) -> Duration {
     let value = message.header_by_text(b"Retry-After").unwrap_or_default();
     let digits = value.split(|octet| !octet.is_ascii_digit()).next();
     let seconds = digits.and_then(number).unwrap_or_default();
-    Duration::from_secs(seconds.min(LONGEST_RETRY_AFTER_S).into())
+    Duration::from_secs(seconds.min(MAX_RETRY_AFTER_S).into())
 }

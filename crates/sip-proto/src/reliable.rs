@@ -8,7 +8,7 @@ use crate::{HeaderName, Message, Timing};
 /// RFC 3262 §3: the first retransmission follows after T1, and the response is given up after 64·T1.
 const TIMING: Timing = Timing::STANDARD;
 /// The highest initial RSeq (RFC 3262 §3: below 2^31).
-const MOST_FIRST: u32 = u32::MAX >> 2;
+const MAX_FIRST_RSEQ: u32 = u32::MAX >> 2;
 
 /// Numbers and retransmits the provisional responses to an INVITE that requires `100rel`. Only one response is open at
 /// a time: the next one must wait for its PRACK.
@@ -48,7 +48,7 @@ impl Reliable {
         let sequence = invite.cseq().ok().filter(|_| is_required)?.sequence;
         Some(Self {
             sequence,
-            rseq: random % MOST_FIRST,
+            rseq: random % MAX_FIRST_RSEQ,
             open: None,
         })
     }

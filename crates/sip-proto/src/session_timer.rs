@@ -13,7 +13,7 @@ pub const MIN_SE_S: u32 = 90;
 pub const MAX_SE_S: u32 = 86_400;
 
 /// The longest wait before a refused refresh is repeated, unless the peer specifies one.
-const LONGEST_RETRY: Duration = Duration::from_secs(60);
+const MAX_RETRY_WAIT: Duration = Duration::from_secs(60);
 
 /// The side that refreshes a session.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -298,7 +298,7 @@ impl SessionTimer {
 
     /// The wait before the next refresh, unless the peer specifies one.
     fn usual_wait(&self) -> Duration {
-        (self.interval() / 8).min(LONGEST_RETRY)
+        (self.interval() / 8).min(MAX_RETRY_WAIT)
     }
 
     /// Requests the interval of a 422 from now on. Returns `false` if it is not longer than before, or longer than a
@@ -532,7 +532,7 @@ mod tests {
         // By then, the transaction has reported the timeout.
         assert_eq!((ours.poll_timeout() - now).as_secs(), 3600);
         ours.postpone(at);
-        assert_eq!(ours.poll_timeout(), at + LONGEST_RETRY);
+        assert_eq!(ours.poll_timeout(), at + MAX_RETRY_WAIT);
         let theirs = SessionTimer::of_response(&ok("90;refresher=UAS"), now);
         let mut theirs = theirs.expect("a timer");
         assert_eq!((theirs.poll_timeout() - now).as_secs(), 60);

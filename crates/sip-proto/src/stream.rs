@@ -1,6 +1,6 @@
 use bytes::{Buf, Bytes, BytesMut};
 
-use crate::scan::{Head, scan};
+use crate::message::{Head, scan};
 use crate::{Limits, Malformed, MalformedKind, Message};
 
 /// Splits a stream into messages and keep-alives (RFC 3261 §18.3).
@@ -45,7 +45,7 @@ impl StreamFramer {
         self.buffer.extend_from_slice(octets);
     }
 
-    /// Whether an incomplete message is buffered. A single CRLF is none: it is the keep-alive of some peers.
+    /// Whether an incomplete message is buffered. A single CRLF does not count, because some peers send it as a keep-alive.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
         !PING.starts_with(&self.buffer)

@@ -146,7 +146,9 @@ impl Uac {
     /// Sends the INVITE to the first target; the others are used for failover. Targets that did not respond recently
     /// are tried last. Without targets, the call fails with 503.
     pub fn place(&mut self, mut targets: Vec<Flow>, endpoint: &mut Endpoint, now: Instant) {
-        endpoint.prefer_reachable(&mut targets, now);
+        endpoint
+            .unresponsive_targets()
+            .prefer_reachable(&mut targets, now);
         self.targets = targets.into();
         self.ends_at.get_or_insert(now + self.policy.ringing);
         self.try_next(endpoint, now, |_| Refused {
@@ -297,7 +299,7 @@ impl Uac {
         now: Instant,
     ) {
         if let Some(attempt) = self.attempt.as_ref().filter(|one| !one.has_response) {
-            endpoint.mark_unresponsive(&attempt.flow, now);
+            endpoint.unresponsive_targets().insert(&attempt.flow, now);
         }
         self.try_next(endpoint, now, |_| Refused {
             status: failure.status(),
@@ -326,7 +328,7 @@ impl Uac {
         }
         if let Some(attempt) = &mut self.attempt {
             attempt.has_response = true;
-            endpoint.mark_responsive(&attempt.flow);
+            endpoint.unresponsive_targets().remove(&attempt.flow);
         }
         match message.status() {
             0..=100 => self.stop_failover(),

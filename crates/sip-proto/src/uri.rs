@@ -2,7 +2,7 @@ use std::borrow::Cow;
 use std::net::{IpAddr, Ipv6Addr};
 
 use crate::cursor::{HeaderError, Params, alphanumeric_and, class, number};
-use crate::scan::Span;
+use crate::span::Span;
 
 static HOST: [bool; 256] = alphanumeric_and(b"-._");
 /// Octets that no URI contains.
@@ -212,6 +212,11 @@ impl<'a> Uri<'a> {
     pub fn headers(&self) -> &'a [u8] {
         self.parts.headers.of(self.raw)
     }
+}
+
+pub(crate) fn is_sips(uri: &[u8]) -> bool {
+    let scheme = uri.get(..5);
+    scheme.is_some_and(|scheme| scheme.eq_ignore_ascii_case(b"sips:"))
 }
 
 /// The text before the first colon.

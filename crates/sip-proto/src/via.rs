@@ -1,7 +1,7 @@
 use std::net::IpAddr;
 
 use crate::cursor::{Cursor, HeaderError, Params, trim};
-use crate::scan::Span;
+use crate::span::Span;
 use crate::uri::{host_ip, is_host, read_port};
 
 /// One Via value (RFC 3261 §20.42).

@@ -63,8 +63,10 @@ struct Arguments {
 
 impl Arguments {
     fn control(&self) -> anyhow::Result<Control> {
-        let control = self.control.clone().map(Control);
-        control.context("--kill-leader, --cut-leader and --join require --control")
+        self.control
+            .clone()
+            .map(Control)
+            .context("--kill-leader, --cut-leader and --join require --control")
     }
 }
 

@@ -66,8 +66,9 @@ impl Node {
                 Store::Etcd => self.put(name).await,
             }
         });
-        let created = created.await;
-        created.with_context(|| format!("no answer in {TIMEOUT:?}"))?
+        created
+            .await
+            .with_context(|| format!("no answer in {TIMEOUT:?}"))?
     }
 
     async fn create_rule(&mut self, name: &str) -> anyhow::Result<u64> {

@@ -142,7 +142,7 @@ impl PacketEncoder {
     }
 }
 
-/// The settings of a mono encoder, for either library.
+/// The settings of a mono encoder.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct EncoderSettings {
     sample_rate: u32,

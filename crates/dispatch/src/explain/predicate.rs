@@ -92,6 +92,14 @@ fn nearest<'a>(numbers: &'a [PhoneNumber], wanted: &str) -> Option<(&'a str, &'s
         .find_map(|number| Some((number.as_str(), near_miss(&number.normalized(), wanted)?)))
 }
 
+/// The value of a call that a list lacks.
+#[derive(Clone, Copy)]
+struct Actual<'a> {
+    /// Names the value in a sentence.
+    noun: &'static str,
+    value: &'a str,
+}
+
 /// A trunk or rule with all its mismatches. Texts are made only on demand, as most comparisons are discarded.
 pub(super) struct Comparison<'a> {
     pub(super) subject: Subject<'a>,
@@ -217,9 +225,12 @@ impl<'a> Comparison<'a> {
         let numbers =
             |numbers: &'a [PhoneNumber]| numbers.iter().map(PhoneNumber::as_str).collect();
         let not_listed =
-            |code, field, listed, actual| self.not_listed(mismatch, (code, field), listed, actual);
+            |code, field, listed, actual| self.not_listed(mismatch, code, field, listed, actual);
         let source = values.source().to_string();
-        let caller = ("caller", values.caller());
+        let caller = Actual {
+            noun: "caller",
+            value: values.caller(),
+        };
         match mismatch {
             Mismatch::Outbound => without_values(
                 "outbound",
@@ -245,7 +256,10 @@ impl<'a> Comparison<'a> {
                 "other-number",
                 "numbers",
                 numbers(subject.numbers()),
-                ("called number", values.called()),
+                Actual {
+                    noun: "called number",
+                    value: values.called(),
+                },
             ),
             Mismatch::Source => {
                 let listed = subject
@@ -257,7 +271,10 @@ impl<'a> Comparison<'a> {
                     "source-not-allowed",
                     "allowed_addresses",
                     listed,
-                    ("source address", &source),
+                    Actual {
+                        noun: "source address",
+                        value: &source,
+                    },
                 )
             }
             Mismatch::CallerPattern => {
@@ -309,16 +326,12 @@ impl<'a> Comparison<'a> {
             .iter()
             .map(TrunkId::as_str)
             .collect();
-        let actual = (
-            "call's trunk",
-            self.values.trunk.map_or("", TrunkId::as_str),
-        );
-        let mut failed = self.not_listed(
-            Mismatch::Trunk,
-            ("other-trunk", "trunk_ids"),
-            listed,
-            actual,
-        );
+        let actual = Actual {
+            noun: "call's trunk",
+            value: self.values.trunk.map_or("", TrunkId::as_str),
+        };
+        let mut failed =
+            self.not_listed(Mismatch::Trunk, "other-trunk", "trunk_ids", listed, actual);
         if let Some(id) = self.missing_trunk() {
             failed.text += &match self.values.catalog.outbound_trunk(id) {
                 Some(_) => format!(", and {id} is an outbound trunk"),
@@ -331,16 +344,18 @@ impl<'a> Comparison<'a> {
     fn not_listed(
         &self,
         mismatch: Mismatch,
-        (code, field): (&'static str, &'static str),
+        code: &'static str,
+        field: &'static str,
         mut listed: Vec<&str>,
-        (noun, actual): (&str, &str),
+        actual: Actual<'_>,
     ) -> FailedPredicate {
         let mut hint = String::new();
         if let Some((near, difference)) = self.near_number(mismatch) {
             listed.sort_by_key(|value| *value != near);
             hint = format!(", and differs from {} only {difference}", quoted(near));
         }
-        let value = quoted(actual);
+        let noun = actual.noun;
+        let value = quoted(actual.value);
         FailedPredicate {
             code,
             field,
@@ -354,7 +369,7 @@ impl<'a> Comparison<'a> {
                 .take(MAX_VALUES)
                 .map(str::to_owned)
                 .collect(),
-            actual: shortened(actual),
+            actual: shortened(actual.value),
         }
     }
 }

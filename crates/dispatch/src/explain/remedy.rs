@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    AllowedAddress, CallerPattern, InboundTrunk, InboundTrunkSpec, PhoneNumber, ReasonCode, Stamps,
-    Timestamp, TrunkId,
+    AllowedAddress, CallerPattern, InboundTrunk, InboundTrunkSpec, InvalidNumber, PhoneNumber,
+    ReasonCode, Stamps, Timestamp, TrunkId,
 };
 use tandem_provisioning::{Draft, Object, plan};
 
@@ -155,7 +155,7 @@ fn try_new_trunk(search: &Search<'_>) -> Option<Trial> {
         allowed_addresses: vec![AllowedAddress::try_new(&source).ok()?],
         ..InboundTrunkSpec::default()
     };
-    add(&mut spec.numbers, called)?;
+    add(&mut spec.numbers, called).ok()?;
     let step = format!(
         "create an inbound trunk with numbers [{}] and allowed_addresses [{source:?}]",
         quoted(called)
@@ -200,11 +200,12 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
     let mut trunk_ids = subject.trunk_ids().to_vec();
     for mismatch in &compared.mismatches {
         match mismatch {
-            Mismatch::Number => add(&mut numbers, values.called())?,
-            Mismatch::Caller => add(&mut callers, values.caller())?,
+            Mismatch::Number => add(&mut numbers, values.called()).ok()?,
+            Mismatch::Caller => add(&mut callers, values.caller()).ok()?,
             Mismatch::CalledAmongCallers => callers
                 .drain(..)
-                .try_for_each(|number| add(&mut numbers, number.as_str()))?,
+                .try_for_each(|number| add(&mut numbers, number.as_str()))
+                .ok()?,
             Mismatch::CallerPattern => patterns.push(CallerPattern::try_new(values.caller()).ok()?),
             Mismatch::Source => {
                 sources.push(AllowedAddress::try_new(&values.source().to_string()).ok()?)
@@ -238,14 +239,14 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
     })
 }
 
-/// Adds a number unless the list has it; `None` if the text is no valid number.
-fn add(numbers: &mut Vec<PhoneNumber>, text: &str) -> Option<()> {
+/// Adds a number unless the list has it.
+fn add(numbers: &mut Vec<PhoneNumber>, text: &str) -> Result<(), InvalidNumber> {
     let number = PhoneNumber::new(text);
-    number.check().ok()?;
+    number.check()?;
     if !has(numbers, &number.normalized()) {
         numbers.push(number);
     }
-    Some(())
+    Ok(())
 }
 
 fn sentences(steps: &[String]) -> String {

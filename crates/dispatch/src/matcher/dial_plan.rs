@@ -17,7 +17,7 @@ use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict};
 const MIN_OUTSIDE_DIGITS: usize = 7;
 
 impl Matcher {
-    /// Takes over the accounts of a catalog. They are indexed already, so this copies none of them.
+    /// Adopts the accounts of a catalog. They are indexed already, so this copies none of them.
     pub fn share_accounts(&mut self, catalog: &Catalog) {
         self.accounts = catalog.accounts().clone();
     }
@@ -34,7 +34,8 @@ impl Matcher {
         &self,
         account: &AccountId,
         attempt: &Attempt<'_>,
-        (call, caller): (Numbers, Caller<'_>),
+        call: Numbers,
+        caller: Caller<'_>,
         recorder: &mut R,
     ) -> Match<'_> {
         let decision = |verdict, trunk| Decision {
@@ -50,7 +51,7 @@ impl Matcher {
         if !account.admits(attempt.source, account.spec.options().region.as_ref()) {
             return decision(Verdict::Refuse(Refusal::SourceNotAllowed), None);
         }
-        let (verdict, trunk) = self.stored_rule(call, (caller, attempt.pin), recorder);
+        let (verdict, trunk) = self.stored_rule(call, caller, attempt.pin, recorder);
         let trunk = trunk.map(TrunkMatch::trunk);
         let rule = match verdict {
             Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule),
@@ -75,16 +76,17 @@ impl Matcher {
     fn stored_rule<R: Recorder>(
         &self,
         call: Numbers,
-        (caller, pin): (Caller<'_>, PinInput),
+        caller: Caller<'_>,
+        pin: PinInput,
         recorder: &mut R,
     ) -> (Verdict<&Arc<DispatchRule>>, Option<TrunkMatch<'_>>) {
         let of_accounts = self.rules.of_call(self.hasher.id(ACCOUNTS_TRUNK), call);
-        if let Some(found) = best_admitting(of_accounts, call, (caller, pin), &mut None) {
+        if let Some(found) = best_admitting(of_accounts, call, caller, pin, &mut None) {
             return (verdict(Ok(Some(found)), true, pin), None);
         }
         let trunk = self.find_trunk(call, caller, recorder).ok().flatten();
         let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
-        let rule = self.find_rule(trunk, call, (caller, pin), recorder);
+        let rule = self.find_rule(trunk, call, caller, pin, recorder);
         (verdict(rule, true, pin), trunk)
     }
 

@@ -6,7 +6,7 @@ use super::plan::{Reading, Surcharge};
 use crate::{CountryCode, PhoneNumber, ReasonCode};
 
 /// The most entries of a list.
-const MOST_ENTRIES: usize = 1_000;
+const MAX_ENTRIES: usize = 1_000;
 
 /// The destinations that a trunk, key, token or account may call. The empty list is the default, and equals `*`.
 ///
@@ -39,7 +39,7 @@ pub enum InvalidDestination {
     )]
     Entry(String),
     /// The list has this many entries.
-    #[error("{0} destinations are listed, and the maximum is {MOST_ENTRIES}: use shorter prefixes")]
+    #[error("{0} destinations are listed, and the maximum is {MAX_ENTRIES}: use shorter prefixes")]
     TooMany(usize),
 }
 
@@ -49,7 +49,7 @@ impl AllowedDestinations {
     /// # Errors
     /// [`InvalidDestination`]. No entry is skipped, because an empty list would allow more.
     pub fn try_new(texts: &[impl AsRef<str>]) -> Result<Self, InvalidDestination> {
-        if texts.len() > MOST_ENTRIES {
+        if texts.len() > MAX_ENTRIES {
             return Err(InvalidDestination::TooMany(texts.len()));
         }
         let parse = |text: &str| {

@@ -2,7 +2,7 @@ use percent_encoding::percent_decode_str;
 
 use super::plan::{Plan, Reading, Surcharge};
 use crate::number::{digit, is_invisible, is_separator};
-use crate::{CountryCode, OutboundTrunkSpec, PhoneNumber};
+use crate::{CountryCode, PhoneNumber};
 
 /// The most digits of an extension or short code.
 const EXTENSION_DIGITS: usize = 6;
@@ -41,7 +41,7 @@ pub(super) struct Number {
 
 impl DialledNumber {
     /// Reads a phone number or the user part of a URI, in any spelling. National numbers belong to the country `home`:
-    /// see [`OutboundTrunkSpec::home_country`].
+    /// see [`OutboundTrunkSpec::home_country`](crate::OutboundTrunkSpec::home_country).
     #[must_use]
     pub fn new(text: &str, home: Option<CountryCode>) -> Self {
         let mut dialled = Self::read(text, home);
@@ -160,16 +160,6 @@ impl PhoneNumber {
                 .filter(|one| text.len() >= SOUGHT_DIGITS && one.has_possible_length())?,
         };
         CountryCode::try_new(reading.country()).ok()
-    }
-}
-
-impl OutboundTrunkSpec {
-    /// The country of national numbers that are dialled over this trunk: its destination country, or else that of its
-    /// first international number.
-    #[must_use]
-    pub fn home_country(&self) -> Option<CountryCode> {
-        let of_numbers = || self.numbers.iter().find_map(PhoneNumber::country);
-        self.destination_country.or_else(of_numbers)
     }
 }
 

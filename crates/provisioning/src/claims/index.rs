@@ -37,18 +37,15 @@ struct Entry<T> {
 impl<T: Claimant> ClaimIndex<T> {
     /// Adds the claims of a new object.
     pub(crate) fn insert(&mut self, object: &Arc<T>) {
-        // The closure never returns a value, so `find` visits every claim.
-        object.scope().find(|claim| -> Option<()> {
+        object.scope().for_each(|claim| {
             self.entries.insert(Entry::new(claim.hash, object));
-            None
         });
     }
 
     /// Removes the claims of an object.
     pub(crate) fn remove(&mut self, object: &Arc<T>) {
-        object.scope().find(|claim| -> Option<()> {
+        object.scope().for_each(|claim| {
             self.entries.remove(&Entry::new(claim.hash, object));
-            None
         });
     }
 

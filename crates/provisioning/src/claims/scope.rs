@@ -1,4 +1,5 @@
 use std::borrow::Cow;
+use std::convert::Infallible;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use tandem_model::{
@@ -90,6 +91,14 @@ impl<'a> Scope<'a> {
             }
         }
         None
+    }
+
+    /// Passes each claim to `visit`.
+    pub(crate) fn for_each(&self, mut visit: impl FnMut(Claim<'_>)) {
+        self.find(|claim| {
+            visit(claim);
+            None::<Infallible>
+        });
     }
 
     /// Whether this scope also has the given claim of `other`.

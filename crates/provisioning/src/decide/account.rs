@@ -2,7 +2,8 @@ use std::sync::Arc;
 
 use tandem_model::{Account, AccountId, AccountSpec, Timestamp};
 
-use super::{first_free, stamps};
+use super::first_free;
+use crate::object::stamps;
 use crate::validate::check_account;
 use crate::{AccountUpdate, Catalog, Event, Refusal, texts};
 
@@ -125,7 +126,7 @@ mod tests {
 
     fn catalog() -> Catalog {
         let stored = [account("a", "ann", "+1555"), account("b", "102", "")];
-        Catalog::restored(Revision(1), stored.map(Object::created))
+        Catalog::restored(Revision(1), stored.map(Event::created))
     }
 
     #[test]

@@ -8,6 +8,7 @@ use tandem_model::{
 
 use super::rule;
 use crate::claims::Scope;
+use crate::validate::is_routing_rule;
 use crate::{Catalog, Event};
 
 /// The updates of routing rules that follow from an event about a trunk.
@@ -18,7 +19,8 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
         return add_trunk_to_rules(
             catalog,
             id,
-            (before, &spec.numbers),
+            before,
+            &spec.numbers,
             RuleDirection::Inbound,
             now,
         );
@@ -29,7 +31,8 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
         return add_trunk_to_rules(
             catalog,
             id,
-            (before, &spec.numbers),
+            before,
+            &spec.numbers,
             RuleDirection::Outbound,
             now,
         );
@@ -40,7 +43,8 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
 fn add_trunk_to_rules(
     catalog: &Catalog,
     trunk: &TrunkId,
-    (before, numbers): (Option<&[PhoneNumber]>, &[PhoneNumber]),
+    before: Option<&[PhoneNumber]>,
+    numbers: &[PhoneNumber],
     direction: RuleDirection,
     now: Timestamp,
 ) -> Vec<Event> {
@@ -62,12 +66,6 @@ fn add_trunk_to_rules(
         }
     }
     events
-}
-
-/// Whether the rule was created as a routing rule: only these have an API key.
-pub(super) fn is_routing_rule(rule: &DispatchRule) -> bool {
-    let options = rule.spec.options.as_ref();
-    options.is_some_and(|options| !options.api_key.is_empty())
 }
 
 /// Adds the trunk to the rule, unless another rule already claims the calls of this trunk and number.

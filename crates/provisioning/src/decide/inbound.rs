@@ -2,11 +2,11 @@ use std::sync::Arc;
 
 use tandem_model::{InboundTrunk, InboundTrunkSpec, Timestamp, TrunkId, international_prefix};
 
-use super::{free_trunk_id, stamps};
-use crate::merge::{
-    change_auth, change_list, change_options, check_list, keep_password, set, sync_encryption,
-};
+use super::free_trunk_id;
+use crate::list_change::{change_list, check_list};
+use crate::merge::{change_auth, keep_password, set, sync_encryption};
 use crate::numbers::replace_prefix;
+use crate::object::stamps;
 use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
 use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, TrunkOptionsUpdate, texts};
 
@@ -37,11 +37,8 @@ pub(super) fn replace(
     let mut spec = spec.clone();
     keep_password(&mut spec.auth, &stored.spec.auth);
     spec.options.clone_from(&stored.spec.options);
-    change_options(
-        &mut spec.options,
-        &spec.numbers,
-        &TrunkOptionsUpdate::default(),
-    );
+    // The empty update only clears the idle mark of a trunk that has numbers again.
+    TrunkOptionsUpdate::default().apply_to(&mut spec.options, &spec.numbers);
     let spec = with_replaced_prefix(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
@@ -130,6 +127,6 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    change_options(&mut spec.options, &spec.numbers, &update.options);
+    update.options.apply_to(&mut spec.options, &spec.numbers);
     spec
 }

@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Timestamp};
 
-use super::stamps;
+use crate::object::stamps;
 use crate::validate::check_route;
 use crate::{Catalog, Event, Refusal, texts};
 

@@ -3,7 +3,7 @@
 //! A routing rule has no type of its own. Its scope contains its numbers and the trunks that have these numbers, so
 //! that the rule never matches a call that no trunk accepts.
 //!
-//! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
+//! *Options* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
 //! call, whereas an empty list of numbers otherwise matches every number.
 
 use std::sync::Arc;
@@ -16,8 +16,7 @@ use tandem_model::{
 
 use super::rule;
 use crate::merge::set;
-use crate::numbers::contains_number;
-use crate::validate::check_rule_headers;
+use crate::validate::{check_numbers_are_free, check_rule_headers};
 use crate::{Actor, Catalog, Event, Refusal, RoutingRuleUpdate, texts};
 
 /// The maximum number of phone numbers of a routing rule: each is looked up in three indexes.
@@ -28,7 +27,8 @@ pub(super) fn create(
     direction: RuleDirection,
     change: &RoutingRuleUpdate,
     actor: &Actor,
-    (random, now): (u128, Timestamp),
+    random: u128,
+    now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     let mut spec = updated(&default_rule(direction), change)?;
     let options = spec.options.get_or_insert_default();
@@ -291,7 +291,7 @@ fn set_trunks(
     }
     if direction == RuleDirection::Inbound {
         let kept = stored.map_or(&[][..], |rule| &rule.spec.scope.numbers);
-        check_is_free(catalog, stored.map(|rule| &rule.id), kept, numbers)?;
+        check_numbers_are_free(catalog, stored.map(|rule| &rule.id), kept, numbers)?;
     }
     spec.scope.trunk_ids = trunk_ids;
     Ok(())
@@ -326,30 +326,4 @@ fn check_list(numbers: &[PhoneNumber]) -> Result<(), Refusal> {
         }
         None => Ok(()),
     }
-}
-
-/// Refuses a number that another inbound rule has, unless the rule already had it: `kept` are its stored numbers.
-pub(super) fn check_is_free(
-    catalog: &Catalog,
-    own_id: Option<&DispatchRuleId>,
-    kept: &[PhoneNumber],
-    numbers: &[PhoneNumber],
-) -> Result<(), Refusal> {
-    for number in numbers {
-        let had = contains_number(kept, number);
-        let mut others = catalog
-            .rules_of_number(number)
-            .filter(|rule| rule.direction() == RuleDirection::Inbound && Some(&rule.id) != own_id);
-        if let Some(other) = others.next().filter(|_| !had) {
-            let text = format!(
-                "Phone number {} is already attached to inbound routing rule {} ({}): detach it there first",
-                number.as_str(),
-                other.id,
-                other.spec.name
-            );
-            let other = other.id.as_str().to_owned();
-            return Err(Refusal::Conflict { other, text });
-        }
-    }
-    Ok(())
 }

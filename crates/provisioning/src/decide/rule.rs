@@ -1,6 +1,6 @@
 //! Decides commands for dispatch rules.
 //!
-//! *Terms* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
+//! *Options* are the settings that LiveKit's API does not have. An *idle* trunk or rule has no numbers and matches no
 //! call, whereas an empty list of numbers otherwise matches every number.
 
 use std::sync::Arc;
@@ -9,11 +9,11 @@ use tandem_model::{
     DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleDirection, RuleScope, SealedPin, Timestamp,
 };
 
-use super::{first_free, stamps};
-use crate::merge::{
-    change_list, check_list, lift_encryption, merge_attributes, set, sync_encryption,
-};
-use crate::numbers::{common_prefix, replace_prefix};
+use super::first_free;
+use crate::list_change::{change_list, check_list};
+use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
+use crate::numbers::{replace_prefix, shared_prefix};
+use crate::object::stamps;
 use crate::validate::{check_media, check_rule, check_rule_claims, check_wait};
 use crate::{Catalog, DispatchRuleUpdate, Event, Refusal, texts};
 
@@ -134,7 +134,7 @@ fn clear_idle(spec: &mut DispatchRuleSpec) {
 
 /// Writes the rule's numbers with `+` in place of its trunks' international prefix, as calls are compared.
 fn replace_scope_prefix(catalog: &Catalog, scope: &mut RuleScope) {
-    let prefix = common_prefix(catalog, &scope.trunk_ids);
+    let prefix = shared_prefix(scope.trunk_ids.iter().map(|id| catalog.trunk_prefix(id)));
     replace_prefix(&mut scope.numbers, prefix);
     replace_prefix(&mut scope.inbound_numbers, prefix);
 }

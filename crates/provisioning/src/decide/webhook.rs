@@ -2,13 +2,10 @@ use std::sync::Arc;
 
 use tandem_model::{Timestamp, Webhook, WebhookId, WebhookKey, WebhookSpec};
 
-use super::{first_free, stamps};
-use crate::validate::check_webhook;
+use super::first_free;
+use crate::object::stamps;
+use crate::validate::{check_new_webhook, check_webhook, check_webhook_token};
 use crate::{Catalog, Event, Refusal, texts};
-
-/// The maximum number of webhooks. Each may receive the events of every call, so that the limit bounds the cost of a
-/// call.
-pub(crate) const MAX_WEBHOOKS: usize = 100;
 
 /// Creates a webhook. The first one also sets the signing keys.
 pub(super) fn create(
@@ -18,7 +15,7 @@ pub(super) fn create(
     random: u128,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
-    check_new(catalog, spec)?;
+    check_new_webhook(catalog, spec)?;
     let key = match (catalog.webhook_key(), key) {
         (Some(_), _) => None,
         (None, Some(key)) => Some(Event::WebhookKeySet(Arc::new(key.clone()))),
@@ -35,17 +32,6 @@ pub(super) fn create(
     Ok(key.into_iter().chain([created]).collect())
 }
 
-/// Checks a webhook that the catalog does not contain.
-pub(super) fn check_new(catalog: &Catalog, spec: &WebhookSpec) -> Result<(), Refusal> {
-    check_webhook(spec)?;
-    check_token(spec)?;
-    if catalog.webhooks().len() >= MAX_WEBHOOKS {
-        let text = format!("{MAX_WEBHOOKS} webhooks is the maximum: delete one first");
-        return Err(Refusal::invalid("url", text));
-    }
-    Ok(())
-}
-
 pub(super) fn replace(
     catalog: &Catalog,
     id: &WebhookId,
@@ -60,7 +46,7 @@ pub(super) fn replace(
         spec.url = stored.spec.url.clone();
         spec.sealed_url = stored.spec.sealed_url.clone();
     }
-    check_token(&spec)?;
+    check_webhook_token(&spec)?;
     if stored.spec == spec {
         return Ok(Vec::new());
     }
@@ -69,15 +55,6 @@ pub(super) fn replace(
         stamps: stamps(Some(stored.stamps), now),
         spec,
     }))])
-}
-
-/// Refuses a URL with hidden tokens, as API answers contain it.
-fn check_token(spec: &WebhookSpec) -> Result<(), Refusal> {
-    if spec.sealed_url.is_some() || !spec.url.lacks_token() {
-        return Ok(());
-    }
-    let text = "url has *** in place of a token: send the complete URL".to_owned();
-    Err(Refusal::invalid("url", text))
 }
 
 pub(super) fn delete(catalog: &Catalog, id: &WebhookId) -> Result<Vec<Event>, Refusal> {

@@ -30,7 +30,7 @@ pub(crate) fn check(accounts: &Accounts, account: &Account) -> Result<(), Refusa
     check_lines("identity", &[&spec.options().identity])?;
     check_media("media", spec.options().media.as_deref())?;
     let owners = [accounts.by_user(&spec.user), accounts.by_number(&spec.user)];
-    check_is_free(account, ("user", &spec.user), &owners)?;
+    check_is_free(account, "user", &spec.user, &owners)?;
     let Some(number) = &spec.number else {
         return Ok(());
     };
@@ -40,7 +40,7 @@ pub(crate) fn check(accounts: &Accounts, account: &Account) -> Result<(), Refusa
         accounts.by_user(&number.normalized()),
         accounts.by_user(without_plus(number.as_str())),
     ];
-    check_is_free(account, ("number", number.as_str()), &owners)
+    check_is_free(account, "number", number.as_str(), &owners)
 }
 
 fn check_sizes(spec: &AccountSpec) -> Result<(), Refusal> {
@@ -94,7 +94,8 @@ fn check_number(number: &str) -> Result<(), Refusal> {
 
 fn check_is_free(
     account: &Account,
-    (field, value): (&str, &str),
+    field: &str,
+    value: &str,
     owners: &[Option<&Arc<Account>>],
 ) -> Result<(), Refusal> {
     let Some(other) = owners.iter().flatten().find(|other| other.id != account.id) else {

@@ -9,6 +9,7 @@ mod media;
 mod numbers;
 mod outbound;
 mod route;
+mod routing;
 mod wait;
 mod webhook;
 
@@ -26,8 +27,11 @@ pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub(crate) use numbers::check as check_numbers;
 pub(crate) use route::check as check_route;
+pub(crate) use routing::{check_is_free as check_numbers_are_free, is_routing_rule};
 pub(crate) use wait::{check as check_wait, fallbacks};
-pub(crate) use webhook::check as check_webhook;
+pub(crate) use webhook::{
+    check as check_webhook, check_new as check_new_webhook, check_token as check_webhook_token,
+};
 
 /// The longest prefix of a room name, in bytes. The caller's number and the random suffix must also fit into
 /// [`tandem_model::RoomName::MAX_BYTES`].

@@ -9,7 +9,7 @@ use tandem_sip_proto::Flow;
 
 use super::LocationService;
 use crate::Binding;
-use crate::record::after;
+use crate::time::after;
 
 /// Finds the accounts that may have a binding on a flow.
 #[derive(Default)]

@@ -11,7 +11,8 @@ pub use changes::Cursor;
 
 use crate::binding::still_admits;
 use crate::binding_flow::Listeners;
-use crate::record::{DIALOG_LEASE, NEVER, after, next_version};
+use crate::record::DIALOG_LEASE;
+use crate::time::{NEVER, after, next_version};
 use crate::{
     AccountDialog, Binding, DialogRole, DialogState, MessageSummary, Presence, Record, Refusal,
     Register, hash,

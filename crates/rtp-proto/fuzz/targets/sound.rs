@@ -11,7 +11,7 @@ use tandem_audio::{ComfortNoise, Decoder, EDGE_FRAME};
 use tandem_rtp_proto::{Codec, OpusFrames, Part, opus_ms};
 
 /// Most packets of one run: decoding one takes a third of a millisecond with the checks that are compiled in here.
-const MOST: usize = 64;
+const MAX_PACKETS: usize = 64;
 
 fuzz_target!(|octets: &[u8]| {
     let mut decoder = Decoder::new(Codec::Opus);
@@ -19,7 +19,7 @@ fuzz_target!(|octets: &[u8]| {
     let mut samples = [0; EDGE_FRAME];
     let mut frames = OpusFrames::default();
     let mut rest = octets;
-    for at in 0..MOST {
+    for at in 0..MAX_PACKETS {
         let Some((packet, behind)) = packet(rest) else { break };
         rest = behind;
         match packet.first().map_or(0, |first| first % 4) {

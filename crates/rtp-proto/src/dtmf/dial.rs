@@ -24,8 +24,8 @@ pub enum BadDialString {
     /// The text has a character that is not a key.
     #[error("{0:?} is not a key: use 0-9, *, #, A-D, and w to pause for half a second")]
     Symbol(char),
-    /// The text is longer than [`DialString::LONGEST`].
-    #[error("there are more than {} keys to dial", DialString::LONGEST)]
+    /// The text is longer than [`DialString::MAX_STEPS`].
+    #[error("there are more than {} keys to dial", DialString::MAX_STEPS)]
     TooLong,
 }
 
@@ -70,7 +70,7 @@ pub struct DtmfEvent {
 
 impl DialString {
     /// The most steps in one string: about a minute of dialling.
-    pub const LONGEST: usize = 128;
+    pub const MAX_STEPS: usize = 128;
 
     /// Parses the keys to dial.
     ///
@@ -88,10 +88,10 @@ impl DialString {
         };
         let steps: Vec<Step> = text
             .chars()
-            .take(Self::LONGEST + 1)
+            .take(Self::MAX_STEPS + 1)
             .map(step)
             .collect::<Result<_, _>>()?;
-        if steps.len() > Self::LONGEST {
+        if steps.len() > Self::MAX_STEPS {
             return Err(BadDialString::TooLong);
         }
         Ok(Self(steps))
@@ -105,9 +105,9 @@ impl fmt::Debug for DialString {
 }
 
 impl DtmfSender {
-    /// Adds keys to the queue. Steps beyond twice [`DialString::LONGEST`] are dropped.
+    /// Adds keys to the queue. Steps beyond twice [`DialString::MAX_STEPS`] are dropped.
     pub fn queue(&mut self, digits: &DialString) {
-        let room = (2 * DialString::LONGEST).saturating_sub(self.steps.len());
+        let room = (2 * DialString::MAX_STEPS).saturating_sub(self.steps.len());
         self.steps.extend(digits.0.iter().take(room));
     }
 

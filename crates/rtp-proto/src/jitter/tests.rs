@@ -4,8 +4,8 @@ use super::forward::MAX_EXPECTED;
 use super::*;
 
 /// The longest delay in milliseconds, and the longest gap in frames.
-const MOST_DELAY: u64 = 60;
-const MOST_GAP: usize = 3;
+const MAX_DELAY: u64 = 60;
+const MAX_GAP: usize = 3;
 /// Random links to try in each test.
 const SEEDS: u64 = 250;
 const FEW_SEEDS: u64 = 40;
@@ -273,11 +273,11 @@ fn jitter_of_30_ms_with_loss() {
         with_seeds(SEEDS, link, |link, what| {
             let outcome = link.run(60);
             let gap = outcome.longest_gap();
-            assert!(gap <= MOST_GAP, "{what}: {gap} frames");
+            assert!(gap <= MAX_GAP, "{what}: {gap} frames");
             assert!(outcome.lost() <= 60, "{what}: {} lost", outcome.lost());
             // The first second is left out: the jitter is not known until some packets have arrived.
             let delay = outcome.since(1).greatest_delay();
-            assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+            assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
         });
     }
 }
@@ -287,7 +287,7 @@ fn clock_drift() {
     with_drifts(|link, what| {
         let outcome = link.run(600);
         let delay = outcome.greatest_delay();
-        assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+        assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
         // In ten minutes this drift adds up to 120 ms, six frames.
         assert!(outcome.lost() <= 20, "{what}: {} lost", outcome.lost());
         let dropped = outcome.counters.dropped;
@@ -318,7 +318,7 @@ fn stall_of_300_ms() {
         let greatest = after.iter().max().copied().unwrap_or(0);
         assert!(greatest <= bound, "{what}: {greatest} ms");
         let late = outcome.since(15).greatest_delay();
-        assert!(late <= MOST_DELAY, "{what}: {late} ms 5 s later");
+        assert!(late <= MAX_DELAY, "{what}: {late} ms 5 s later");
         assert_eq!(outcome.since(11).lost(), 0, "{what}");
     });
 }
@@ -340,7 +340,7 @@ fn network_delay_grows_beyond_longest_delay() {
         let gap = outcome.longest_gap();
         assert!(gap <= 10 + 5, "{what}: {gap} frames");
         let delay = outcome.since(11).greatest_delay();
-        assert!(delay <= 190 + MOST_DELAY, "{what}: {delay} ms");
+        assert!(delay <= 190 + MAX_DELAY, "{what}: {delay} ms");
     });
 }
 
@@ -353,12 +353,12 @@ fn stream_restarts() {
     // Another source, or the same one with a jump of its timestamps. After a short jump back packets seem late at
     // first, after a short jump ahead early.
     for (begins, jump, most) in [
-        (true, 0, MOST_GAP),
-        (true, 1 << 31, MOST_GAP),
-        (false, 1 << 31, MOST_GAP),
-        (false, 100_000, MOST_GAP),
-        (false, 100_000_u32.wrapping_neg(), MOST_GAP),
-        (false, 33, MOST_GAP),
+        (true, 0, MAX_GAP),
+        (true, 1 << 31, MAX_GAP),
+        (false, 1 << 31, MAX_GAP),
+        (false, 100_000, MAX_GAP),
+        (false, 100_000_u32.wrapping_neg(), MAX_GAP),
+        (false, 33, MAX_GAP),
         (false, 1_600, 5),
         (false, 1_600_u32.wrapping_neg(), 5),
     ] {
@@ -382,7 +382,7 @@ fn stream_restarts() {
             let gap = outcome.longest_gap();
             assert!(gap <= most, "{what}: {gap} frames");
             let delay = outcome.since(15).greatest_delay();
-            assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+            assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
         });
     }
 }
@@ -416,7 +416,7 @@ fn pause_of_sender() {
                 after.played()
             );
             let delay = after.since(1).greatest_delay();
-            assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+            assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
         });
     }
 }

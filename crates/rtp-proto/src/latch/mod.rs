@@ -234,7 +234,7 @@ impl SourceLatch {
         let continues_stream =
             ssrc == lock.ssrc && sequence.wrapping_sub(lock.highest) < MAX_DROPOUT;
         let silence = now.saturating_duration_since(lock.heard_at);
-        // A muted peer may be silent for minutes. Without this check, any host could take over its call just by
+        // A muted peer may be silent for minutes. Without this check, any host could hijack its call just by
         // sending.
         let is_known = self.is_encrypted
             || source.ip() == lock.source.ip()

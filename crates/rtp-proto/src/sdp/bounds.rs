@@ -1,7 +1,5 @@
 use std::fmt;
 
-use super::SdpError;
-
 /// The longest description, in octets.
 const MAX_OCTETS: usize = 64 << 10;
 /// The most lines; a browser's offer with candidates has a few hundred.
@@ -41,10 +39,10 @@ impl Bound {
         }
     }
 
-    /// Returns an error if `count` exceeds the limit.
-    pub(super) fn check(self, count: usize) -> Result<(), SdpError> {
+    /// Returns this limit as the error if `count` exceeds it.
+    pub(super) fn check(self, count: usize) -> Result<(), Self> {
         if count > self.most() {
-            return Err(SdpError::TooLarge(self));
+            return Err(self);
         }
         Ok(())
     }
@@ -67,6 +65,7 @@ impl fmt::Display for Bound {
 mod tests {
     use super::super::description::Description;
     use super::*;
+    use crate::sdp::SdpError;
 
     const HEAD: &str = "v=0\r\no=- 1 1 IN IP4 192.0.2.1\r\ns=-\r\nc=IN IP4 192.0.2.1\r\nt=0 0\r\n";
     const LINES_OF_HEAD: usize = 5;

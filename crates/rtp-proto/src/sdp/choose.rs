@@ -3,9 +3,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use super::crypto::Crypto;
 use super::description::{Description, Media};
 use super::formats::{Formats, Kind};
-use super::session::Rejected;
-use super::write::LEVEL_EXTENSION;
-use super::{AudioStream, Direction, Encryption, OpusPreferences, PayloadTypes, Policy};
+use super::stream::LEVEL_EXTENSION;
+use super::{AudioStream, Direction, Encryption, OpusPreferences, PayloadTypes, Policy, Rejected};
 use crate::Codec;
 use crate::srtp::{MasterKey, Seed, SrtpKeys};
 
@@ -36,7 +35,7 @@ pub(super) fn choose(
         if !is_audio(media) || media.port == 0 {
             continue;
         }
-        match (accept_section(offer, (section, media), policy, seed), &best) {
+        match (accept_section(offer, section, policy, seed), &best) {
             (Ok(choice), Err(_)) => best = Ok(choice),
             (Ok(choice), Ok(before)) if choice.crypto.is_some() && before.crypto.is_none() => {
                 best = Ok(choice);
@@ -50,10 +49,11 @@ pub(super) fn choose(
 
 fn accept_section(
     offer: &Description<'_>,
-    (section, media): (usize, &Media<'_>),
+    section: usize,
     policy: &Policy,
     seed: &Seed,
 ) -> Result<Choice, Rejected> {
+    let media = &offer.sections[section];
     let is_secure = is_secure(media)?;
     let mut lines = cryptos(media);
     let crypto = match policy.encryption {
@@ -67,17 +67,18 @@ fn accept_section(
         return Err(Rejected::NoKeys);
     }
     let keys = crypto.map(|line| keys(&line, seed.master(line.suite)));
-    let choice = accept_formats(offer, (section, media), policy, keys)?;
+    let choice = accept_formats(offer, section, policy, keys)?;
     Ok(Choice { crypto, ..choice })
 }
 
 /// Chooses our preferred codec in a section whose encryption is accepted.
 pub(super) fn accept_formats(
     offer: &Description<'_>,
-    (section, media): (usize, &Media<'_>),
+    section: usize,
     policy: &Policy,
     keys: Option<SrtpKeys>,
 ) -> Result<Choice, Rejected> {
+    let media = &offer.sections[section];
     let formats = Formats::read(media);
     let is_offered = |codec: &&Codec| formats.payload_type(Kind::Audio(**codec)).is_some();
     let codec = policy.codecs.iter().find(is_offered);

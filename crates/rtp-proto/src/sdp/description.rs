@@ -1,23 +1,14 @@
+mod grammar;
+
 use std::borrow::Cow;
 use std::net::{IpAddr, SocketAddr};
 use std::str::SplitAsciiWhitespace;
 
-use super::bounds::Bound;
-use super::grammar::Grammar;
+use super::{Bound, SdpError};
+use grammar::Grammar;
 
 /// The longest host name, in octets (RFC 1035 §2.3.4).
 const MAX_HOST_NAME: usize = 255;
-
-/// A session description cannot be read. The request that has it is answered with 400.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum SdpError {
-    /// Some lines cannot be parsed, and no media section was found.
-    #[error("the session description is malformed: it has no m= line")]
-    Broken,
-    /// The description exceeds a limit.
-    #[error("the session description has more than {0}")]
-    TooLarge(Bound),
-}
 
 /// The parts of a peer's session description that a call needs: addresses, media sections and attributes.
 ///

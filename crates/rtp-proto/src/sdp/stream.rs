@@ -4,6 +4,9 @@ use super::{Direction, OpusPreferences};
 use crate::Codec;
 use crate::srtp::SrtpKeys;
 
+/// The URI of the header extension for audio levels (RFC 6464 §6).
+pub(super) const LEVEL_EXTENSION: &str = "urn:ietf:params:rtp-hdrext:ssrc-audio-level";
+
 /// An audio stream that both sides agreed on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AudioStream {

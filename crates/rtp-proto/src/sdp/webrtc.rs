@@ -61,7 +61,7 @@ pub struct DtlsParameters {
     pub role: DtlsRole,
     /// The peer's certificate must match one of these.
     pub fingerprints: Vec<Fingerprint>,
-    /// The ID of our session, which changes when another dialog takes over the leg.
+    /// The ID of our session, which changes when another dialog replaces that of the leg.
     pub session_id: u64,
 }
 
@@ -129,7 +129,7 @@ impl WebRtc {
             setup => DtlsRole::opposite_of(setup.unwrap_or("active"))?,
         };
         let peer = self.read_peer(offer, media, role).ok_or(Rejected::WebRtc)?;
-        let choice = accept_formats(offer, (index, media), policy, None)?;
+        let choice = accept_formats(offer, index, policy, None)?;
         if before.is_some_and(|before| before.ice != peer.ice) {
             self.ice_restarts += 1;
             self.parameters.ice = IceCredentials::derive(&self.seed, self.ice_restarts);

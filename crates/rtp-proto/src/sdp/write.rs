@@ -6,12 +6,11 @@ use itoa::Buffer;
 
 use super::crypto::Crypto;
 use super::formats::{Format, FormatList, Kind};
+use super::stream::LEVEL_EXTENSION;
 use super::webrtc::WebRtc;
 use super::{Direction, Policy};
 use crate::Codec;
 
-/// The URI of the header extension for audio levels (RFC 6464 §6).
-pub(super) const LEVEL_EXTENSION: &str = "urn:ietf:params:rtp-hdrext:ssrc-audio-level";
 /// The telephone events that we accept: the keys of a phone (RFC 4733 §7.1.1).
 const EVENTS: &str = "0-15";
 /// The Opus that we accept and send (RFC 7587 §6.1): mono, with the full bandwidth and in-band FEC.
@@ -40,8 +39,10 @@ pub(super) struct Audio {
 
 /// The lines after `o=`: every section in its order, with port 0 for all but the audio section in use (RFC 3264 §6).
 pub(super) fn body(
-    (network, local): (&str, SocketAddr),
-    (sections, audio_index): (&[Section], usize),
+    network: &str,
+    local: SocketAddr,
+    sections: &[Section],
+    audio_index: usize,
     audio: &Audio,
     policy: &Policy,
     webrtc: Option<&WebRtc>,

@@ -36,7 +36,7 @@ pub(super) struct Gcm {
 
 impl Cipher {
     pub(super) fn new(suite: Suite, master: &MasterKey, protocol: Protocol) -> Self {
-        let derive_key = |label, key: &mut [u8]| derive((suite, master), protocol, label, key);
+        let derive_key = |label, key: &mut [u8]| derive(suite, master, protocol, label, key);
         let mut secret = [0; 32];
         let secret = &mut secret[..suite.key_octets()];
         derive_key(Label::Encryption, secret);
@@ -111,7 +111,8 @@ impl Gcm {
     /// Encrypts in place. Returns the authentication tag.
     pub(super) fn seal(
         &self,
-        (ssrc, index): (u32, u64),
+        ssrc: u32,
+        index: u64,
         additional_data: &[u8],
         octets: &mut [u8],
     ) -> Option<[u8; GCM_TAG]> {
@@ -126,7 +127,8 @@ impl Gcm {
     /// wrong.
     pub(super) fn open(
         &self,
-        (ssrc, index): (u32, u64),
+        ssrc: u32,
+        index: u64,
         additional_data: &[u8],
         octets: &mut [u8],
     ) -> Option<usize> {

@@ -9,7 +9,7 @@ use super::{MasterKey, Mki, SrtpKeys, Suite};
 use crate::rtp::payload_at;
 
 /// The most octets that protection adds to a packet: an authentication tag, the SRTCP index, and an MKI.
-pub const MAX_OVERHEAD: usize = 16 + 4 + Mki::LONGEST;
+pub const MAX_OVERHEAD: usize = 16 + 4 + Mki::MAX_OCTETS;
 /// The most sources tracked for one key, by default. Beyond that, the oldest one is forgotten.
 const SOURCE_BOUND: usize = 16;
 /// Octets of RTCP that are not encrypted: the first header and its source.
@@ -173,7 +173,7 @@ impl Protector {
             }
             Cipher::Gcm(gcm) => {
                 let (head, payload) = space[..length].split_at_mut(start);
-                let tag = gcm.seal((ssrc, index), head, payload)?;
+                let tag = gcm.seal(ssrc, index, head, payload)?;
                 put(space, length, &tag)?
             }
         };
@@ -201,7 +201,7 @@ impl Protector {
             }
             Cipher::Gcm(gcm) => {
                 let (head, rest) = sealed.split_at_mut(RTCP_HEAD);
-                let tag = gcm.seal((ssrc, index.into()), &additional_data(head, word), rest)?;
+                let tag = gcm.seal(ssrc, index.into(), &additional_data(head, word), rest)?;
                 sealed.extend(tag);
                 sealed.extend(word);
             }
@@ -296,7 +296,7 @@ impl Unprotector {
                     return Err(BadSrtp::Malformed);
                 }
                 let (head, payload) = packet[..end].split_at_mut(start);
-                let opened = gcm.open((ssrc, index), head, payload);
+                let opened = gcm.open(ssrc, index, head, payload);
                 start + opened.ok_or(BadSrtp::Forged)?
             }
         };
@@ -344,7 +344,7 @@ impl Unprotector {
             }
             Cipher::Gcm(gcm) => {
                 let (head, sealed) = packet[..length].split_at_mut(RTCP_HEAD);
-                let opened = gcm.open((ssrc, index), &additional_data(head, word), sealed);
+                let opened = gcm.open(ssrc, index, &additional_data(head, word), sealed);
                 RTCP_HEAD + opened.ok_or(BadSrtp::Forged)?
             }
         };

@@ -57,7 +57,8 @@ impl CounterMode {
 
 /// Derives a session key from a master key, with a key derivation rate of zero (RFC 3711 §4.3, RFC 7714 §11).
 pub(super) fn derive(
-    (suite, master): (Suite, &MasterKey),
+    suite: Suite,
+    master: &MasterKey,
     protocol: Protocol,
     label: Label,
     key: &mut [u8],

@@ -10,12 +10,12 @@ pub struct Seed(pub [u8; 32]);
 
 /// A master key and its salt (RFC 3711 §3.2.1).
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct MasterKey([u8; Suite::LONGEST_MASTER]);
+pub struct MasterKey([u8; Suite::MAX_MASTER_OCTETS]);
 
 /// A master key identifier: octets after each packet that name its key (RFC 3711 §3.1).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Mki {
-    value: [u8; Self::LONGEST],
+    value: [u8; Self::MAX_OCTETS],
     octets: u8,
 }
 
@@ -35,7 +35,7 @@ pub struct SrtpKeys {
 impl Seed {
     /// Our key for a suite. The same seed always gives the same key, so that a repeated offer changes none.
     pub(crate) fn master(&self, suite: Suite) -> MasterKey {
-        let mut key = [0; Suite::LONGEST_MASTER];
+        let mut key = [0; Suite::MAX_MASTER_OCTETS];
         self.fill(suite.name(), &mut key[..suite.master_octets()]);
         MasterKey(key)
     }
@@ -70,7 +70,7 @@ impl MasterKey {
     /// Takes the octets of an `inline:` parameter. `None` if their number does not fit the suite.
     #[must_use]
     pub fn new(suite: Suite, octets: &[u8]) -> Option<Self> {
-        let mut key = [0; Suite::LONGEST_MASTER];
+        let mut key = [0; Suite::MAX_MASTER_OCTETS];
         if octets.len() != suite.master_octets() {
             return None;
         }
@@ -86,25 +86,25 @@ impl MasterKey {
 
 impl Mki {
     /// The longest supported MKI in octets. RFC 4568 §6.1 allows 128, but peers use one to four.
-    pub const LONGEST: usize = 16;
+    pub const MAX_OCTETS: usize = 16;
     /// No MKI.
     pub const NONE: Self = Self {
-        value: [0; Self::LONGEST],
+        value: [0; Self::MAX_OCTETS],
         octets: 0,
     };
 
     /// An MKI with this value and length. `None` if the value does not fit, or the length is not supported.
     #[must_use]
     pub fn new(number: u64, octets: usize) -> Option<Self> {
-        let mut value = [0; Self::LONGEST];
+        let mut value = [0; Self::MAX_OCTETS];
         let number = u128::from(number).to_be_bytes();
         if octets == 0
-            || octets > Self::LONGEST
-            || number[..Self::LONGEST - octets] != value[octets..]
+            || octets > Self::MAX_OCTETS
+            || number[..Self::MAX_OCTETS - octets] != value[octets..]
         {
             return None;
         }
-        value[..octets].copy_from_slice(&number[Self::LONGEST - octets..]);
+        value[..octets].copy_from_slice(&number[Self::MAX_OCTETS - octets..]);
         Some(Self {
             value,
             octets: u8::try_from(octets).ok()?,

@@ -26,7 +26,7 @@ impl Suite {
         Self::AesCm256HmacSha1_32,
     ];
     /// Octets of the longest master key with its salt.
-    pub const LONGEST_MASTER: usize = 46;
+    pub const MAX_MASTER_OCTETS: usize = 46;
 
     /// The name in the session description.
     #[must_use]

@@ -112,7 +112,8 @@ fn session_key_derivation() {
         for (label, wanted) in labels.into_iter().zip(wanted.map(hex)) {
             let mut key = vec![0; wanted.len()];
             derive(
-                (suite, &master(suite, secret)),
+                suite,
+                &master(suite, secret),
                 Protocol::Rtp,
                 label,
                 &mut key,
@@ -164,11 +165,11 @@ fn gcm_test_vectors() {
         let (head, payload) = clear.split_at(12);
         let mut payload = payload.to_vec();
         let tag = gcm
-            .seal((0x5501_a0b2, 0xf17b), head, &mut payload)
+            .seal(0x5501_a0b2, 0xf17b, head, &mut payload)
             .expect("sealed");
         payload.extend(tag);
         assert_eq!(payload, hex(sealed));
-        let count = gcm.open((0x5501_a0b2, 0xf17b), head, &mut payload);
+        let count = gcm.open(0x5501_a0b2, 0xf17b, head, &mut payload);
         assert_eq!(count.map(|count| &payload[..count]), Some(&clear[12..]));
     }
 }

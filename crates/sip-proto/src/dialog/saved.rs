@@ -1,7 +1,7 @@
 use std::net::{IpAddr, SocketAddr};
 
+use super::names::DialogNames;
 use super::{Dialog, route_uri};
-use crate::dialog_names::DialogNames;
 use crate::{Flow, HostName, RefusedNetworks, Transport, Uri};
 
 /// The highest CSeq number that [`SavedDialog::skip`] leads to. Leaves room below 2^31 (RFC 3261 §8.1.1.5).
@@ -57,8 +57,10 @@ impl SavedDialog {
         Dialog {
             names: DialogNames::new(
                 &self.call_id,
-                (&[&*self.local], &self.local_tag),
-                (&self.remote, &self.remote_tag),
+                &[&*self.local],
+                &self.local_tag,
+                &self.remote,
+                &self.remote_tag,
             ),
             remote_target: self.remote_target,
             route_set: self.route_set,

@@ -1,15 +1,18 @@
 //! Client transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
 
+mod unwanted;
+
+use std::net::SocketAddr;
 use std::time::Instant;
 
 use bytes::Bytes;
 
-use super::outgoing::SendPlan;
-use super::unwanted::UnwantedDialog;
-use super::{ClientTx, Endpoint, Event, OutgoingRequest};
+use super::send_plan::SendPlan;
+use super::{ClientTx, Endpoint, Event};
 use crate::digest::DigestClient;
 use crate::transaction::{ClientDue, ClientInvite, ClientNonInvite, InviteResponse, Key, Timing};
-use crate::{Flow, Message, Method, Transmit};
+use crate::{Flow, Message, Method, OutgoingRequest, Transmit};
+use unwanted::UnwantedDialog;
 
 /// The most dialogs that one INVITE may create (RFC 3261 §13.2.2.4). Further 2xx are not acknowledged, so their senders
 /// time out.
@@ -42,15 +45,15 @@ impl Failure {
 
 /// A client transaction and its keys.
 pub(super) struct Client {
-    pub(super) state_machine: StateMachine,
+    state_machine: StateMachine,
     flow: Flow,
     key: Key,
     branch: Box<str>,
-    pub(super) owner: u64,
+    owner: u64,
     /// Whether the user still receives its events.
     reports_events: bool,
     /// Present if this is the BYE that ends an unwanted dialog.
-    pub(super) unwanted: Option<Box<UnwantedDialog>>,
+    unwanted: Option<Box<UnwantedDialog>>,
     /// The UDP flow and octets of a request that was moved to TCP for its size. Used if TCP fails before any response.
     fallback: Option<(Flow, Bytes)>,
     /// Its share of [`Endpoint::held_octets`].
@@ -58,21 +61,21 @@ pub(super) struct Client {
     deadline: Option<Instant>,
 }
 
-pub(super) enum StateMachine {
+enum StateMachine {
     Invite(ClientInvite, Box<InviteState>),
     NonInvite(ClientNonInvite),
 }
 
 /// The state of an INVITE besides its timers.
-pub(super) struct InviteState {
-    pub(super) request: OutgoingRequest,
+struct InviteState {
+    request: OutgoingRequest,
     /// The credentials of the call; set when the user releases the INVITE.
-    pub(super) digest: Option<DigestClient>,
+    digest: Option<DigestClient>,
     is_cancel_wanted: bool,
     /// Whether the loss of the connection fails the INVITE even after a provisional response.
     needs_connection: bool,
     /// Further header fields of the CANCEL, such as `Reason` (RFC 3326).
-    pub(super) cancel_fields: Vec<(String, String)>,
+    cancel_fields: Vec<(String, String)>,
     forks: Vec<Fork>,
 }
 
@@ -151,7 +154,7 @@ impl Endpoint {
     pub fn request(&mut self, request: &OutgoingRequest, flow: Flow, now: Instant) -> ClientTx {
         let id = self.fresh_id();
         let branch = format!("z9hG4bK{:x}-{id:x}", self.config.seed);
-        let plan = self.send_plan(request, &branch, flow);
+        let plan = self.planner.plan(request, &branch, flow);
         let timing = &self.config.timing;
         let is_reliable = plan.flow.transport.is_reliable();
         let state_machine = if request.method == Method::Invite {
@@ -181,6 +184,13 @@ impl Endpoint {
         ClientTx(id)
     }
 
+    /// Sends a request once, without a transaction. Responses to it are ignored.
+    pub fn request_once(&mut self, request: &OutgoingRequest, flow: Flow) {
+        let id = self.fresh_id();
+        let bytes = request.write(&format!("z9hG4bK{:x}-{id:x}", self.config.seed), flow);
+        self.transmits.push_back(Transmit { flow, bytes });
+    }
+
     /// Lets an INVITE fail with its connection, even while it rings.
     pub(crate) fn bind_to_connection(&mut self, tx: ClientTx) {
         if let Some(client) = self.clients.get_mut(&tx.0)
@@ -202,7 +212,7 @@ impl Endpoint {
             .keys
             .client(branch.as_bytes(), request.method.as_bytes());
         self.client_by_key.insert(key, id);
-        self.watch_client(plan.flow, id);
+        self.flows.watch_client(plan.flow, id);
         let client = Client {
             state_machine,
             flow: plan.flow,
@@ -236,7 +246,7 @@ impl Endpoint {
         // The ACK of a 2xx is not part of the INVITE's transaction, so it gets its own branch.
         let own = self.fresh_id();
         let branch = format!("z9hG4bK{:x}-{own:x}", self.config.seed);
-        let plan = self.send_plan(ack, &branch, flow);
+        let plan = self.planner.plan(ack, &branch, flow);
         if let Some(Client {
             state_machine: StateMachine::Invite(_, invite),
             ..
@@ -505,25 +515,32 @@ impl Endpoint {
                 *state_machine = ClientNonInvite::new(bytes.clone(), false, &timing, now);
             }
         }
-        self.no_tcp.insert(flow.peer);
-        self.forget_client(old, id);
-        self.watch_client(flow, id);
+        self.planner.mark_without_tcp(flow.peer);
+        self.flows.forget_client(old, id);
+        self.flows.watch_client(flow, id);
         self.update_client(id);
         self.transmits.push_back(Transmit { flow, bytes });
+    }
+
+    /// Handles an ICMP error for datagrams to this peer (RFC 3261 §18.4). Requests without any response fail.
+    pub fn handle_refused(&mut self, peer: SocketAddr, now: Instant) {
+        for id in self.flows.to_peer(peer) {
+            self.fail_client(id, Failure::Unreachable, now);
+        }
     }
 
     /// Records the connection that was opened to send a request on this flow. The request fails if that connection is
     /// lost.
     pub fn handle_connected(&mut self, flow: &Flow, connection: u64) {
-        for id in self.on_connection(flow.connection) {
+        for id in self.flows.on_connection(flow.connection) {
             let Some(client) = self.clients.get_mut(&id) else {
                 continue;
             };
             if client.flow == *flow {
                 client.flow.connection = connection;
                 let connected = client.flow;
-                self.forget_connection(*flow, id);
-                self.watch_connection(connected, id);
+                self.flows.forget_connection(*flow, id);
+                self.flows.watch_connection(connected, id);
             }
         }
     }
@@ -562,7 +579,7 @@ impl Endpoint {
         if let Some(client) = self.clients.remove(&id) {
             self.client_by_key.remove(&client.key);
             self.held_octets -= client.octets;
-            self.forget_client(client.flow, id);
+            self.flows.forget_client(client.flow, id);
             self.deadlines.set(id, client.deadline, None);
         }
     }

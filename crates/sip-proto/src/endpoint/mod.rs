@@ -2,34 +2,34 @@
 
 mod client;
 mod finished;
-mod outgoing;
+mod flow_index;
 mod policy;
 mod reachability;
 mod reply;
+mod send_plan;
 mod server;
 #[cfg(test)]
 mod tests;
-mod unwanted;
 
-use std::collections::{BTreeSet, VecDeque};
-use std::net::SocketAddr;
+use std::collections::VecDeque;
 use std::time::Instant;
 
 use bytes::Bytes;
 
 pub use client::Failure;
-pub use outgoing::{LARGE_OCTETS, OutgoingRequest};
 pub use policy::{ALLOW, SESSION_BODIES};
 pub use reply::Reply;
+pub use send_plan::LARGE_OCTETS;
 
 use crate::table::Table;
 use crate::timer::Deadlines;
-use crate::transaction::{Key, Keys, ServerDue, Timing};
+use crate::transaction::{Key, Keys, Timing};
 use crate::{Flow, HeaderName, Limits, Malformed, Message, RefusedNetworks, Transmit};
 use client::Client;
 use finished::Finished;
-use outgoing::NoTcp;
+use flow_index::FlowIndex;
 use reachability::UnresponsiveTargets;
+use send_plan::SendPlanner;
 use server::Server;
 
 /// The transaction layer of one thread: takes messages and time, and produces messages and [`Event`]s.
@@ -47,11 +47,8 @@ pub struct Endpoint {
     late: Finished,
     clients: Table<u64, Box<Client>>,
     client_by_key: Table<Key, u64>,
-    /// TCP and TLS transactions, by connection.
-    by_connection: BTreeSet<(u64, u64)>,
-    /// Our requests over UDP, by peer address.
-    by_peer: BTreeSet<(SocketAddr, u64)>,
-    no_tcp: NoTcp,
+    flows: FlowIndex,
+    planner: SendPlanner,
     unresponsive: UnresponsiveTargets,
     /// The total size of the messages that transactions hold.
     held_octets: usize,
@@ -145,7 +142,7 @@ pub enum Event {
     },
     /// An unwanted 2xx was answered with ACK and BYE: another fork had answered first, or the call had been cancelled.
     Declined {
-        /// [`OutgoingRequest::owner`] of the INVITE.
+        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner) of the INVITE.
         owner: u64,
     },
     /// A response to our request.
@@ -154,7 +151,7 @@ pub enum Event {
     /// [`Endpoint::acknowledge`] (RFC 3261 §13.2.2.4), or the rejection, which has been acknowledged.
     Response {
         tx: ClientTx,
-        /// [`OutgoingRequest::owner`].
+        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner).
         owner: u64,
         message: Message,
         /// Where it came from.
@@ -163,7 +160,7 @@ pub enum Event {
     /// Our request got no final response.
     ClientFailed {
         tx: ClientTx,
-        /// [`OutgoingRequest::owner`].
+        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner).
         owner: u64,
         failure: Failure,
     },
@@ -215,6 +212,7 @@ impl Endpoint {
     #[must_use]
     pub fn new(config: EndpointConfig) -> Self {
         Self {
+            planner: SendPlanner::new(config.tcp_port),
             config,
             keys: Keys::default(),
             servers: Table::default(),
@@ -225,9 +223,7 @@ impl Endpoint {
             late: Finished::default(),
             clients: Table::default(),
             client_by_key: Table::default(),
-            by_connection: BTreeSet::new(),
-            by_peer: BTreeSet::new(),
-            no_tcp: NoTcp::default(),
+            flows: FlowIndex::default(),
             unresponsive: UnresponsiveTargets::default(),
             held_octets: 0,
             deadlines: Deadlines::default(),
@@ -279,7 +275,7 @@ impl Endpoint {
     /// Handles the loss of a TCP connection. Our requests that wait for a response on it fail (RFC 3261 §17.1.4).
     /// Responses to the peer use a new connection, as described at [`Transmit::flow`] (§18.2.2).
     pub fn handle_connection_lost(&mut self, connection: u64, failure: Failure, now: Instant) {
-        for id in self.on_connection(connection) {
+        for id in self.flows.on_connection(connection) {
             self.fail_client(id, failure, now);
         }
     }
@@ -287,7 +283,7 @@ impl Endpoint {
     /// Handles a message that could not be sent over TCP, because the flow's connection is gone and no new one could be
     /// opened. All other transactions on the same flow fail too.
     pub fn handle_unreachable(&mut self, flow: &Flow, failure: Failure, now: Instant) {
-        for id in self.on_connection(flow.connection) {
+        for id in self.flows.on_connection(flow.connection) {
             if self
                 .clients
                 .get(&id)
@@ -307,19 +303,9 @@ impl Endpoint {
         }
     }
 
-    fn on_connection(&self, connection: u64) -> Vec<u64> {
-        let range = (connection, 0)..=(connection, u64::MAX);
-        self.by_connection.range(range).map(|(_, id)| *id).collect()
-    }
-
-    fn watch_connection(&mut self, flow: Flow, id: u64) {
-        if flow.transport.is_reliable() {
-            self.by_connection.insert((flow.connection, id));
-        }
-    }
-
-    fn forget_connection(&mut self, flow: Flow, id: u64) {
-        self.by_connection.remove(&(flow.connection, id));
+    /// The endpoint keeps these, so that each call learns from the ones before it.
+    pub(crate) fn unresponsive_targets(&mut self) -> &mut UnresponsiveTargets {
+        &mut self.unresponsive
     }
 
     fn is_full(&self) -> bool {
@@ -386,26 +372,6 @@ impl Endpoint {
     #[must_use]
     pub fn held_octets(&self) -> usize {
         self.held_octets
-    }
-
-    fn server_due(&mut self, id: u64, now: Instant) {
-        let Some(server) = self.servers.get_mut(&id) else {
-            return;
-        };
-        server.deadline = None;
-        let flow = server.reply_flow();
-        match server.handle_timeout(&self.config.timing, now) {
-            ServerDue::Nothing => {}
-            ServerDue::Trying => self.respond(ServerTx(id), &Reply::new(100), now),
-            ServerDue::Repeat(bytes) => self.repeat(flow, bytes),
-            ServerDue::RefusalUnconfirmed => self.counters.unconfirmed += 1,
-            ServerDue::AckTimedOut => {
-                self.counters.unconfirmed += 1;
-                self.events
-                    .push_back(Event::AckTimedOut { tx: ServerTx(id) });
-            }
-        }
-        self.update_server(id);
     }
 
     fn repeat(&mut self, flow: Flow, bytes: Bytes) {

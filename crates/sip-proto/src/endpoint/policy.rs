@@ -3,7 +3,7 @@ use ahash::RandomState;
 use super::{Endpoint, Reply};
 use crate::cursor::{list, trim};
 use crate::endpoint::reply::{reply_flow, reply_port};
-use crate::session_description::BodyRefusal;
+use crate::message::BodyRefusal;
 use crate::{Flow, HeaderName, Message, Method, Transmit};
 
 /// The supported methods; the value of `Allow`.

@@ -37,7 +37,7 @@ pub(super) struct Server {
     first_status: Option<u16>,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
-    pub(super) deadline: Option<Instant>,
+    deadline: Option<Instant>,
 }
 
 enum StateMachine {
@@ -47,7 +47,7 @@ enum StateMachine {
 
 impl Server {
     /// The flow for its responses.
-    pub(super) fn reply_flow(&self) -> Flow {
+    fn reply_flow(&self) -> Flow {
         reply_flow(self.flow, self.reply_port)
     }
 
@@ -60,7 +60,7 @@ impl Server {
         is_proceeding && self.reply_flow() == *unreachable
     }
 
-    pub(super) fn handle_timeout(&mut self, timing: &Timing, now: Instant) -> ServerDue {
+    fn handle_timeout(&mut self, timing: &Timing, now: Instant) -> ServerDue {
         match &mut self.state_machine {
             StateMachine::Invite(state_machine) => state_machine.handle_timeout(timing, now),
             StateMachine::NonInvite(state_machine) => {
@@ -276,8 +276,8 @@ impl Endpoint {
         let is_same_peer = old.transport == flow.transport && old.peer.ip() == flow.peer.ip();
         if is_same_peer && old.connection != flow.connection {
             server.flow = flow;
-            self.forget_connection(old, id);
-            self.watch_connection(flow, id);
+            self.flows.forget_connection(old, id);
+            self.flows.watch_connection(flow, id);
         }
     }
 
@@ -411,7 +411,7 @@ impl Endpoint {
             deadline: None,
         };
         self.servers.insert(id, Box::new(server));
-        self.watch_connection(flow, id);
+        self.flows.watch_connection(flow, id);
         self.counters.server_transactions += 1;
         self.update_server(id);
         ServerTx(id)
@@ -493,8 +493,28 @@ impl Endpoint {
         self.drop_server(tx.0);
     }
 
+    pub(super) fn server_due(&mut self, id: u64, now: Instant) {
+        let Some(server) = self.servers.get_mut(&id) else {
+            return;
+        };
+        server.deadline = None;
+        let flow = server.reply_flow();
+        match server.handle_timeout(&self.config.timing, now) {
+            ServerDue::Nothing => {}
+            ServerDue::Trying => self.respond(ServerTx(id), &Reply::new(100), now),
+            ServerDue::Repeat(bytes) => self.repeat(flow, bytes),
+            ServerDue::RefusalUnconfirmed => self.counters.unconfirmed += 1,
+            ServerDue::AckTimedOut => {
+                self.counters.unconfirmed += 1;
+                self.events
+                    .push_back(Event::AckTimedOut { tx: ServerTx(id) });
+            }
+        }
+        self.update_server(id);
+    }
+
     /// Updates a transaction's deadline and size, or drops the transaction if it has terminated.
-    pub(super) fn update_server(&mut self, id: u64) {
+    fn update_server(&mut self, id: u64) {
         let Some(server) = self.servers.get_mut(&id) else {
             return;
         };
@@ -515,7 +535,7 @@ impl Endpoint {
         };
         self.deadlines.set(id, server.deadline, None);
         self.held_octets -= server.octets;
-        self.forget_connection(server.flow, id);
+        self.flows.forget_connection(server.flow, id);
         if self.server_by_key.get(&server.key) == Some(&id) {
             self.server_by_key.remove(&server.key);
         }

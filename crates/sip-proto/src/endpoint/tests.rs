@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::*;
-use crate::{Method, Transport};
+use crate::{Method, OutgoingRequest, Transport};
 
 /// A pseudorandom generator; the same seed gives the same numbers.
 struct Rng(u64);
@@ -91,7 +91,7 @@ fn assert_consistent(endpoint: &Endpoint) {
     assert_eq!(endpoint.client_by_key.len(), clients);
     assert!(endpoint.server_by_merge_key.len() <= servers);
     assert!(endpoint.server_by_ack_key.len() <= servers);
-    assert!(endpoint.by_connection.len() <= servers + clients);
+    assert!(endpoint.flows.len_by_connection() <= servers + clients);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn no_state_remains() {
         assert_consistent(&endpoint);
         assert!(endpoint.server_by_merge_key.is_empty(), "seed {seed}");
         assert!(endpoint.server_by_ack_key.is_empty(), "seed {seed}");
-        assert!(endpoint.by_connection.is_empty(), "seed {seed}");
+        assert!(endpoint.flows.is_empty(), "seed {seed}");
     }
 }
 

@@ -283,7 +283,7 @@ fn jitter_of_30_ms_with_loss() {
             assert!(wait <= 80, "{what}: {wait} ms");
             // A packet that is later than all before it is waited for, and played in the next tick.
             let delay = forwarded.greatest_delay(1..60);
-            let most = MOST_DELAY.max(latest + 20);
+            let most = MAX_DELAY.max(latest + 20);
             assert!(delay <= most, "{what}: {delay} ms");
         });
     }
@@ -296,7 +296,7 @@ fn clock_drift() {
         let counters = forwarded.counters;
         assert_eq!((forwarded.concealed, counters.dropped), (0, 0), "{what}");
         let delay = forwarded.greatest_delay(0..600);
-        assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+        assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
         assert_eq!(forwarded.expected, 0, "{what}");
     });
 }
@@ -347,7 +347,7 @@ fn pause_of_sender() {
                 let after = after.filter(|frame| frame.sent >= pause.end).count();
                 assert!(after + 5 >= resumed, "{what}: {after} of {resumed}");
                 let delay = forwarded.greatest_delay(12 + pause_ms / 1000..20 + pause_ms / 1000);
-                assert!(delay <= MOST_DELAY, "{what}: {delay} ms");
+                assert!(delay <= MAX_DELAY, "{what}: {delay} ms");
             });
         }
     }
@@ -384,6 +384,6 @@ fn switching_between_playing_and_forwarding() {
             forwarded.frames.len()
         );
         let delay = forwarded.greatest_delay(0..30);
-        assert!(delay <= 150 + MOST_DELAY, "{what}: {delay} ms");
+        assert!(delay <= 150 + MAX_DELAY, "{what}: {delay} ms");
     });
 }

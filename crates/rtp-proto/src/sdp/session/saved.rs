@@ -56,8 +56,10 @@ impl Session {
             origin: self.origin.unwrap_or(local.ip()),
             version: self.version,
             description: body(
-                (&network(local.ip()), local),
-                (&self.sections, self.audio_index),
+                &network(local.ip()),
+                local,
+                &self.sections,
+                self.audio_index,
                 &audio,
                 &self.policy,
                 None,

@@ -84,8 +84,10 @@ fn serve(stream: TcpStream, media: SocketAddr, joins: &SyncSender<Peer>) -> Resu
 
 fn room_and_offer(query: &str) -> Result<(String, SessionDescription)> {
     let parameter = |prefix: &str| {
-        let value = query.split('&').find_map(|pair| pair.strip_prefix(prefix));
-        value.with_context(|| format!("the query lacks {prefix}"))
+        query
+            .split('&')
+            .find_map(|pair| pair.strip_prefix(prefix))
+            .with_context(|| format!("the query lacks {prefix}"))
     };
     let claims = parameter("access_token=")?.split('.').nth(1);
     let claims = URL_SAFE_NO_PAD.decode(claims.context("the token has no claims")?)?;

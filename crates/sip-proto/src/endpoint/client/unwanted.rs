@@ -2,10 +2,9 @@
 
 use std::time::Instant;
 
-use super::client::{Client, StateMachine};
-use super::{ClientTx, Endpoint, Event};
+use super::{Client, StateMachine};
 use crate::digest::{DigestClient, add_credentials};
-use crate::{Dialog, Flow, Message, Method};
+use crate::{ClientTx, Dialog, Endpoint, Event, Flow, Message, Method};
 
 /// The `Reason` (RFC 3326) of the BYE.
 const UNWANTED_ANSWER: &str = "SIP;cause=200;text=\"unwanted-answer\"";

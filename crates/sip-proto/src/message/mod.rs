@@ -1,27 +1,42 @@
+mod headers;
+mod malformed;
+mod normal;
+mod scan;
+mod session_description;
+mod validate;
+
 use std::fmt;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
+pub use malformed::{Malformed, MalformedKind};
+pub use normal::HeaderField;
+pub(crate) use normal::long_form;
+pub(crate) use scan::{Head, has_stray_nul, scan};
+pub(crate) use session_description::BodyRefusal;
+
 use crate::cursor::{HeaderError, list, number, trim};
-use crate::headers::{Headers, Parsed};
+
 use crate::name_addr::NameAddrParts;
-use crate::scan::{Span, Start, scan};
-use crate::{CSeq, HeaderName, Limits, Malformed, MalformedKind, Method, NameAddr, Via};
+use crate::span::Span;
+use crate::{CSeq, HeaderName, Limits, Method, NameAddr, Via};
+use headers::{Headers, Parsed};
+use scan::Start;
 
 /// A SIP message: a buffer and the positions of its parts. Cheap to clone.
 ///
 /// Accessors return slices of the buffer. Folded lines are joined during parsing, so that no value contains line ends.
 #[derive(Clone)]
 pub struct Message {
-    pub(crate) bytes: Bytes,
-    pub(crate) start: Start,
-    pub(crate) headers: Arc<Headers>,
-    pub(crate) body: Span,
+    bytes: Bytes,
+    start: Start,
+    headers: Arc<Headers>,
+    body: Span,
     /// The syntax error in the start line or line ends that was tolerated.
-    pub(crate) repaired: Option<&'static str>,
+    repaired: Option<&'static str>,
     /// Set only if no header value contains CR, LF or NUL, so that responses can copy values unchecked.
-    pub(crate) is_plain: bool,
+    is_plain: bool,
 }
 
 impl Message {
@@ -60,6 +75,11 @@ impl Message {
             reason,
             message: Some(Box::new(self)),
         }
+    }
+
+    /// Whether header values can be copied into a response without a search for CR, LF and NUL.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.is_plain
     }
 
     #[must_use]
@@ -185,10 +205,7 @@ impl Message {
     }
 
     #[inline]
-    pub(crate) fn address(
-        &self,
-        parsed: &Parsed<NameAddrParts>,
-    ) -> Result<NameAddr<'_>, HeaderError> {
+    fn address(&self, parsed: &Parsed<NameAddrParts>) -> Result<NameAddr<'_>, HeaderError> {
         let (span, parts) = (*parsed)?;
         let text = span.of(&self.bytes);
         Ok(NameAddr { text, parts })

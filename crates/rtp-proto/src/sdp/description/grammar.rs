@@ -1,4 +1,4 @@
-use super::description::split;
+use super::split;
 
 /// The line types of a session, in the order of RFC 8866 §5.
 const SESSION: &str = "vosiuepcbtrzka";
@@ -103,7 +103,7 @@ fn has_valid_words(kind: char, value: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::description::Description;
+    use super::super::Description;
 
     const USUAL: &str = "v=0\r\no=- 1 1 IN IP4 192.0.2.1\r\ns= \r\nc=IN IP4 192.0.2.1\r\nt=0 0\r\na=x\r\nm=audio 4000 RTP/AVP 0\r\nb=AS:64\r\na=y\r\na=z\r\n";
 

@@ -6,7 +6,7 @@ use audio_codec::Decoder as _;
 use audio_codec::pcma::PcmaDecoder;
 use audio_codec::pcmu::PcmuDecoder;
 
-use crate::Sound;
+use super::Sound;
 use crate::low_pass::kaiser_sinc;
 
 const PCM: u16 = 1;
@@ -45,7 +45,7 @@ struct Format {
 }
 
 /// The audio of a file as one channel at [`Sound::RATE`].
-pub(crate) fn decode(file: &[u8]) -> Result<Vec<i16>, WavError> {
+pub(super) fn decode(file: &[u8]) -> Result<Vec<i16>, WavError> {
     let format = chunk(file, *b"fmt ").and_then(Format::parse);
     let (format, data) = format
         .zip(chunk(file, *b"data"))

@@ -1,15 +1,27 @@
+mod listeners;
+mod media;
+mod report;
+mod subject;
+
 use std::collections::BTreeSet;
-use std::sync::Arc;
+
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp};
+use tandem_model::{
+    AGENT_DIALLED_ATTRIBUTE, Attributes, DispatchId, ParticipantSid, RoomConfig, RoomName, RoomSid,
+    Sealed, Timestamp,
+};
 
-use crate::dispatch::AgentHistory;
+pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
+pub use subject::Subject;
+
+use crate::dispatch::Dispatches;
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo, Profile,
-    RemovalReason, RoomInfo, Subject, Timeouts, TrackInfo,
+    Departure, Dispatch, EndReason, Lifecycle, Notification, Output, ParticipantInfo,
+    ParticipantKind, Profile, RemovalReason, RoomInfo, RoomSnapshot, Timeouts, TooManyDispatches,
+    TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -24,21 +36,20 @@ pub struct Room {
     /// 0 means no limit.
     max_participants: u32,
     timeouts: Timeouts,
-    pub(crate) participants: Vec<Participant>,
-    pub(crate) dispatches: Vec<Arc<Dispatch>>,
-    pub(crate) agent_history: AgentHistory,
-    pub(crate) egress: Option<Sealed>,
+    participants: Vec<Participant>,
+    dispatches: Dispatches,
+    egress: Option<Sealed>,
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
     /// A subject is the target of a recording, such as the room, a participant or a track.
-    pub(crate) known_subjects: BTreeSet<Subject>,
+    known_subjects: BTreeSet<Subject>,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
-    pub(crate) has_been_entered: bool,
-    pub(crate) has_had_client_track: bool,
+    has_been_entered: bool,
+    has_had_client_track: bool,
     has_ended: bool,
     /// Whether the room emits lifecycle events, for webhooks.
-    pub(crate) is_observed: bool,
-    pub(crate) outputs: Outputs,
+    is_observed: bool,
+    outputs: Outputs,
 }
 
 /// Why a participant cannot join.
@@ -82,8 +93,7 @@ impl Room {
             max_participants: config.max_participants,
             timeouts: Timeouts::from_config(config, defaults),
             participants: Vec::new(),
-            dispatches: Vec::new(),
-            agent_history: AgentHistory::default(),
+            dispatches: Dispatches::default(),
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
             empty_since: Some(now),
@@ -124,16 +134,19 @@ impl Room {
         if let Some(index) = replaced {
             self.remove_at(index, RemovalReason::DuplicateIdentity);
         }
+        let needs_attendant = profile.has_wait_policy();
         // An attendant is an agent or a person that publishes audio, and so can talk to a waiting caller.
-        let is_heard = self.is_echo()
-            || if profile.has_wait_policy() {
-                self.has_attendant()
-            } else {
-                self.participants.iter().any(Participant::is_audible)
-            };
+        let is_heard = if self.is_echo() {
+            true
+        } else if needs_attendant {
+            self.has_attendant()
+        } else {
+            self.participants.iter().any(Participant::is_audible)
+        };
         let index = self.participants.len();
-        self.agent_history.note_join(&mut profile);
-        self.participants.push(Participant::new(profile, is_heard));
+        self.dispatches.note_join(&mut profile);
+        self.participants
+            .push(Participant::new(profile, needs_attendant, is_heard));
         if !is_dependent {
             self.empty_since = None;
             self.has_been_entered = true;
@@ -155,8 +168,8 @@ impl Room {
     pub fn leave(&mut self, participant: &ParticipantSid, reason: Departure, now: Instant) {
         if let Some(index) = self.position(participant) {
             let participant = self.take(index);
-            self.agent_history
-                .note_departure(&participant.profile, reason);
+            self.dispatches
+                .note_departure(participant.profile(), reason);
             self.show_left(&participant, reason);
             self.report_left(&participant, reason);
             // Other calls have left their bridge already, or keep it in another room.
@@ -209,17 +222,8 @@ impl Room {
         let index = self.position(participant).ok_or(UnknownParticipant)?;
         let participant = &mut self.participants[index];
         let bridge = participant.bridge().map(str::to_owned);
-        let attributes = &mut participant.profile.attributes;
-        for (name, value) in changes {
-            if value.is_empty() {
-                attributes.remove(*name);
-            } else if let Some(old) = attributes.get_mut(*name) {
-                *old = (*value).into();
-            } else {
-                attributes.insert((*name).into(), (*value).into());
-            }
-        }
-        participant.version += 1;
+        participant.merge_attributes(changes);
+        participant.mark_changed();
         let left = bridge.filter(|bridge| participant.bridge() != Some(bridge));
         self.announce_change(index);
         self.end_bridge_if_alone(left.as_deref());
@@ -238,13 +242,8 @@ impl Room {
     ) -> Result<(), UnknownParticipant> {
         let index = self.position(participant).ok_or(UnknownParticipant)?;
         let participant = &mut self.participants[index];
-        let profile = &mut participant.profile;
-        for (old, new) in [(&mut profile.name, name), (&mut profile.metadata, metadata)] {
-            if !new.is_empty() {
-                *old = new.into();
-            }
-        }
-        participant.version += 1;
+        participant.set_description(name, metadata);
+        participant.mark_changed();
         self.announce_change(index);
         Ok(())
     }
@@ -309,7 +308,7 @@ impl Room {
         let publishers = self
             .participants
             .iter()
-            .filter(|participant| !participant.tracks.is_empty());
+            .filter(|participant| !participant.tracks().is_empty());
         let recorders = self
             .participants
             .iter()
@@ -333,20 +332,13 @@ impl Room {
     #[must_use]
     pub fn config(&self) -> RoomConfig {
         let info = self.info();
-        let repeatable = self
-            .dispatches
-            .iter()
-            .filter(|dispatch| !self.agent_history.has_dialled(&dispatch.id));
-        let agents = repeatable.map(|dispatch| &dispatch.agent);
+
         RoomConfig {
             empty_timeout_s: info.empty_timeout_s,
             departure_timeout_s: info.departure_timeout_s,
             max_participants: info.max_participants,
             metadata: info.metadata,
-            agents: agents
-                .filter(|agent| agent.restart_policy != Dispatch::RESTART_NEVER)
-                .cloned()
-                .collect(),
+            agents: self.dispatches.repeatable_agents(),
             egress: self.egress.clone(),
             ..RoomConfig::default()
         }
@@ -383,21 +375,21 @@ impl Room {
     #[must_use]
     pub fn identity(&self, participant: &ParticipantSid) -> Option<&str> {
         let index = self.position(participant)?;
-        Some(&self.participants[index].profile.identity)
+        Some(&self.participants[index].profile().identity)
     }
 
     /// Whether one of `identities` is the participant's.
     #[must_use]
     pub fn is_one_of(&self, participant: &ParticipantSid, identities: &[Box<str>]) -> bool {
         self.position(participant)
-            .is_some_and(|index| identities.contains(&self.participants[index].profile.identity))
+            .is_some_and(|index| identities.contains(&self.participants[index].profile().identity))
     }
 
     /// The current attributes of a participant.
     #[must_use]
     pub fn attributes(&self, participant: &ParticipantSid) -> Option<&Attributes> {
         let index = self.position(participant)?;
-        Some(&self.participants[index].profile.attributes)
+        Some(&self.participants[index].profile().attributes)
     }
 
     /// Whether this is the built-in room that returns each caller its own audio.
@@ -406,29 +398,28 @@ impl Room {
         self.name.as_str() == Self::ECHO
     }
 
-    pub(crate) fn position(&self, sid: &ParticipantSid) -> Option<usize> {
+    fn position(&self, sid: &ParticipantSid) -> Option<usize> {
         let mut participants = self.participants.iter();
-        participants.position(|participant| participant.profile.sid == *sid)
+        participants.position(|participant| participant.sid() == sid)
     }
 
     fn position_by_identity(&self, identity: &str) -> Option<usize> {
         let mut participants = self.participants.iter();
-        participants.position(|participant| &*participant.profile.identity == identity)
+        participants.position(|participant| &*participant.profile().identity == identity)
     }
 
     /// Sends the state of a participant to all clients, or only to itself if it is hidden. Also notifies
     /// the participants that have waited for this change.
-    pub(crate) fn announce_change(&mut self, index: usize) {
-        self.update_muting(index);
+    fn announce_change(&mut self, index: usize) {
+        self.participants[index].update_muting(&mut self.outputs);
         self.notify_heard(index);
         self.end_waits(index);
         self.notify_encrypted();
         let participant = &self.participants[index];
-        let is_hidden = participant.profile.permissions.is_hidden;
+        let is_hidden = participant.profile().permissions.is_hidden;
         if is_hidden {
             let changed = Notification::Changed(Box::new(participant.info()));
-            self.outputs
-                .notify(participant.profile.sid.clone(), changed);
+            self.outputs.notify(participant.sid().clone(), changed);
         } else if self.participants.iter().any(Participant::sees_room) {
             let info = participant.info();
             self.outputs.push(Output::Changed(Box::new(info)));
@@ -437,14 +428,38 @@ impl Room {
     }
 
     fn show_left(&mut self, participant: &Participant, reason: Departure) {
-        let is_hidden = participant.profile.permissions.is_hidden;
+        let is_hidden = participant.profile().permissions.is_hidden;
         if !is_hidden && self.participants.iter().any(Participant::sees_room) {
             let info = Box::new(participant.info());
             self.outputs.push(Output::Left(info, reason));
         }
     }
 
-    pub(crate) fn remove_at(&mut self, index: usize, reason: RemovalReason) {
+    /// Removes the last party of a bridge that another call has left: one call, or a referrer and its transfer target.
+    fn end_bridge_if_alone(&mut self, bridge: Option<&str>) {
+        let Some(bridge) = bridge else { return };
+        let members = || {
+            self.participants
+                .iter()
+                .filter(move |one| one.bridge() == Some(bridge))
+        };
+        let parties = members()
+            .filter(|one| !members().any(|other| one.is_referred_by(other)))
+            .take(2)
+            .count();
+        if parties > 1 {
+            return;
+        }
+        while let Some(index) = self
+            .participants
+            .iter()
+            .position(|one| one.bridge() == Some(bridge))
+        {
+            self.remove_at(index, RemovalReason::BridgeEnded);
+        }
+    }
+
+    fn remove_at(&mut self, index: usize, reason: RemovalReason) {
         let participant = self.take(index);
         if reason != RemovalReason::DuplicateIdentity {
             self.show_left(&participant, Departure::Removed(reason));
@@ -466,11 +481,11 @@ impl Room {
 
     fn notify_removed(&mut self, participant: Participant, reason: RemovalReason) {
         self.report_left(&participant, Departure::Removed(reason));
-        let removed = Notification::Removed {
-            reason,
-            attributes: participant.profile.attributes,
-        };
-        self.outputs.notify(participant.profile.sid, removed);
+        let Profile {
+            sid, attributes, ..
+        } = participant.into_profile();
+        self.outputs
+            .notify(sid, Notification::Removed { reason, attributes });
     }
 
     fn timeout(&self) -> Duration {
@@ -486,5 +501,61 @@ impl Room {
             self.report(|_| Lifecycle::Finished(reason));
             self.outputs.push(Output::Ended);
         }
+    }
+}
+
+/// Requests for agents.
+impl Room {
+    /// Requests an agent.
+    ///
+    /// # Errors
+    /// [`TooManyDispatches`].
+    pub fn add_dispatch(&mut self, dispatch: Dispatch) -> Result<(), TooManyDispatches> {
+        self.dispatches.add(dispatch)
+    }
+
+    /// Withdraws a request for an agent. Does nothing if the room does not have it.
+    pub fn remove_dispatch(&mut self, id: &str) {
+        self.dispatches.remove(id);
+    }
+
+    /// Notes that the agent of a dispatch has placed a call. [`Self::config`] then leaves it out, because on the room's
+    /// next node it would dial again. Returns the phones, which now have [`AGENT_DIALLED_ATTRIBUTE`].
+    pub fn mark_dialled(&mut self, id: &DispatchId) -> Vec<ParticipantSid> {
+        self.dispatches.mark_dialled(id);
+
+        let profiles = self.participants.iter().map(Participant::profile);
+        let phones: Vec<_> = profiles
+            .filter(|profile| profile.kind == ParticipantKind::Sip)
+            .map(|profile| profile.sid.clone())
+            .collect();
+        for phone in &phones {
+            self.set_attributes(phone, &[(AGENT_DIALLED_ATTRIBUTE, "true")])
+                .expect("the phone is in the room");
+        }
+        phones
+    }
+
+    /// Withdraws all requests for agents, except for `agent_name`. If that agent is new, it is requested with `id`, and
+    /// with the metadata and attributes of the room's first agent.
+    pub fn replace_agents(
+        &mut self,
+        agent_name: Option<&str>,
+        id: DispatchId,
+        created_at: Timestamp,
+    ) {
+        self.dispatches.replace_agents(agent_name, id, created_at);
+    }
+
+    /// Whether a dispatch names its agent.
+    #[must_use]
+    pub fn names_agent(&self) -> bool {
+        self.dispatches.names_agent()
+    }
+
+    /// The room with its participants and dispatches.
+    #[must_use]
+    pub fn snapshot(&self) -> RoomSnapshot {
+        self.dispatches.snapshot(self.info(), self.participants())
     }
 }

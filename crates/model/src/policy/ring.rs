@@ -1,20 +1,12 @@
 use std::time::Duration;
 
-use crate::wait::{fallback, read_policy, required, timeout};
-use crate::{Attributes, Fallback, InvalidAttribute};
+use super::{Fallback, InvalidAttribute, fallback, read_policy, required, timeout};
+use crate::Attributes;
 
 const PREFIX: &str = "tandem.ring.";
 
 /// Stands for all accounts where LiveKit's API expects the id of a trunk.
 pub const ACCOUNTS_TRUNK: &str = "accounts";
-
-/// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
-/// have left it, the last one is hung up.
-pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
-
-/// The participant attribute of a transfer target in a bridge: the `sip.callID` of the referrer. The two calls count as
-/// one party of the bridge.
-pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
 /// The accounts whose phones ring for the callers of a dispatch rule.
 ///

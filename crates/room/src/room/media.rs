@@ -5,10 +5,11 @@
 
 use tandem_model::{ParticipantSid, TrackId};
 
+use super::Room;
 use crate::participant::Participant;
 use crate::track::Track;
 use crate::{
-    Audience, Departure, MediaPath, Notification, Output, Permissions, Reception, Room, TrackInfo,
+    Audience, Departure, MediaPath, Notification, Output, Permissions, Reception, TrackInfo,
     TrackKind, UnknownParticipant,
 };
 
@@ -61,16 +62,17 @@ impl Room {
         publisher: &ParticipantSid,
         track: TrackInfo,
     ) -> Result<(), PublishError> {
-        let index = self.position(publisher);
-        let index = index.ok_or(PublishError::UnknownParticipant)?;
+        let index = self
+            .position(publisher)
+            .ok_or(PublishError::UnknownParticipant)?;
         let participant = &mut self.participants[index];
-        if !participant.profile.permissions.allow_source(track.source) {
+        if !participant.profile().permissions.allow_source(track.source) {
             return Err(PublishError::NotPermitted);
         }
-        if participant.tracks.len() >= MAX_TRACKS {
+        if participant.tracks().len() >= MAX_TRACKS {
             return Err(PublishError::TooManyTracks);
         }
-        participant.version += 1;
+        participant.mark_changed();
         self.add_track(index, track);
         self.update_mix();
         self.announce_change(index);
@@ -88,8 +90,8 @@ impl Room {
     ) -> Result<(), UnknownTrack> {
         let (index, position) = self.track(publisher, track).ok_or(UnknownTrack)?;
         let participant = &mut self.participants[index];
-        participant.version += 1;
-        let track = participant.tracks.remove(position);
+        participant.mark_changed();
+        let track = participant.remove_track(position);
         self.disconnect(index, track);
         self.announce_change(index);
         Ok(())
@@ -107,12 +109,24 @@ impl Room {
     ) -> Result<(), UnknownTrack> {
         let (index, position) = self.track(publisher, track).ok_or(UnknownTrack)?;
         let participant = &mut self.participants[index];
-        let info = &mut participant.tracks[position].info;
+        let info = &mut participant.tracks_mut()[position].info;
         if std::mem::replace(&mut info.is_muted, is_muted) != is_muted {
-            participant.version += 1;
+            participant.mark_changed();
             self.announce_change(index);
         }
         Ok(())
+    }
+
+    /// Whether nobody receives the media of a caller, neither clients nor phones.
+    #[must_use]
+    pub fn is_silenced(&self, caller: &ParticipantSid) -> bool {
+        let index = self.position(caller);
+        index.is_some_and(|index| {
+            self.participants[index]
+                .tracks()
+                .iter()
+                .all(|track| track.is_stopped)
+        })
     }
 
     /// Subscribes a participant to a track, or ends its subscription. A phone hears each track unless it is unsubscribed.
@@ -134,18 +148,19 @@ impl Room {
         let mut publishers = self.participants.iter().enumerate();
         let found = publishers.find_map(|(publisher, participant)| {
             let position = participant
-                .tracks
+                .tracks()
                 .iter()
                 .position(|other| other.info.id == *track)?;
             // In the room `echo`, a participant subscribes only to its own tracks; elsewhere, only to those of others.
             ((publisher == index) == self.is_echo()).then_some((publisher, position))
         });
         let (publisher, position) = found.ok_or(SubscribeError::UnknownTrack)?;
-        let is_audio = self.participants[publisher].tracks[position].info.kind == TrackKind::Audio;
+        let is_audio =
+            self.participants[publisher].tracks()[position].info.kind == TrackKind::Audio;
         if is_subscribed && !is_audio && !self.participants[index].sees_room() {
             return Err(SubscribeError::NotAudio);
         }
-        if self.participants[index].hears_mix {
+        if self.participants[index].hears_mix() {
             self.set_heard_in_mix(subscriber, publisher, position, is_subscribed);
             return Ok(());
         }
@@ -154,7 +169,7 @@ impl Room {
             self.notify_subscribed();
             return Ok(());
         }
-        let published = &mut self.participants[publisher].tracks[position];
+        let published = &mut self.participants[publisher].tracks_mut()[position];
         published.denied.remove(subscriber);
         if published.subscribers.remove(subscriber) {
             self.outputs.disconnect(MediaPath::TrackToParticipant(
@@ -172,7 +187,7 @@ impl Room {
         position: usize,
         is_heard: bool,
     ) {
-        let track = &mut self.participants[publisher].tracks[position];
+        let track = &mut self.participants[publisher].tracks_mut()[position];
         let has_changed = if is_heard {
             track.unheard_by.remove(phone)
         } else {
@@ -199,11 +214,11 @@ impl Room {
         audience: Audience,
     ) -> Result<(), UnknownParticipant> {
         let index = self.position(publisher).ok_or(UnknownParticipant)?;
-        self.participants[index].audience = audience;
-        for position in 0..self.participants[index].tracks.len() {
+        self.participants[index].set_audience(audience);
+        for position in 0..self.participants[index].tracks().len() {
             for subscriber in 0..self.participants.len() {
-                let track = &self.participants[index].tracks[position];
-                let sid = &self.participants[subscriber].profile.sid;
+                let track = &self.participants[index].tracks()[position];
+                let sid = self.participants[subscriber].sid();
                 if track.subscribers.contains(sid) || track.denied.contains(sid) {
                     self.subscribe(subscriber, index, position);
                 }
@@ -215,25 +230,25 @@ impl Room {
 
     /// Connects a track to a participant that wants it, or denies it, as the publisher's audience says.
     fn subscribe(&mut self, subscriber: usize, publisher: usize, position: usize) {
-        let profile = &self.participants[subscriber].profile;
+        let profile = self.participants[subscriber].profile();
         let owner = &self.participants[publisher];
         let sid = profile.sid.clone();
-        let track = owner.tracks[position].info.id.clone();
-        let is_allowed = owner.audience.allows(profile, &track);
+        let track = owner.tracks()[position].info.id.clone();
+        let is_allowed = owner.audience().allows(profile, &track);
         let path = MediaPath::TrackToParticipant(track.clone(), sid.clone());
         let owner = &mut self.participants[publisher];
+        let publisher = owner.sid().clone();
         let Track {
             subscribers,
             denied,
             ..
-        } = &mut owner.tracks[position];
+        } = &mut owner.tracks_mut()[position];
         let has_changed = if is_allowed {
             denied.remove(&sid)
         } else {
             denied.insert(sid.clone())
         };
         if has_changed {
-            let publisher = owner.profile.sid.clone();
             self.outputs.notify(
                 sid.clone(),
                 Notification::SubscriptionAllowed {
@@ -261,12 +276,10 @@ impl Room {
     ) -> Result<(), UnknownParticipant> {
         let index = self.position(participant).ok_or(UnknownParticipant)?;
         let changed = &mut self.participants[index];
-        changed.version += 1;
-        let old = std::mem::replace(&mut changed.profile.permissions, permissions);
-        let permissions = &changed.profile.permissions;
-        let is_forbidden = |track: &mut Track| !permissions.allow_source(track.info.source);
-        let forbidden: Vec<Track> = changed.tracks.extract_if(.., is_forbidden).collect();
-        let can_subscribe = permissions.can_subscribe;
+        changed.mark_changed();
+        let old = changed.replace_permissions(permissions);
+        let forbidden = changed.remove_forbidden_tracks();
+        let can_subscribe = changed.can_subscribe();
         for track in forbidden {
             let unpublished = Notification::Unpublished(track.info.id.clone());
             self.disconnect(index, track);
@@ -282,8 +295,8 @@ impl Room {
         let mut others = self
             .participants
             .iter()
-            .filter(|one| one.profile.sid != *participant);
-        if changed.profile.permissions.is_hidden
+            .filter(|one| one.sid() != participant);
+        if changed.profile().permissions.is_hidden
             && !old.is_hidden
             && others.any(Participant::sees_room)
         {
@@ -295,9 +308,9 @@ impl Room {
     }
 
     /// Publishes the tracks that a new participant may publish.
-    pub(crate) fn publish_allowed(&mut self, index: usize, tracks: Vec<TrackInfo>) {
+    pub(super) fn publish_allowed(&mut self, index: usize, tracks: Vec<TrackInfo>) {
         for track in tracks.into_iter().take(MAX_TRACKS) {
-            let permissions = &self.participants[index].profile.permissions;
+            let permissions = &self.participants[index].profile().permissions;
             if permissions.allow_source(track.source) {
                 self.add_track(index, track);
             }
@@ -305,22 +318,19 @@ impl Room {
     }
 
     /// Connects a participant to the mix, or to the existing tracks that it subscribes to automatically.
-    pub(crate) fn start_receiving(&mut self, index: usize) {
+    pub(super) fn start_receiving(&mut self, index: usize) {
         let is_echo = self.is_echo();
         let receiver = &mut self.participants[index];
-        let sid = receiver.profile.sid.clone();
-        let is_mixed = receiver.profile.reception == Reception::Mix && !is_echo;
+        let is_mixed = receiver.profile().reception == Reception::Mix && !is_echo;
         if is_mixed && receiver.can_subscribe() {
-            receiver.hears_mix = true;
-            let path = MediaPath::MixToParticipant(sid);
-            self.outputs.connect(path);
+            receiver.connect_mix(&mut self.outputs);
             return;
         }
         let receiver = &self.participants[index];
         let mut wanted = Vec::new();
         for (publisher, participant) in self.participants.iter().enumerate() {
-            for (position, track) in participant.tracks.iter().enumerate() {
-                let publisher_sid = &participant.profile.sid;
+            for (position, track) in participant.tracks().iter().enumerate() {
+                let publisher_sid = participant.sid();
                 if receiver.auto_subscribes(publisher_sid, track.info.kind, is_echo) {
                     wanted.push((publisher, position));
                 }
@@ -332,15 +342,15 @@ impl Room {
     }
 
     /// Disconnects a participant from everything that it receives.
-    pub(crate) fn stop_receiving(&mut self, index: usize) {
+    pub(super) fn stop_receiving(&mut self, index: usize) {
         let receiver = &mut self.participants[index];
-        let sid = receiver.profile.sid.clone();
-        if std::mem::take(&mut receiver.hears_mix) {
-            let path = MediaPath::MixToParticipant(sid.clone());
-            self.outputs.disconnect(path);
-        }
-        let participants = self.participants.iter_mut();
-        for track in participants.flat_map(|participant| &mut participant.tracks) {
+        let sid = receiver.sid().clone();
+        receiver.disconnect_mix(&mut self.outputs);
+        for track in self
+            .participants
+            .iter_mut()
+            .flat_map(Participant::tracks_mut)
+        {
             track.denied.remove(&sid);
             if track.unheard_by.remove(&sid) {
                 self.outputs.push(Output::SetUnheard {
@@ -356,35 +366,33 @@ impl Room {
         }
     }
 
-    pub(crate) fn unpublish_all(&mut self, index: usize) {
-        for track in std::mem::take(&mut self.participants[index].tracks) {
+    pub(super) fn unpublish_all(&mut self, index: usize) {
+        for track in self.participants[index].remove_all_tracks() {
             self.disconnect(index, track);
         }
     }
 
     /// Disconnects all media. Takes linear time, unlike removing one participant after another.
-    pub(crate) fn disconnect_all(&mut self) {
+    pub(super) fn disconnect_all(&mut self) {
         for index in 0..self.participants.len() {
             self.unpublish_all(index);
-            let participant = &mut self.participants[index];
-            if std::mem::take(&mut participant.hears_mix) {
-                let path = MediaPath::MixToParticipant(participant.profile.sid.clone());
-                self.outputs.disconnect(path);
-            }
+            self.participants[index].disconnect_mix(&mut self.outputs);
         }
     }
 
     /// Connects each audio track to the mix if a participant other than its publisher hears the mix, and disconnects
     /// the others.
-    pub(crate) fn update_mix(&mut self) {
-        let listeners = self.participants.iter();
-        let listeners = listeners.filter(|participant| participant.hears_mix);
-        let listeners = listeners.count();
+    pub(super) fn update_mix(&mut self) {
+        let listeners = self
+            .participants
+            .iter()
+            .filter(|one| one.hears_mix())
+            .count();
         for index in 0..self.participants.len() {
-            let has_listener = listeners > usize::from(self.participants[index].hears_mix);
-            for position in 0..self.participants[index].tracks.len() {
+            let has_listener = listeners > usize::from(self.participants[index].hears_mix());
+            for position in 0..self.participants[index].tracks().len() {
                 let is_mixed = has_listener && self.can_mix(index, position);
-                let track = &mut self.participants[index].tracks[position];
+                let track = &mut self.participants[index].tracks_mut()[position];
                 if std::mem::replace(&mut track.is_mixed, is_mixed) == is_mixed {
                     continue;
                 }
@@ -403,33 +411,31 @@ impl Room {
     /// as in LiveKit.
     fn can_mix(&self, publisher: usize, position: usize) -> bool {
         let publisher = &self.participants[publisher];
-        let audience = &publisher.audience;
-        let info = &publisher.tracks[position].info;
+        let audience = publisher.audience();
+        let info = &publisher.tracks()[position].info;
         let mut listeners = self
             .participants
             .iter()
-            .filter(|one| one.hears_mix && !one.is_recorder());
+            .filter(|one| one.hears_mix() && !one.is_recorder());
         info.kind == TrackKind::Audio
             && info.features.encryption == 0
             && (*audience == Audience::All
-                || listeners.all(|one| audience.allows(&one.profile, &info.id)))
+                || listeners.all(|one| audience.allows(one.profile(), &info.id)))
     }
 
     /// Adds a track and connects it to the participants that subscribe automatically.
     fn add_track(&mut self, index: usize, info: TrackInfo) {
         let kind = info.kind;
         self.has_had_client_track |= self.participants[index].sees_room();
-        let tracks = &mut self.participants[index].tracks;
-        let position = tracks.len();
-        tracks.push(Track::new(info));
+        let position = self.participants[index].add_track(info);
         self.report_published(index, position);
         for subscriber in 0..self.participants.len() {
-            let publisher = &self.participants[index].profile.sid;
+            let publisher = self.participants[index].sid();
             if self.participants[subscriber].auto_subscribes(publisher, kind, self.is_echo()) {
                 self.subscribe(subscriber, index, position);
             }
         }
-        self.update_muting(index);
+        self.participants[index].update_muting(&mut self.outputs);
     }
 
     /// Closes the paths of a track that has been removed from its publisher.
@@ -456,7 +462,7 @@ impl Room {
     /// The positions of a publisher and its track.
     fn track(&self, publisher: &ParticipantSid, track: &TrackId) -> Option<(usize, usize)> {
         let index = self.position(publisher)?;
-        let mut tracks = self.participants[index].tracks.iter();
+        let mut tracks = self.participants[index].tracks().iter();
         let position = tracks.position(|other| other.info.id == *track)?;
         Some((index, position))
     }

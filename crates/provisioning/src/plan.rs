@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use tandem_model::{Timestamp, TrunkId};
 
-use super::{stamps, webhook};
+use crate::object::stamps;
 use crate::validate::{
-    check_account, check_auth, check_inbound, check_outbound, check_route, check_rule,
-    check_rule_claims, check_rule_headers, check_trunk_claims, fallbacks,
+    check_account, check_auth, check_inbound, check_new_webhook, check_outbound, check_route,
+    check_rule, check_rule_claims, check_rule_headers, check_trunk_claims, fallbacks,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -45,7 +45,7 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
     };
     for id in &draft.delete {
         if plan.catalog.object(id).is_some() {
-            plan.push(id.clone().deleted());
+            plan.push(Event::deleted(id.clone()));
         }
     }
     let mut problems = Vec::new();
@@ -59,7 +59,7 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
             problems.push(Problem { index, refusal });
         } else if !stored.as_ref().is_some_and(|old| old.same_settings(object)) {
             // All changed objects release their claims before the first one makes its new claims.
-            plan.catalog.apply_events(&[id.deleted()]);
+            plan.catalog.apply_events(&[Event::deleted(id)]);
             changed.push((index, object, stored.map(|old| old.stamps())));
         }
     }
@@ -70,11 +70,15 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
         }
         let object = object.clone().with_stamps(stamps(before, now));
         plan.push(match before {
-            Some(_) => object.updated(),
-            None => object.created(),
+            Some(_) => Event::updated(object),
+            None => Event::created(object),
         });
     }
-    problems.is_empty().then_some(plan).ok_or(problems)
+    if problems.is_empty() {
+        Ok(plan)
+    } else {
+        Err(problems)
+    }
 }
 
 impl Plan {
@@ -85,7 +89,7 @@ impl Plan {
 }
 
 /// The events of [`crate::Command::Apply`].
-pub(super) fn events(
+pub(crate) fn events(
     catalog: &Catalog,
     draft: &Draft,
     now: Timestamp,
@@ -123,7 +127,7 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
             check_rule_claims(catalog, Some(&rule.id), &rule.spec)
         }
         Object::CountryRoute(route) => check_route(route.destination, &route.spec),
-        Object::Webhook(one) => webhook::check_new(catalog, &one.spec),
+        Object::Webhook(one) => check_new_webhook(catalog, &one.spec),
         Object::Account(account) => check_account(catalog.accounts(), account),
     }
 }
@@ -155,7 +159,7 @@ mod tests {
 
     /// Plans against a catalog in which `a` has +1 and `b` has +2.
     fn planned(put: &[(&str, &str)], delete: &[&str]) -> Result<Plan, Vec<Problem>> {
-        let stored = [trunk("a", "+1"), trunk("b", "+2")].map(Object::created);
+        let stored = [trunk("a", "+1"), trunk("b", "+2")].map(Event::created);
         let draft = Draft {
             put: put.iter().map(|(id, number)| trunk(id, number)).collect(),
             delete: delete.iter().map(|id| trunk(id, "").id()).collect(),
@@ -169,13 +173,16 @@ mod tests {
     fn trunks_swap_numbers() {
         let plan = planned(&[("a", "+2"), ("b", "+1")], &[]).unwrap();
         let swapped = [trunk("a", "+2"), trunk("b", "+1")];
-        assert_eq!(plan.events, swapped.map(Object::updated));
+        assert_eq!(plan.events, swapped.map(Event::updated));
     }
 
     #[test]
     fn deleted_trunk_releases_its_number() {
         let plan = planned(&[("c", "+1"), ("b", "+2")], &["a", "missing"]).unwrap();
-        let expected = [trunk("a", "").id().deleted(), trunk("c", "+1").created()];
+        let expected = [
+            Event::deleted(trunk("a", "").id()),
+            Event::created(trunk("c", "+1")),
+        ];
         assert_eq!(plan.events, expected);
     }
 

@@ -1,6 +1,6 @@
 /// The Call-ID, addresses and tags of a dialog. They never change, and share one allocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct DialogNames {
+pub(super) struct DialogNames {
     octets: Box<[u8]>,
     /// The ends of all values but the last, in the order of the accessors.
     ends: [usize; 4],
@@ -8,10 +8,12 @@ pub(crate) struct DialogNames {
 
 impl DialogNames {
     /// `local` is given in pieces.
-    pub(crate) fn new(
+    pub(super) fn new(
         call_id: &[u8],
-        (local, local_tag): (&[&[u8]], &[u8]),
-        (remote, remote_tag): (&[u8], &[u8]),
+        local: &[&[u8]],
+        local_tag: &[u8],
+        remote: &[u8],
+        remote_tag: &[u8],
     ) -> Self {
         let values = [call_id, local_tag, remote_tag, remote];
         let mut octets =
@@ -27,25 +29,25 @@ impl DialogNames {
         Self { octets, ends }
     }
 
-    pub(crate) fn call_id(&self) -> &[u8] {
+    pub(super) fn call_id(&self) -> &[u8] {
         &self.octets[..self.ends[0]]
     }
 
-    pub(crate) fn local_tag(&self) -> &[u8] {
+    pub(super) fn local_tag(&self) -> &[u8] {
         &self.octets[self.ends[0]..self.ends[1]]
     }
 
-    pub(crate) fn remote_tag(&self) -> &[u8] {
+    pub(super) fn remote_tag(&self) -> &[u8] {
         &self.octets[self.ends[1]..self.ends[2]]
     }
 
     /// The remote URI with the peer's tag: To in our requests.
-    pub(crate) fn remote(&self) -> &[u8] {
+    pub(super) fn remote(&self) -> &[u8] {
         &self.octets[self.ends[2]..self.ends[3]]
     }
 
     /// The local URI with our tag: From in our requests.
-    pub(crate) fn local(&self) -> &[u8] {
+    pub(super) fn local(&self) -> &[u8] {
         &self.octets[self.ends[3]..]
     }
 }

@@ -1,16 +1,9 @@
-use std::collections::HashSet;
-use std::net::SocketAddr;
-
-use ahash::RandomState;
 use bytes::Bytes;
 
-use super::Endpoint;
 use crate::build::Builder;
-use crate::dialog::is_sips;
-use crate::{CSeq, Flow, HeaderName, HostName, Message, Method, Transmit, Transport, Uri};
+use crate::uri::is_sips;
+use crate::{CSeq, Flow, HeaderName, HostName, Message, Method};
 
-/// The maximum size of a request over UDP if TCP is available (RFC 3261 §18.1.1).
-pub const LARGE_OCTETS: usize = 1300;
 /// RFC 3261 §8.1.1.6.
 const MAX_FORWARDS: u8 = 70;
 
@@ -94,7 +87,7 @@ impl OutgoingRequest {
         flow.transport.is_secure() && is_sips(&self.uri)
     }
 
-    pub(super) fn octets(&self) -> usize {
+    pub(crate) fn octets(&self) -> usize {
         let fields = self
             .headers
             .iter()
@@ -107,7 +100,7 @@ impl OutgoingRequest {
             .map_or(MAX_FORWARDS, |hops| hops.min(MAX_FORWARDS))
     }
 
-    pub(super) fn write(&self, branch: &str, flow: Flow) -> Bytes {
+    pub(crate) fn write(&self, branch: &str, flow: Flow) -> Bytes {
         let mut builder = Builder::request(self.method, &self.uri);
         builder.header("Via", self.via(branch, flow));
         builder.header("Max-Forwards", itoa::Buffer::new().format(self.hops()));
@@ -123,7 +116,7 @@ impl OutgoingRequest {
 
     /// Writes the ACK of a rejection (RFC 3261 §17.1.1.3) or a CANCEL (§9.1). Both have the URI, branch and routes of
     /// their INVITE. An ACK takes To from the rejection, a CANCEL from the INVITE.
-    pub(super) fn write_for_invite(
+    pub(crate) fn write_for_invite(
         &self,
         method: Method<'static>,
         branch: &str,
@@ -167,80 +160,4 @@ impl OutgoingRequest {
         let sent_by = self.host.or_address(flow.advertised);
         format!("SIP/2.0/{transport} {sent_by};branch={branch};rport")
     }
-}
-
-/// Peers that accept no TCP connections.
-#[derive(Default)]
-pub(super) struct NoTcp(HashSet<SocketAddr, RandomState>);
-
-impl NoTcp {
-    /// The set is cleared when it reaches this size.
-    const REMEMBERED: usize = 1024;
-
-    pub(super) fn insert(&mut self, peer: SocketAddr) {
-        if self.0.len() >= Self::REMEMBERED {
-            self.0.clear();
-        }
-        self.0.insert(peer);
-    }
-}
-
-/// The flow and octets of a message, and a fallback for when that flow fails.
-pub(super) struct SendPlan {
-    pub(super) flow: Flow,
-    pub(super) bytes: Bytes,
-    pub(super) fallback: Option<(Flow, Bytes)>,
-}
-
-impl Endpoint {
-    /// Sends a request once, without a transaction. Responses to it are ignored.
-    pub fn request_once(&mut self, request: &OutgoingRequest, flow: Flow) {
-        let id = self.fresh_id();
-        let bytes = request.write(&format!("z9hG4bK{:x}-{id:x}", self.config.seed), flow);
-        self.transmits.push_back(Transmit { flow, bytes });
-    }
-
-    /// Chooses TCP for large requests, with UDP as the fallback for peers that accept no connection (RFC 3261 §18.1.1).
-    /// A URI that names UDP keeps it: some peers accept connections, but serve no SIP on them.
-    pub(super) fn send_plan(
-        &self,
-        request: &OutgoingRequest,
-        branch: &str,
-        flow: Flow,
-    ) -> SendPlan {
-        let bytes = request.write(branch, flow);
-        let port = self.config.tcp_port.filter(|_| {
-            flow.transport == Transport::Udp
-                && bytes.len() > LARGE_OCTETS
-                && !names_udp(&request.uri)
-                && !self.no_tcp.0.contains(&flow.peer)
-        });
-        let Some(port) = port else {
-            return SendPlan {
-                flow,
-                bytes,
-                fallback: None,
-            };
-        };
-        let stream = Flow {
-            transport: Transport::Tcp,
-            local: SocketAddr::new(flow.local.ip(), port),
-            advertised: SocketAddr::new(flow.advertised.ip(), port),
-            connection: 0,
-            ..flow
-        };
-        SendPlan {
-            flow: stream,
-            bytes: request.write(branch, stream),
-            fallback: Some((flow, bytes)),
-        }
-    }
-}
-
-/// Whether a Request-URI has the parameter `transport=udp`.
-fn names_udp(uri: &[u8]) -> bool {
-    let transport = Uri::parse(uri)
-        .ok()
-        .and_then(|uri| uri.param(b"transport").flatten());
-    transport.is_some_and(|transport| transport.eq_ignore_ascii_case(b"udp"))
 }

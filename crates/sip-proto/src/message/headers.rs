@@ -2,7 +2,7 @@ use smallvec::SmallVec;
 
 use crate::cursor::{HeaderError, list};
 use crate::name_addr::NameAddrParts;
-use crate::scan::Span;
+use crate::span::Span;
 use crate::via::ViaParts;
 use crate::{CSeq, HeaderName, NameAddr, Via};
 
@@ -10,30 +10,30 @@ use crate::{CSeq, HeaderName, NameAddr, Via};
 const INLINE_HEADERS: usize = 16;
 
 /// The header lines of a message, as positions in its buffer. The values that every layer reads are parsed once.
-pub(crate) struct Headers {
+pub(super) struct Headers {
     lines: SmallVec<[Header; INLINE_HEADERS]>,
     /// A bit for each [`HeaderName`] that occurs.
     present: u64,
     /// A bit for each [`HeaderName`] that occurs more than once.
     repeated: u64,
-    pub(crate) top_via: Parsed<ViaParts>,
-    pub(crate) from: Parsed<NameAddrParts>,
-    pub(crate) to: Parsed<NameAddrParts>,
+    pub(super) top_via: Parsed<ViaParts>,
+    pub(super) from: Parsed<NameAddrParts>,
+    pub(super) to: Parsed<NameAddrParts>,
     /// The first Contact, valid or not.
-    pub(crate) contact: Option<Parsed<NameAddrParts>>,
+    pub(super) contact: Option<Parsed<NameAddrParts>>,
     /// The method and the number.
-    pub(crate) cseq: Parsed<u32>,
+    pub(super) cseq: Parsed<u32>,
 }
 
 /// The position of a value in the message, and its parts.
-pub(crate) type Parsed<T> = Result<(Span, T), HeaderError>;
+pub(super) type Parsed<T> = Result<(Span, T), HeaderError>;
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Header {
-    pub(crate) name: HeaderName,
+pub(super) struct Header {
+    pub(super) name: HeaderName,
     /// The field name as written.
-    pub(crate) text: Span,
-    pub(crate) value: Span,
+    pub(super) text: Span,
+    pub(super) value: Span,
 }
 
 impl Default for Headers {
@@ -52,14 +52,14 @@ impl Default for Headers {
 }
 
 impl Headers {
-    pub(crate) fn push(&mut self, header: Header) {
+    pub(super) fn push(&mut self, header: Header) {
         self.repeated |= self.present & bit(header.name);
         self.present |= bit(header.name);
         self.lines.push(header);
     }
 
     /// Call it after the last [`Self::push`]. `whole` is the message.
-    pub(crate) fn parse_values(&mut self, whole: &[u8]) {
+    pub(super) fn parse_values(&mut self, whole: &[u8]) {
         let span = |part| Span::within(whole, part);
         let address =
             |value| NameAddr::parse(value).map(|address| (span(address.text), address.parts));
@@ -88,13 +88,13 @@ impl Headers {
     }
 
     #[inline]
-    pub(crate) fn lines(&self) -> &[Header] {
+    pub(super) fn lines(&self) -> &[Header] {
         &self.lines
     }
 
     /// The values of all lines of a field.
     #[inline]
-    pub(crate) fn values(&self, name: HeaderName) -> impl Iterator<Item = Span> {
+    pub(super) fn values(&self, name: HeaderName) -> impl Iterator<Item = Span> {
         let lines = if self.present & bit(name) == 0 {
             &[]
         } else {
@@ -106,7 +106,7 @@ impl Headers {
             .map(|line| line.value)
     }
 
-    pub(crate) fn is_repeated(&self, name: HeaderName) -> bool {
+    pub(super) fn is_repeated(&self, name: HeaderName) -> bool {
         self.repeated & bit(name) != 0
     }
 

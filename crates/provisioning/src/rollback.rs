@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 
 use tandem_model::{Fallback, PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
-use super::{follow, routing, stamps};
-use crate::validate::fallbacks;
+use crate::object::stamps;
+use crate::validate::{check_numbers_are_free, fallbacks, is_routing_rule};
 use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
 
 /// The most numbers that a refusal lists.
@@ -53,7 +53,7 @@ impl Rollback {
                 && catalog.object(&object.id()).is_none()
             {
                 let stamps = stamps(earlier.get(&object.id()).copied(), now);
-                *event = object.with_stamps(stamps).created();
+                *event = Event::created(object.with_stamps(stamps));
             }
         }
         Ok(plan)
@@ -118,12 +118,12 @@ fn partial_draft(catalog: &Catalog, changes: &[Change], force: bool) -> Result<D
 fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
     for object in &draft.put {
         if let Object::DispatchRule(rule) = object
-            && follow::is_routing_rule(rule)
+            && is_routing_rule(rule)
             && rule.direction() == RuleDirection::Inbound
         {
             let stored = before.dispatch_rule(&rule.id);
             let kept = stored.map_or(&[][..], |stored| &stored.spec.scope.numbers);
-            routing::check_is_free(after, Some(&rule.id), kept, &rule.spec.scope.numbers)
+            check_numbers_are_free(after, Some(&rule.id), kept, &rule.spec.scope.numbers)
                 .map_err(|refusal| not_restored(object, refusal))?;
         }
     }

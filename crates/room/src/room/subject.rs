@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use tandem_model::{CallStatus, ParticipantSid, RECORDING_ATTRIBUTE, Sealed, TrackId};
+use tandem_model::{ParticipantSid, Sealed, TrackId};
 
+use super::Room;
 use crate::participant::Participant;
-use crate::{ParticipantKind, Room, TrackKind};
 
 /// The subject of a recording. The recording ends when the room no longer has it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -71,7 +71,7 @@ impl Room {
         let has_recorder = self.has_recorder();
         let mut subjects = BTreeSet::from_iter(has_egress.then_some(Subject::Room));
         for participant in &self.participants {
-            let sid = || participant.profile.sid.clone();
+            let sid = || participant.sid().clone();
             // A participant's file begins with its first track, and continues while it changes tracks.
             let mut add_speaker = |subject| {
                 if participant.audio_tracks().next().is_some()
@@ -102,7 +102,7 @@ impl Room {
     }
 
     /// Whether a recorder is in the room, or is about to join.
-    pub(crate) fn expects_recorder(&self) -> bool {
+    pub(super) fn expects_recorder(&self) -> bool {
         self.egress.is_some() || self.has_recorder() || self.has_recorded_call()
     }
 
@@ -112,28 +112,5 @@ impl Room {
 
     fn has_recorded_call(&self) -> bool {
         self.participants.iter().any(Participant::is_recorded_call)
-    }
-}
-
-impl Participant {
-    fn is_answered_call(&self) -> bool {
-        self.profile.kind == ParticipantKind::Sip
-            && CallStatus::of(&self.profile.attributes).is_some_and(CallStatus::is_answered)
-    }
-
-    fn is_recorded_call(&self) -> bool {
-        self.attribute(RECORDING_ATTRIBUTE) == Some("true") && self.is_answered_call()
-    }
-
-    fn attribute(&self, name: &str) -> Option<&str> {
-        self.profile.attributes.get(name).map(AsRef::as_ref)
-    }
-
-    /// The tracks that can be decoded.
-    fn audio_tracks(&self) -> impl Iterator<Item = &TrackId> {
-        let infos = self.tracks.iter().map(|track| &track.info);
-        infos
-            .filter(|info| info.kind == TrackKind::Audio && info.features.encryption == 0)
-            .map(|info| &info.id)
     }
 }

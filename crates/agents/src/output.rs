@@ -1,0 +1,20 @@
+use tandem_model::{DispatchId, JobId, RoomName, WorkerId};
+
+use crate::{Job, JobFault};
+
+/// An action for the adapter.
+#[derive(Clone, Debug)]
+pub enum Output {
+    /// Ask a worker whether it takes a job.
+    Offer(WorkerId, JobId),
+    /// Tell a worker to end a job.
+    Terminate(WorkerId, JobId),
+    /// Remove the agent with this identity from a room, if it is there.
+    Remove(RoomName, Box<str>),
+    /// Tell the operator that a job is delayed or interrupted.
+    Report(JobId, JobFault),
+    /// Tell the application that a job has entered another [`JobPhase`](crate::JobPhase).
+    NewPhase(Box<Job>),
+    /// The agent of this dispatch has placed a call, so the room must not request it again on another node.
+    Dialled(RoomName, DispatchId),
+}

@@ -1,0 +1,134 @@
+//! The first word of a call: when a ringing call is answered, and when a publisher may begin to speak.
+//!
+//! LiveKit's agent frameworks hold their greeting until their track has a subscriber. So a subscriber is reported only
+//! when somebody can hear the track.
+
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ParticipantSid};
+
+use super::Room;
+use crate::participant::Participant;
+use crate::track::Track;
+use crate::{Notification, ParticipantKind};
+
+impl Room {
+    /// Notifies participants that had nothing to hear so far, if the changed one is audible.
+    pub(super) fn notify_heard(&mut self, changed: usize) {
+        if !self.participants[changed].is_audible() {
+            return;
+        }
+        for (index, participant) in self.participants.iter_mut().enumerate() {
+            if index != changed {
+                participant.notify_heard(&mut self.outputs);
+            }
+        }
+    }
+
+    /// Notifies the publishers of tracks that have their first listener.
+    pub(super) fn notify_subscribed(&mut self) {
+        for index in 0..self.participants.len() {
+            // Phones have no use for the notification, and large rooms have many of them.
+            if !self.participants[index].sees_room() {
+                continue;
+            }
+            for position in 0..self.participants[index].tracks().len() {
+                let track = &self.participants[index].tracks()[position];
+                if track.has_had_listener
+                    || !self
+                        .participants
+                        .iter()
+                        .any(|one| self.listens_to(one, track))
+                {
+                    continue;
+                }
+                let subscribed = Notification::Subscribed(track.info.id.clone());
+                let publisher = &mut self.participants[index];
+                publisher.tracks_mut()[position].has_had_listener = true;
+                self.outputs.notify(publisher.sid().clone(), subscribed);
+            }
+        }
+    }
+
+    fn listens_to(&self, listener: &Participant, track: &Track) -> bool {
+        let sid = listener.sid();
+        if listener.profile().permissions.is_hidden {
+            return false;
+        }
+        if listener.sees_room() {
+            return listener.is_connected() && track.subscribers.contains(sid);
+        }
+        // The announcement of a recording replaces the audio of the room.
+        if listener
+            .profile()
+            .attributes
+            .contains_key(ANNOUNCEMENT_ATTRIBUTE)
+            && self.expects_recorder()
+        {
+            return false;
+        }
+        track.is_mixed && !track.unheard_by.contains(sid) && listener.is_listening_phone()
+    }
+
+    /// Tells phones once that the room has audio which they cannot hear.
+    pub(super) fn notify_encrypted(&mut self) {
+        if !self
+            .participants
+            .iter()
+            .any(Participant::has_encrypted_audio)
+        {
+            return;
+        }
+        for participant in &mut self.participants {
+            participant.notify_encrypted(&mut self.outputs);
+        }
+    }
+
+    /// Whether the speech of a client may still be on its way to a phone: to this one, or to any if `phone` is `None`.
+    #[must_use]
+    pub fn may_be_playing_to(&self, phone: Option<&ParticipantSid>) -> bool {
+        let is_meant = |one: &&Participant| phone.is_none_or(|sid| one.sid() == sid);
+        // The client may have left a moment ago, so its former tracks count.
+        self.has_had_client_track
+            && self
+                .participants
+                .iter()
+                .filter(is_meant)
+                .any(Participant::is_listening_phone)
+    }
+}
+
+/// Callers that wait until an agent or a person attends to them.
+impl Room {
+    /// Whether the participant is a caller that waits, and so believes that no other caller hears it.
+    #[must_use]
+    pub fn is_waiting(&self, participant: &ParticipantSid) -> bool {
+        let found = self
+            .position(participant)
+            .map(|index| &self.participants[index]);
+        found.is_some_and(Participant::is_waiting)
+    }
+
+    pub(super) fn has_attendant(&self) -> bool {
+        self.participants.iter().any(Participant::is_attendant)
+    }
+
+    /// Ends the wait of callers if a new or changed participant attends to them.
+    pub(super) fn end_waits(&mut self, changed: usize) {
+        if self.participants[changed].is_attendant() {
+            self.set_attended(true);
+        }
+    }
+
+    /// Lets callers wait again if their agent has left, because another worker may take over. A person who leaves has no
+    /// such successor.
+    pub(super) fn resume_waits(&mut self, left: &Participant) {
+        if left.profile().kind == ParticipantKind::Agent && !self.has_attendant() {
+            self.set_attended(false);
+        }
+    }
+
+    fn set_attended(&mut self, is_attended: bool) {
+        for caller in &mut self.participants {
+            caller.set_attended(is_attended, &mut self.outputs);
+        }
+    }
+}
