@@ -126,6 +126,7 @@ impl Dispatcher {
         let job = self
             .jobs
             .get_mut(job)
+            // Any worker of this round may answer: a late acceptance counts while no other worker has accepted.
             .filter(|job| job.is_waiting() && job.asked.contains(worker))?;
         match answer {
             Availability::Accepted(identity) => {
@@ -146,6 +147,7 @@ impl Dispatcher {
                 self.pool.report(job, JobFault::Declined);
                 self.pool.offer(job, now);
             }
+            // The worker's turn has passed, and the next one has been asked already.
             Availability::Declined => {}
         }
         None
@@ -215,12 +217,14 @@ impl Dispatcher {
         let pool = &mut self.pool;
         for job in self.jobs.values_mut() {
             let is_due = job.deadline().is_some_and(|at| at <= now);
+            // After a pause of this node, missing agents are on their way back, and must not be replaced.
             if !is_due || (is_recovering && job.is_assigned()) {
                 continue;
             }
             pool.terminate(job);
             match job.state {
                 JobState::Pending => {
+                    // A new round begins, in which every worker is asked again.
                     job.asked.clear();
                     pool.offer(job, now);
                 }

@@ -99,6 +99,7 @@ impl Pool {
             is_demoted(one_id).cmp(&is_demoted(other_id)).then(by_load)
         });
         if let Some((id, worker)) = best {
+            // Counted at once, so that a burst of jobs is spread before the worker's next report.
             worker.status.jobs = worker.status.jobs.saturating_add(1);
             job.asked.push(id.clone());
             job.worker = Some(id.clone());
@@ -139,6 +140,7 @@ impl Pool {
     }
 
     pub(crate) fn report(&mut self, job: &mut Job, fault: JobFault) {
+        // Rounds of offers repeat, so a fault is only reported when it changes.
         if job.fault.replace(fault.clone()).as_ref() != Some(&fault) {
             self.outputs
                 .push_back(Output::Report(job.id.clone(), fault));

@@ -63,6 +63,7 @@ impl ComfortNoise {
                 .random
                 .wrapping_mul(1_664_525)
                 .wrapping_add(1_013_904_223);
+            // The high bits, because the low bits of a linear congruential generator have short periods.
             let [high, low, _, _] = self.random.to_be_bytes();
             let uniform = f32::from(i16::from_be_bytes([high, low])) / 32_768.0;
             *sample = rounded(self.filtered(uniform * self.amplitude));

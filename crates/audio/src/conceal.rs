@@ -135,6 +135,7 @@ fn correlation(signal: &[f32], rate: usize, period: usize) -> f32 {
     let latest = signal.len() - rate * 10 / 1000;
     let recent = &signal[latest..];
     let before = &signal[latest - period..][..recent.len()];
+    // Adding 1 avoids a division by zero in silence.
     dot(recent, before) / (dot(before, before).sqrt() + 1.0)
 }
 

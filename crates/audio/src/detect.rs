@@ -41,6 +41,7 @@ impl DtmfDetector {
             self.frames = 1;
         }
         self.gap = 0;
+        // Equal and not greater, so that a key that is held is reported once.
         heard.filter(|_| self.frames == MIN_FRAMES)
     }
 }

@@ -23,6 +23,7 @@ impl NoiseSuppressor {
     pub fn process(&mut self, room: &mut [i16; ROOM_FRAME]) {
         let mut noisy = [0.0; DenoiseState::FRAME_SIZE];
         let mut clean = [0.0; DenoiseState::FRAME_SIZE];
+        // RNNoise works on frames of 10 ms.
         for half in room.chunks_exact_mut(DenoiseState::FRAME_SIZE) {
             for (sample, from) in noisy.iter_mut().zip(half.iter()) {
                 *sample = f32::from(*from);

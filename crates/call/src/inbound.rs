@@ -122,6 +122,7 @@ impl InboundCall {
             requested_end: None,
             callees: Callees::None,
         };
+        // The prompt and the digits need media, so the call is answered before it has a room.
         if config.asks_pin {
             call.outputs.push_back(Output::Answer);
             call.ask_pin();
@@ -264,6 +265,7 @@ impl InboundCall {
 
     /// The next action to carry out.
     pub fn poll_output(&mut self) -> Option<Output> {
+        // The first 180 waits for all other outputs, so that a call which is answered or refused at once sends none.
         if self.outputs.is_empty()
             && let State::Ringing { has_rung, .. } = &mut self.state
             && !std::mem::replace(has_rung, true)
@@ -296,6 +298,7 @@ impl InboundCall {
             self.outputs.push_back(Output::RingCallees);
         }
         match self.state {
+            // The caller can only hear the sounds of a wait policy in an answered call.
             State::Ringing { .. } if has_sound || self.may_answer(heard) => self.answer(),
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
             State::Active => self.activate(),
@@ -370,6 +373,7 @@ impl InboundCall {
     }
 
     fn on_cancelled(&mut self) {
+        // A CANCEL that has crossed the 200 has no effect (RFC 3261 §9.2).
         if self.is_answered() {
             return;
         }
@@ -394,6 +398,7 @@ impl InboundCall {
             // A reliable provisional response was never acknowledged (RFC 3262 §3).
             return self.end(504, ReasonCode::NoAck);
         }
+        // The wait for the ACK is over, so the BYE may be sent now (RFC 3261 §15).
         self.acked = true;
         let reason = match self.state {
             // A peer that sends neither ACK nor media is unreachable, so the missing ACK is the cause.
@@ -408,6 +413,7 @@ impl InboundCall {
     }
 
     fn on_bye(&mut self) {
+        // A BYE in an early dialog leaves the INVITE pending, which still needs its response (RFC 3261 §15.1.2).
         if !self.is_answered() {
             self.outputs.push_back(Output::Refuse {
                 status: 487,
@@ -492,6 +498,7 @@ impl InboundCall {
             return;
         }
         if !self.acked {
+            // The first reason is the one that is recorded.
             if !matches!(self.state, State::Closing(_)) {
                 self.state = State::Closing(reason);
             }

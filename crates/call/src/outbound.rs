@@ -84,6 +84,7 @@ impl OutboundCall {
     #[must_use]
     pub fn with_role(mut self, role: Option<BranchRole>, now: Instant) -> Self {
         self.role = role;
+        // A standby branch only enters the room once it is connected, so its INVITE is sent at once.
         if role == Some(BranchRole::Standby) {
             self.outputs.clear();
             self.on_entered(now);
@@ -271,6 +272,7 @@ impl OutboundCall {
     }
 
     fn on_early_media(&mut self) {
+        // A standby branch is not in the room, so nobody could hear its early media.
         if matches!(self.state, State::Calling { .. }) && self.role != Some(BranchRole::Standby) {
             self.outputs.push_back(Output::StartEarly);
         }
@@ -359,6 +361,7 @@ impl OutboundCall {
         match self.state {
             State::Over => return,
             State::Entering => {}
+            // The INVITE is over, so nothing is cancelled, and the record keeps the reason of the refusal.
             State::Refused { reason, .. } => return self.release(reason),
             State::Calling { .. } => self.outputs.push_back(Output::Cancel(reason)),
             State::Unsettled { .. } | State::Connecting | State::SendingDtmf | State::Active => {

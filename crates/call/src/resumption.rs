@@ -46,6 +46,7 @@ impl Resumption {
 
     /// Handles a final response without a usable answer. `glare_wait` applies after 491 (RFC 3261 §14.1).
     pub fn refused(&mut self, status: u16, glare_wait: Duration, now: Instant) {
+        // After 481 the peer has no dialog that a BYE could end (RFC 3261 §12.2.1.2).
         self.has_dialog = status != 481;
         match status {
             491 => self.retry_at(now + glare_wait),

@@ -93,6 +93,7 @@ impl Several {
     fn remove(&mut self, candidate: &Candidate) {
         self.ranked.remove(&Ranked(candidate.clone()));
         let of_pin = self.by_pin.get(&candidate.pin());
+        // Another rule may have taken the PIN already, if both change in one envelope.
         if of_pin.is_some_and(|other| other.is(candidate)) {
             self.by_pin.remove(&candidate.pin());
         }

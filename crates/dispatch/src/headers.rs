@@ -53,7 +53,9 @@ where
     }
     let custom = rules.iter().flat_map(|rules| &rules.to_attributes);
     let custom = custom.map(|(header, name)| (&**header, &**name));
+    // The peer chooses the values of header fields, and must not tie its participant to another call or account.
     let custom = custom.filter(|(_, name)| !RESERVED_ATTRIBUTES.contains(name));
+    // All well-known fields begin with `X-`, so one pass over the fields can save ten.
     let well_known = if fields().any(|(name, _)| is_extension(name)) {
         &WELL_KNOWN[..]
     } else {

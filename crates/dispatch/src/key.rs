@@ -59,6 +59,7 @@ impl Hasher {
 
     /// Hashes normalised numbers; `None` stands for any number.
     pub(crate) fn numbers(&self, caller: Option<&str>, called: Option<&str>) -> Numbers {
+        // No number may have the hash of the wildcard.
         let hash = |number: &str| self.0.hash_one(number).max(ANY + 1);
         Numbers {
             caller: caller.map_or(ANY, hash),

@@ -263,6 +263,7 @@ impl Matcher {
             is_source_refused |= outcome == Outcome::SourceNotAllowed;
             is_caller_refused |= outcome == Outcome::CallerNotAllowed;
             chosen = chosen.or((outcome == Outcome::Chosen).then_some(trunk));
+            // Only an explanation needs the trunks that are outranked.
             if chosen.is_some() && !R::IS_RECORDING {
                 return Ok(chosen);
             }
@@ -270,6 +271,8 @@ impl Matcher {
         if chosen.is_none() && is_source_refused {
             return Err(Refusal::SourceNotAllowed);
         }
+        // A trunk with `allowed_numbers` is only indexed under these callers, so the search above misses it for others.
+        // Their calls must be refused, and not fall through to rules without trunks.
         let is_restricted =
             || self.restricted.len() > 0 && self.restricted.get(call.key(Shape::Called)).is_some();
         if chosen.is_none() && (is_caller_refused || is_restricted()) {
@@ -386,6 +389,7 @@ impl Matcher {
             if is_added {
                 self.put_entry(trunk_filter, numbers);
             } else if self.has_entry(trunk_filter, numbers) {
+                // Only the trunk's own entry is removed: two trunks may swap their numbers in one envelope.
                 self.trunk_index.remove(numbers.own_key());
             }
             self.trunk_shapes.update_count(numbers.shape(), is_added);
@@ -422,6 +426,7 @@ impl Matcher {
         let old = self.rules.replace(&self.hasher, id, rule);
         let old = old.as_ref().map(|rule| &rule.spec.scope);
         let new = rule.map(|rule| &rule.spec.scope);
+        // An unchanged scope is refreshed only once.
         let old = old.filter(|old| Some(*old) != new);
         old.into_iter()
             .chain(new)
@@ -438,6 +443,7 @@ impl Matcher {
             let numbers = if trunk_filter.has_few_entries {
                 served_numbers(&self.hasher, &trunk_filter.trunk)
             } else if scope.numbers.is_empty() {
+                // The entries of such a trunk do not contain rules without called numbers.
                 Vec::new()
             } else {
                 self.hasher.pairs(&trunk.allowed_numbers, &scope.numbers)

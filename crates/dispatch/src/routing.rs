@@ -66,6 +66,7 @@ impl Routing {
             pin: PinInput::NotAsked,
             ..*call
         };
+        // As in a live call, the first decision only finds the trunk that challenges the caller.
         let trunk = self.matcher.evaluate(&attempt).trunk;
         attempt.authenticated = trunk
             .filter(|trunk| has_credentials(trunk))

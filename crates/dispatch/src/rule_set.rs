@@ -208,6 +208,7 @@ impl Many {
         let mut best: Option<(u8, &Candidate)> = None;
         for shape in self.shapes.present() {
             let wildcards = shape.wildcard_count();
+            // Shapes come in the order of their wildcards, and a rule with fewer of them always wins.
             if best.is_some_and(|(others, _)| others < wildcards) {
                 break;
             }

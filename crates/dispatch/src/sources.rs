@@ -18,6 +18,7 @@ impl Sources {
         };
         let mut ranges: Vec<(u128, u128)> = addresses.iter().map(range).collect();
         ranges.sort_unstable();
+        // Overlapping ranges are merged, so that only the last one that begins before an address can contain it.
         ranges.dedup_by(|next, last| {
             let meets = next.0 <= last.1;
             if meets {

@@ -118,6 +118,7 @@ impl<T: Keyed> Leaf<T> {
             if self.values.get(at)?.key() == key {
                 return Some(at);
             }
+            // Clears the lowest bit that is set.
             tagged &= tagged - 1;
         }
         (MAX_LEAF_VALUES..self.values.len()).find(|at| self.values[*at].key() == key)

@@ -74,6 +74,7 @@ impl<K: Copy + Eq + Hash, T> FairQueue<K, T> {
     pub fn pop(&mut self) -> Option<T> {
         loop {
             let key = self.turns.pop_front()?;
+            // `pop_of` may have emptied the queue out of turn. Its key is then dropped, and the next one is tried.
             let item = self.pop_of(key);
             if self.queues[&key].items.is_empty() {
                 self.queues.remove(&key);

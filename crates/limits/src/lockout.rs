@@ -84,6 +84,7 @@ impl Failures {
         self.count = self
             .current(now)
             .map_or(1, |(count, _)| count.saturating_add(1));
+        // The first failure begins the period of counting, and the last one the lock-out.
         if self.count == 1 || self.count == limit {
             self.expires_at = Some(now + duration);
         }

@@ -128,6 +128,7 @@ pub fn normalize(text: &str) -> Cow<'_, str> {
 /// Removes separators, URI parts and escapes from a number. Other texts only lose the URI parts and blanks around them.
 pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
     let rest = text.strip_prefix('+').unwrap_or(text);
+    // Nearly all numbers of calls are clean, and need no allocation.
     if rest.bytes().all(|octet| octet.is_ascii_alphanumeric()) {
         return Cow::Borrowed(text);
     }
@@ -141,6 +142,7 @@ pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
         inner = shorter;
     }
     match parse_number(inner) {
+        // The dots of an IPv4 address would otherwise be removed as separators.
         Ok(number) if !is_address(inner) => Cow::Owned(number),
         Ok(_) | Err(_) => Cow::Borrowed(inner),
     }

@@ -39,6 +39,7 @@ impl CallerPattern {
             });
         }
         let text = &*cleaned(text);
+        // `normalize` leaves texts with `*` unchanged, so only the digits in front of it are passed to it.
         let (head, rest) = match text.find('*') {
             Some(at) => text.split_at(at),
             None => (text, ""),

@@ -289,6 +289,7 @@ fn authority(rest: &str) -> &str {
 
 /// The host, with the brackets of an IPv6 address, and the port if there is one.
 fn host_and_port(authority: &str) -> Option<(&str, Option<&str>)> {
+    // An IPv6 address contains colons, so only its bracket ends it.
     let host_end = if authority.starts_with('[') {
         authority.find(']')? + 1
     } else {

@@ -109,6 +109,7 @@ fn changed_destinations(
     check_list(FIELD, Some(change))?;
     let mut texts = stored.to_texts();
     change_list(&mut texts, Some(change));
+    // Removing the last entry is meant to allow less, but would allow more.
     if texts.is_empty() && !stored.is_empty() && !change.clear {
         let text = "an empty list of destinations allows all countries: set \"extensions\" to allow none, or clear the list";
         return Err(Refusal::invalid(FIELD, text));

@@ -97,6 +97,7 @@ impl Accounts {
 
     /// Adds an account, or replaces the one with its id.
     pub fn insert(&mut self, account: &Arc<Account>) {
+        // The old user and number may differ from the new ones, and must leave their indexes.
         self.remove(&account.id);
         self.by_id.insert(Entry::new(account));
         self.by_user.insert(Entry::new(account));

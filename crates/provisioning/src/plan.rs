@@ -120,6 +120,7 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         }
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
+            // Not `check_wait`, which would also look for the trunk of a fallback.
             fallbacks(&rule.spec.attributes)?;
             if let Some(options) = &rule.spec.options {
                 check_rule_headers(&options.headers)?;

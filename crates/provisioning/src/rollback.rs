@@ -46,6 +46,7 @@ impl Rollback {
                 check_trunks(&plan.catalog, &draft)?;
             }
         }
+        // `plan` stamps an object that had been deleted as new, so its time of creation is put back.
         let earlier = draft.put.iter().map(|one| (one.id(), one.stamps()));
         let earlier: HashMap<_, _> = earlier.collect();
         for event in &mut plan.events {

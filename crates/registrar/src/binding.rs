@@ -47,6 +47,7 @@ impl ContactTexts {
             text.bytes()
                 .all(|octet| octet == b'\t' || !octet.is_ascii_control())
         };
+        // Control characters are refused, so no text contains the separator.
         let joined = texts.join("\n");
         (joined.len() <= Self::MAX_OCTETS && texts.iter().all(is_plain))
             .then(|| Self(joined.into()))
@@ -152,6 +153,7 @@ impl Binding {
 
     /// The copy with the greater version wins.
     pub(crate) fn version(&self) -> impl Ord + use<> {
+        // A removal keeps the time of its binding, and wins the tie. It thus never undoes a newer registration.
         (self.updated_at, self.is_removed, self.node)
     }
 }

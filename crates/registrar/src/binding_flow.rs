@@ -78,6 +78,7 @@ impl Listeners {
             flow.listener = Arc::clone(equal);
             return;
         }
+        // A listener that only this list holds has no flow left.
         self.0.retain(|known| Arc::strong_count(known) > 1);
         if self.0.len() < MAX_LISTENERS {
             self.0.push(Arc::clone(&flow.listener));

@@ -27,5 +27,6 @@ pub(crate) fn of_uri(uri: &str) -> u64 {
     let (user, rest) = uri.split_once('@').unwrap_or(("", uri));
     rest.split(';')
         .map(|part| of(part.bytes().map(|octet| octet.to_ascii_lowercase())))
+        // A sum does not depend on the order of its parts.
         .fold(of(user.bytes()), u64::wrapping_add)
 }

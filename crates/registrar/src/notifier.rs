@@ -110,10 +110,12 @@ impl Notifier {
 
     /// Handles a response to a NOTIFY, or its timeout as 408. A failure ends the subscription (RFC 6665 §4.2.2).
     pub fn handle_response(&mut self, owner: u64, status: u16) {
+        // The upper half is the `owner_kind` that was passed to `notify`.
         let id = owner as u32;
         match (status, self.by_id.get_mut(&id)) {
             (..200, _) | (_, None) => {}
             (200..300, Some(subscription)) => {
+                // Changes were held back while the NOTIFY was pending.
                 subscription.awaits_response = false;
                 self.due.insert(id);
             }

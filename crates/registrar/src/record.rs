@@ -70,6 +70,7 @@ impl Record {
                 |new: &Binding| new.has_key_of(old) || (new.reg_id == 0 && new.uri() == old.uri());
             request.removes_all || bindings.iter().any(names)
         };
+        // An equal CSeq is accepted, against RFC 3261 §10.3: with fresh credentials it cannot be a delayed copy.
         let is_later = |old: &Binding| {
             old.is_live(now) && old.call_id_hash == request.call_id_hash && old.cseq > request.cseq
         };

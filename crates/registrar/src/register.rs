@@ -86,6 +86,7 @@ impl<'a> Register<'a> {
             }
         }
         let added = request.added().count();
+        // `*` is only valid alone, and with `Expires: 0` (RFC 3261 §10.3, step 6).
         let is_bad_wildcard = request.removes_all
             && (expires != Some(Duration::ZERO) || !request.contacts.is_empty());
         if added > policy.max_contacts {
@@ -118,6 +119,7 @@ impl<'a> Register<'a> {
         let instance = param(b"+sip.instance")
             .and_then(instance)
             .unwrap_or_default();
+        // Without an instance, `reg-id` is ignored (RFC 5626 §6).
         let reg_id =
             param(b"reg-id").filter(|_| !instance.is_empty() && self.supports(b"outbound"));
         if reg_id.is_some() && !self.has_outbound_hop() {
@@ -218,6 +220,7 @@ impl<'a> Register<'a> {
         if !self.path.is_empty() {
             return hop.ip() == peer.ip();
         }
+        // A NAT shows in a Via whose address or port is not the source of the request.
         let via_port = via.port().unwrap_or(transport.default_port());
         let has_other_port =
             via.rport() != Rport::Absent && via_port == hop.port() && via_port != peer.port();
@@ -267,6 +270,7 @@ impl<'a> Register<'a> {
             .expires_at
             .unix_nanos
             .saturating_sub(now.unix_nanos)
+            // Rounded up, because `expires=0` would tell the phone that its binding is gone.
             .div_ceil(1_000_000_000);
         let mut value = ["<", binding.uri(), ">;expires=", &left_s.to_string()].concat();
         // Writing to a string cannot fail.

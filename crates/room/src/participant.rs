@@ -109,6 +109,7 @@ impl Participant {
 
     pub(crate) fn info(&self) -> ParticipantInfo {
         let profile = &self.profile;
+        // A hold is shown as a mute, but the track keeps its own flag, so that an earlier mute outlasts the hold.
         let is_held = self.hold().is_some();
         let shown = |track: &Track| TrackInfo {
             is_muted: track.info.is_muted || is_held,

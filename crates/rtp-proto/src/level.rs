@@ -19,6 +19,7 @@ const END: u8 = 15;
 #[must_use]
 pub fn audio_level(packet: &[u8], number: u8) -> Option<AudioLevel> {
     let first = *packet.first()?;
+    // The X bit: the packet has a header extension (RFC 3550 §5.1).
     if first & 0x10 == 0 {
         return None;
     }
@@ -31,8 +32,10 @@ pub fn audio_level(packet: &[u8], number: u8) -> Option<AudioLevel> {
     let mut elements = rest.get(..4 * words)?;
     while let Some((head, rest)) = elements.split_first() {
         let id = head >> 4;
+        // The field holds the length minus one (RFC 8285 §4.2).
         let length = usize::from(head & 0x0f) + 1;
         match id {
+            // ID 0 is an octet of padding.
             0 => elements = rest,
             END => return None,
             _ => {

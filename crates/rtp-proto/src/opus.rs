@@ -14,6 +14,7 @@ pub fn opus_ms(packet: &[u8]) -> Option<u16> {
         mode @ 12..=15 => [40, 80][usize::from(mode % 2)],
         mode => [10, 20, 40, 80][usize::from(mode % 4)],
     };
+    // Code 3 has the number of frames in the second octet (§3.2.5).
     let frames = match toc & 3 {
         0 => 1,
         1 | 2 => 2,
@@ -53,6 +54,7 @@ impl OpusFrames {
         let Some((toc, rest)) = packet.split_first() else {
             return false;
         };
+        // The two low bits only tell the number of frames.
         let kind = toc & !3;
         let is_new = self.lengths.is_empty();
         // Frames of 2.5 and 5 ms have no duration in whole steps of 10 ms, so they would never be taken.

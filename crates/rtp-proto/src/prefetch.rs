@@ -8,6 +8,7 @@ const LINE: usize = 64;
 pub fn prefetch<T: ?Sized>(value: &T) {
     let start = std::ptr::from_ref(value).cast::<u8>();
     let size = size_of_val(value);
+    // The last octet is named too, because a value that is not aligned reaches into one more line.
     for offset in (0..size).step_by(LINE).chain(size.checked_sub(1)) {
         branches::prefetch_read_data::<_, 0>(start.wrapping_add(offset));
     }

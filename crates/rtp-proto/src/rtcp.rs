@@ -75,6 +75,7 @@ pub fn report(
         }
     }
     if let Some(reception) = reception {
+        // The field is a signed number of 24 bits (§6.4.1).
         let lost = reception.lost.min(0x7f_ffff).to_be_bytes();
         body.extend(reception.ssrc.to_be_bytes());
         body.extend([reception.fraction_lost, lost[1], lost[2], lost[3]]);
@@ -108,15 +109,18 @@ pub fn bye(ssrc: u32, cname: &str) -> Vec<u8> {
 fn description(ssrc: u32, cname: &str) -> Vec<u8> {
     let cname = &cname.as_bytes()[..cname.len().min(255)];
     let mut body = ssrc.to_be_bytes().to_vec();
+    // The item type CNAME (§6.5.1).
     body.push(1);
     body.push(u8::try_from(cname.len()).unwrap_or(u8::MAX));
     body.extend(cname);
+    // A null octet ends the list of items, and more of them pad it to 32 bits (§6.5).
     body.push(0);
     body.resize(body.len().next_multiple_of(4), 0);
     packet(1, SOURCE_DESCRIPTION, &body)
 }
 
 fn packet(count: u8, kind: u8, body: &[u8]) -> Vec<u8> {
+    // The field counts words minus one, which leaves out the word of the header.
     let words = u16::try_from(body.len() / 4).unwrap_or(u16::MAX);
     let [high, low] = words.to_be_bytes();
     let mut octets = vec![2 << 6 | count, kind, high, low];
@@ -139,6 +143,7 @@ pub fn parse_reports(octets: &[u8], ours: u32) -> (Option<SenderReport>, Option<
         let blocks = match *kind {
             SENDER_REPORT => {
                 sender = sender_report(body).or(sender);
+                // The blocks follow the sender's SSRC and 20 octets of sender information.
                 body.get(24..)
             }
             RECEIVER_REPORT => body.get(4..),

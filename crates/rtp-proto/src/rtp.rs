@@ -38,6 +38,7 @@ impl<'a> RtpPacket<'a> {
         }
         let start = payload_at(octets).ok_or(BadRtp)?;
         let mut payload = octets.get(start..).ok_or(BadRtp)?;
+        // With the P bit, the last octet counts the padding, itself included (§5.1).
         if fixed[0] & 0x20 != 0 {
             let padding = usize::from(*payload.last().ok_or(BadRtp)?);
             let length = payload

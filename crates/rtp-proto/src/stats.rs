@@ -52,6 +52,7 @@ impl ReceiveStats {
         if ahead < MAX_DROPOUT {
             self.highest += u32::from(ahead);
         } else if ahead < u16::MAX - MAX_DROPOUT {
+            // One packet that is far off may be a stray. Only two in sequence show a restart (§A.1).
             if self.restarts_at.replace(sequence.wrapping_add(1)) != Some(sequence) {
                 return;
             }
@@ -72,6 +73,8 @@ impl ReceiveStats {
             let step = u32::try_from((transit - last).unsigned_abs()).unwrap_or(u32::MAX);
             // A larger step is a wrap or pause of the timestamp, not jitter.
             if step < self.clock {
+                // The jitter moves by a sixteenth of its distance to the step, in integers that are scaled by 16
+                // (§A.8).
                 self.jitter = (self.jitter + step).saturating_sub((self.jitter + 8) >> 4);
             }
         }
@@ -122,6 +125,7 @@ impl ReceiveStats {
         let received = self.received - self.received_prior;
         self.expected_prior = self.expected();
         self.received_prior = self.received;
+        // Duplicates can make more packets arrive than were expected, which counts as no loss (§6.4.1).
         let lost = expected.saturating_sub(received);
         let fraction = (lost << 8).checked_div(expected).unwrap_or(0).min(255);
         let (last_report, delay) = self.last_report.map_or((0, 0), |(ntp, at)| {

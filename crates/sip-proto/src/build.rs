@@ -100,6 +100,7 @@ impl Builder {
         octets.extend_from_slice(b"SIP/2.0 ");
         push_number(&mut octets, status);
         octets.push(b' ');
+        // A line end in the reason phrase would start a header field.
         octets.extend(reason.bytes().filter(|octet| !octet.is_ascii_control()));
         octets.extend_from_slice(b"\r\n");
         Self { octets }
@@ -184,6 +185,7 @@ impl Builder {
             }
             is_top = false;
             self.top_via(&top, source);
+            // The line has no further values.
             if top.text.len() == line.len() {
                 continue;
             }
@@ -201,15 +203,18 @@ impl Builder {
 
     fn top_via(&mut self, via: &Via<'_>, source: SocketAddr) {
         let value = via.text;
+        // A socket of both families reports an IPv4 source as an IPv4-mapped IPv6 address.
         let ip = source.ip().to_canonical();
         let asked = via.rport() == Rport::Requested;
         let matches_source = via.ip().is_some_and(|sent_by| sent_by.to_canonical() == ip);
+        // With `rport`, `received` is added even if it equals sent-by (RFC 3581 §4).
         if matches_source && !asked {
             return self.raw_header("Via", value);
         }
         let text = &mut self.octets;
         text.extend_from_slice(b"Via: ");
         let from = text.len();
+        // The sender's own values are left out, so that neither parameter appears twice.
         if asked || via.params().get(b"received").is_some() {
             text.extend_from_slice(value[..value.len() - via.params().0.len()].trim_ascii_end());
             for (name, value) in via.params().iter() {
@@ -262,6 +267,7 @@ impl Builder {
         if !body.is_empty() {
             self.header("Content-Type", content_type);
         }
+        // Written even without a body: on a stream it marks the end of the message (RFC 3261 §18.3).
         self.octets.extend_from_slice(b"Content-Length: ");
         push_number(&mut self.octets, body.len());
         self.octets.extend_from_slice(b"\r\n\r\n");

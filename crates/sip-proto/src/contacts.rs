@@ -48,6 +48,7 @@ fn thousandths(text: &[u8]) -> Option<u16> {
         "1" => 1000,
         _ => return None,
     };
+    // Padded on the right, because `.5` is 500 thousandths.
     let part: u16 = format!("{part:0<3}").parse().ok()?;
     Some(whole + part).filter(|sum| *sum <= 1000)
 }

@@ -17,6 +17,7 @@ impl<'a> CSeq<'a> {
     pub fn parse(text: &'a [u8]) -> Result<Self, HeaderError> {
         let mut cursor = Cursor::new(trim(text));
         let sequence = number(cursor.take_while(|octet| octet.is_ascii_digit()))
+            // RFC 3261 §8.1.1.5.
             .filter(|sequence| *sequence < 1 << 31)
             .ok_or(HeaderError("the number in CSeq is not below 2^31"))?;
         cursor.skip_space();

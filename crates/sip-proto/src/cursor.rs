@@ -151,6 +151,7 @@ pub(crate) fn list(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     let mut rest = Some(text);
     std::iter::from_fn(move || {
         let text = rest?;
+        // Most lists have one value, which needs no tracking of quotes and brackets.
         if memchr::memchr(b',', text).is_none() {
             rest = None;
             return Some(trim(text));

@@ -92,6 +92,7 @@ impl Dialog {
             ),
             remote_target: target.as_target().into(),
             route_set: routes(invite),
+            // Each direction counts on its own, and ours may begin at any number (RFC 3261 §12.2.1.1).
             local_sequence: sequence,
             remote_sequence: Some(sequence),
             is_secure: is_secure(invite, flow),
@@ -164,6 +165,7 @@ impl Dialog {
     /// responses (RFC 3261 §13.2.2.4).
     pub fn confirm(&mut self, response: &Message) {
         self.route_set = routes(response);
+        // Each proxy adds itself at the top, so the caller's nearest hop comes last (RFC 3261 §12.1.2).
         self.route_set.reverse();
         self.refresh(response);
     }
@@ -317,6 +319,7 @@ impl Dialog {
         let mut routes: Vec<Vec<u8>> = self.route_set.iter().map(|one| one.to_vec()).collect();
         let mut uri = self.remote_target.to_vec();
         let is_strict = routes.first().is_some_and(|first| !is_loose(first));
+        // A strict router expects itself in the Request-URI, and the target as the last route (RFC 3261 §12.2.1.1).
         if is_strict {
             let first = routes.remove(0);
             routes.push([b"<", &*uri, b">"].concat());
@@ -369,6 +372,7 @@ impl Dialog {
             Transport::Udp => self.flow.peer,
             // The source port of a connection is ephemeral: the peer does not listen there.
             Transport::Tcp | Transport::Tls => SocketAddr::new(self.flow.peer.ip(), port),
+            // A WebSocket client accepts no connections, so only the one that it opened reaches it.
             Transport::Ws | Transport::Wss => return self.flow,
         };
         let peer = address.filter(is_reachable).unwrap_or(source);
@@ -440,6 +444,7 @@ fn routes(message: &Message) -> Vec<Box<[u8]>> {
 /// The addresses of all hops of a request, both as they name themselves and as the next hop saw them. A caller behind a
 /// proxy without Record-Route sends its later requests directly.
 fn via_addresses(request: &Message) -> SmallVec<[IpAddr; 2]> {
+    // The topmost Via has been parsed with the message.
     let vias = request.list(HeaderName::Via).take(MAX_VIAS).skip(1);
     let vias = request
         .top_via()

@@ -191,6 +191,7 @@ impl DialogClient {
             && let Some(digest) = &mut self.digest
         {
             self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
+            // The request is composed again, because its repetition needs a higher CSeq number (RFC 3261 §22.2).
             if digest.take_challenge(&message, self.seed).is_ok() {
                 self.send(dialog, request, endpoint, now);
                 return None;
@@ -208,6 +209,7 @@ impl DialogClient {
             if matches!(method, Method::Invite | Method::Update) {
                 dialog.refresh(&message);
             }
+            // The ACK is composed after the refresh, so that it goes to the new target.
             if method == Method::Invite {
                 let (ack, to) = dialog.ack(sequence);
                 endpoint.acknowledge(tx, dialog.remote_tag(), &ack, to);

@@ -128,6 +128,7 @@ impl Credentials {
         let part = |name| parts.get(name);
         let need = |name, missing| part(name).map(Cow::into_owned).ok_or(HeaderError(missing));
         let algorithm = match part("algorithm") {
+            // MD5 is the default (RFC 2617 §3.2.1).
             None => Algorithm::Md5,
             Some(name) => {
                 Algorithm::of(&name).ok_or(HeaderError("the digest algorithm is unknown"))?
@@ -191,6 +192,7 @@ impl Credentials {
     /// Whether the credentials match this password. Takes the same time if they do not.
     #[must_use]
     pub fn prove(&self, username: &str, realm: &str, password: &str, method: &[u8]) -> bool {
+        // `&` and `|` evaluate both sides. With `&&`, the time would tell whether the user exists.
         let names = constant_time_eq(&self.username, username.as_bytes())
             & constant_time_eq(&self.realm, realm.as_bytes());
         // RFC 2617 §3.2.2.2 hashes the text between the quotes. Some clients include the escapes, some do not.
@@ -209,6 +211,7 @@ impl Credentials {
         let secret = hash(&[username.as_bytes(), realm.as_bytes(), password.as_bytes()]);
         let request = hash(&[method, &self.uri]);
         let expected = match &self.qop_auth {
+            // Without `qop`, the response has the form of RFC 2069 (RFC 2617 §3.2.2.1).
             None => hash(&[secret.as_bytes(), &self.nonce, request.as_bytes()]),
             Some((_, count, cnonce)) => hash(&[
                 secret.as_bytes(),
@@ -392,6 +395,7 @@ impl NonceKeeper {
         else {
             return Err(Nonce::Foreign);
         };
+        // The seal is checked first: the time and the number of a forged nonce mean nothing.
         let expected = hex(&self.seal(source, issued, number));
         if !constant_time_eq(seal.as_bytes(), expected.as_bytes()) {
             return Err(Nonce::Foreign);
@@ -399,6 +403,7 @@ impl NonceKeeper {
         if unix_s.saturating_sub(issued) > Self::LIFETIME_S || number <= self.forgotten {
             return Err(Nonce::Stale);
         }
+        // Credentials without `qop` have no count, so their nonce is accepted only once.
         let count = credentials.count().unwrap_or(1);
         if self.used.get(&number).is_some_and(|last| count <= *last) {
             return Err(Nonce::Stale);

@@ -54,6 +54,7 @@ fn signal_of_line(line: &[u8]) -> Option<&[u8]> {
 fn digit(signal: &[u8]) -> Option<Option<char>> {
     const DIGITS: &[u8; 16] = b"0123456789*#ABCD";
     const FLASH: usize = 16;
+    // A single character is the key itself. The event codes 0 to 9 read the same.
     if let [letter] = signal {
         let letter = letter.to_ascii_uppercase();
         return DIGITS.contains(&letter).then(|| Some(char::from(letter)));

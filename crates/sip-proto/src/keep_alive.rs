@@ -35,6 +35,7 @@ impl KeepAlive {
         let Self::Stun(id) = self else {
             return None;
         };
+        // The address is XORed with the cookie and the transaction ID, so that no NAT rewrites it.
         let masked = |octets: &[u8]| -> Vec<u8> {
             octets
                 .iter()

@@ -137,6 +137,7 @@ impl Destination {
             return Located::Found(Vec::new());
         };
         let preferred = transports.first().copied();
+        // An IP address needs no look-up (RFC 3263 §4.2).
         if let (Ok(ip), Some(transport)) = (self.host.parse::<IpAddr>(), preferred) {
             let port = self.port.unwrap_or_else(|| transport.default_port());
             let target = Target {
@@ -150,6 +151,7 @@ impl Destination {
                     .collect(),
             );
         }
+        // With an explicit port, only addresses are looked up (§4.2).
         let (Some(transport), None) = (preferred, self.port) else {
             return match (preferred, self.port) {
                 (Some(transport), Some(port)) => {
@@ -177,9 +179,11 @@ impl Destination {
             let records = answers.srv.get(name).map_or(&[][..], Vec::as_slice);
             has_records |= !records.is_empty();
             let ordered = order(records, &mut rng).into_iter().take(Self::MAX_RECORDS);
+            // The target `.` says that the service is not offered (RFC 2782). It still counts as a record.
             let present = ordered.filter(|record| record.target != ".");
             hosts.extend(present.map(|record| (*transport, record.target.clone(), record.port)));
         }
+        // Without SRV records, the host itself is tried at the default port (§4.2).
         if !has_records {
             hosts.push((transport, self.host.clone(), transport.default_port()));
         }
@@ -208,6 +212,7 @@ impl Destination {
         answers: &Answers,
     ) -> Result<Vec<Service>, Question> {
         let by_name = |transport: &Transport| (*transport, transport.service(&self.host));
+        // NAPTR only serves to choose the transport (§4.1).
         if self.transport.is_some() {
             return Ok(transports.iter().map(by_name).collect());
         }

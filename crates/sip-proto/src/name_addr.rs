@@ -44,6 +44,7 @@ impl<'a> NameAddr<'a> {
                 .ok_or(HeaderError("a < has no matching >"))?,
             None => {
                 let uri = cursor.take_while(|octet| !matches!(octet, b';' | b' ' | b'\t'));
+                // RFC 3261 §20.10: without brackets, these could belong to the URI or to the field.
                 if uri.contains(&b'?') || uri.contains(&b',') {
                     return Err(HeaderError("a URI with ? or , must be enclosed in <>"));
                 }
@@ -168,6 +169,7 @@ struct Display<'a> {
 impl<'a> Display<'a> {
     /// Consumes the display name and `<`. Returns `None` if the value has no angle brackets.
     fn read(cursor: &mut Cursor<'a>) -> Result<Option<Self>, HeaderError> {
+        // A quoted name may contain `<`, so it is tried before the search for the bracket.
         let mut ahead = *cursor;
         if let Ok(text) = ahead.quoted() {
             ahead.skip_space();

@@ -158,6 +158,7 @@ impl OutgoingRequest {
     fn via(&self, branch: &str, flow: Flow) -> String {
         let transport = flow.transport.as_str();
         let sent_by = self.host.or_address(flow.advertised);
+        // `rport` asks for responses at our source port, which reach this node behind a NAT too (RFC 3581 §3).
         format!("SIP/2.0/{transport} {sent_by};branch={branch};rport")
     }
 }

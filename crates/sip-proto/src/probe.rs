@@ -175,6 +175,7 @@ impl Probe {
     fn record_result(&mut self, status: Option<u16>, round_trip: Option<Duration>, now: Instant) {
         self.open = None;
         self.health = match status {
+            // Any other status, even a refusal of OPTIONS, shows that the target serves requests.
             None | Some(503) => Health::Down,
             Some(_) => Health::Up,
         };
@@ -207,6 +208,7 @@ impl Probe {
             .seed
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
+        // The low bits of a linear congruential generator have short periods.
         let less = (self.seed >> 33) % (thousandths + 1);
         time * u32::try_from(1000 - less).unwrap_or(1000) / 1000
     }

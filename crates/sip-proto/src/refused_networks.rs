@@ -48,6 +48,7 @@ impl RefusedNetworks {
         let refused = refused.into_iter().map(|network| (network, true));
         let allowed = allowed.into_iter().map(|network| (network, false));
         let mut networks: Vec<(IpNet, bool)> = refused.chain(allowed).collect();
+        // The sort is stable and refused networks come first, so they win over equal allowed ones.
         networks.sort_by_key(|(network, _)| Reverse(network.prefix_len()));
         Self {
             networks: networks.into(),
@@ -95,6 +96,7 @@ impl RefusedNetworks {
     pub fn is_own(&self, transport: Transport, address: SocketAddr, source: IpAddr) -> bool {
         let ip = address.ip().to_canonical();
         let is_here = ip.is_loopback() || ip == source.to_canonical();
+        // TCP, TLS and WebSocket share the port numbers of TCP.
         let is_datagram = |transport| transport == Transport::Udp;
         self.own.iter().any(|own| {
             let own_ip = own.address.ip();

@@ -171,6 +171,7 @@ impl Registrant {
         if self.is_ending() {
             return;
         }
+        // A pending REGISTER may have succeeded, although its response has not arrived.
         let may_be_there = self.until.is_some() || self.open.is_some();
         self.release_open(endpoint, now);
         self.next = None;
@@ -244,6 +245,8 @@ impl Registrant {
                 self.target_failed(endpoint, now);
                 self.wait_at_least(at_least, now);
             }
+            // The registrar has rejected the request itself. Neither another target nor a quick retry would change
+            // that.
             _ => {
                 let at_least = retry_after(message).max(MAX_WAIT);
                 self.record_failure(now);
@@ -287,6 +290,7 @@ impl Registrant {
         self.state = RegistrationState::Registered;
         self.failures = 0;
         self.until = Some(now + Duration::from_secs(granted_s.into()));
+        // Four fifths of the time, which leaves the rest for retries.
         self.next = Some(now + Duration::from_millis(u64::from(granted_s) * 800));
     }
 
@@ -334,6 +338,7 @@ impl Registrant {
             self.until = None;
             self.state = RegistrationState::Failed;
         }
+        // The exponent is bounded, so that the shift cannot overflow.
         let doubled = FIRST_WAIT.saturating_mul(1 << (self.failures - 1).min(16));
         let longest = doubled.min(MAX_WAIT);
         // Between half of the wait and all of it, so that registrations that failed together do not retry together.
@@ -360,6 +365,7 @@ impl Registrant {
             return;
         };
         self.sequence += 1;
+        // An expiry of 0 removes the binding (RFC 3261 §10.2.2).
         let expires_s = if self.is_ending() { 0 } else { self.expires_s };
         let Binding {
             registrar,
@@ -397,6 +403,7 @@ impl Registrant {
             .seed
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
+        // The low bits of a linear congruential generator have short periods.
         self.seed >> 33
     }
 }

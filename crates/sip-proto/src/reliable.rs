@@ -110,6 +110,7 @@ impl Reliable {
         if open.again_at > now {
             return None;
         }
+        // Unlike that of a 2xx, this interval has no cap at T2 (RFC 3262 §3).
         open.wait *= 2;
         open.again_at = now + open.wait;
         Some(ReliableDue::Repeat)

@@ -74,6 +74,7 @@ impl StreamFramer {
             self.buffer.advance(1);
         }
         let Some(head) = Head::find(&self.buffer[self.searched..]) else {
+            // The empty line may have begun in the last two octets.
             self.searched = self.buffer.len().saturating_sub(b"\n\r".len());
             if self.buffer.len() > self.limits.header_octets {
                 return Err(too_large(
@@ -84,6 +85,7 @@ impl StreamFramer {
             return Ok(None);
         };
         let head_end = std::mem::take(&mut self.searched) + head.end;
+        // The header is scanned alone first, because only its Content-Length tells where the message ends.
         let header = Bytes::copy_from_slice(&self.buffer[..head_end]);
         let (message, fault) = scan(header, &self.limits)?;
         if let Some((kind, reason)) = fault {

@@ -43,6 +43,7 @@ impl<K: Eq + Hash, V> Table<K, V> {
         let len = self.0.len();
         let capacity = self.0.capacity();
         if capacity > MIN_CAPACITY && len < capacity / SHRINK_RATIO {
+            // Half of the capacity stays free, so that the table does not grow again at once.
             self.0.shrink_to((2 * len).max(MIN_CAPACITY));
         }
         removed

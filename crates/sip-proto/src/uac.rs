@@ -331,6 +331,7 @@ impl Uac {
             endpoint.unresponsive_targets().remove(&attempt.flow);
         }
         match message.status() {
+            // A 100 shows that the target is alive, but says nothing about the callee.
             0..=100 => self.stop_failover(),
             101..=199 => self.handle_progress(message, flow, endpoint, now),
             200..=299 => self.handle_answer(&message, flow, endpoint, now),
@@ -385,6 +386,7 @@ impl Uac {
             .position(|one| one.dialog.has_remote_tag(&tag));
         let index = match known {
             Some(index) => Some(index),
+            // Only a response with a tag in To creates an early dialog (RFC 3261 §12.1).
             None if tag.is_empty() || attempt.early.len() >= MAX_EARLY => None,
             None => Dialog::uac(&attempt.invite, &message, flow)
                 .ok()
@@ -431,6 +433,7 @@ impl Uac {
             .iter()
             .position(|one| one.dialog.has_remote_tag(tag));
         let dialog = match early.map(|index| attempt.early.swap_remove(index).dialog) {
+            // The early dialog continues, because its CSeq numbers may have advanced by PRACK or UPDATE.
             Some(mut dialog) => {
                 dialog.confirm(message);
                 dialog.follow_connection(flow);
@@ -539,6 +542,7 @@ impl Uac {
     }
 
     fn invite(&mut self, flow: Flow, endpoint: &mut Endpoint, now: Instant) {
+        // Each attempt is a new transaction, and one with credentials needs a higher number (RFC 3261 §22.2).
         self.sequence += 1;
         let mut invite = self
             .invitation
@@ -554,6 +558,7 @@ impl Uac {
             flow,
             has_response: false,
             has_progress: false,
+            // The last target gets the whole timeout of its transaction, as no other one waits.
             until: has_other.then(|| now + self.policy.response_timeout),
             early: Vec::new(),
         });

@@ -32,6 +32,7 @@ impl<'a> Uri<'a> {
     /// # Errors
     /// [`HeaderError`] if there is no scheme, or a `sip` URI has white space, an invalid host or a port above 65535.
     pub fn parse(raw: &'a [u8]) -> Result<Self, HeaderError> {
+        // Nearly every URI begins like this, which saves the search for the scheme.
         let is_usual = raw.starts_with(b"sip:");
         let scheme = if is_usual { &raw[..3] } else { scheme(raw)? };
         let rest = &raw[scheme.len() + 1..];
@@ -87,6 +88,7 @@ impl<'a> Uri<'a> {
             Some(0) => return Err(HeaderError("a SIP URI has an empty user")),
             Some(at) => {
                 let userinfo = &rest[..at];
+                // A password after the colon is not part of the user (RFC 3261 §19.1.1).
                 let end = userinfo
                     .iter()
                     .position(|octet| *octet == b':')

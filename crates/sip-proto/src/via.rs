@@ -60,6 +60,7 @@ impl<'a> Via<'a> {
         }
         let transport = cursor.token()?;
         cursor.skip_space();
+        // An IPv6 reference contains colons, so only its bracket ends it.
         let host = if cursor.peek() == Some(b'[') {
             let rest = cursor.rest();
             let length =
@@ -146,6 +147,7 @@ impl<'a> Via<'a> {
     #[must_use]
     pub fn received(&self) -> Option<IpAddr> {
         let value = self.params().get(b"received").flatten()?;
+        // The grammar has no brackets around an IPv6 address here, but some peers write them (RFC 5118 §4.5).
         let bare = || std::str::from_utf8(value).ok()?.parse().ok();
         host_ip(value).or_else(bare)
     }

@@ -68,6 +68,7 @@ impl PacketDecoder {
         let mut heard = [0.0; ROOM_FRAME];
         let result = match follower {
             Some(packet) => self.decoder.decode_fec(packet, ROOM_FRAME, &mut heard),
+            // An empty packet asks the decoder to conceal.
             None => self.decoder.decode(&[], ROOM_FRAME, &mut heard),
         };
         if result.is_err() {

@@ -82,6 +82,7 @@ fn chunk(file: &[u8], wanted: [u8; 4]) -> Option<&[u8]> {
         if *id == wanted {
             return tail.get(..length);
         }
+        // RIFF pads each chunk to an even length.
         rest = tail.get(length.next_multiple_of(2)..)?;
     }
 }
@@ -100,11 +101,13 @@ impl Format {
     /// The interleaved samples of all channels.
     fn samples(&self, data: &[u8]) -> Result<Vec<i16>, WavError> {
         Ok(match (self.tag, self.bits) {
+            // Samples of 8 bits are unsigned, unlike all wider ones.
             (PCM, 8) => data
                 .iter()
                 .map(|octet| (i16::from(*octet) - 128) << 8)
                 .collect(),
             (PCM, 16 | 24 | 32) => {
+                // Samples are little-endian, so their last two octets are the most significant.
                 let samples = data.chunks_exact(usize::from(self.bits / 8));
                 samples
                     .filter_map(|sample| sample.last_chunk().copied())

@@ -57,11 +57,14 @@ impl Matcher {
             Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule),
             Verdict::Challenge | Verdict::Refuse(_) => None,
         };
+        // A rule that names the called number comes before the built-in rules, and so does one that has asked for a
+        // PIN.
         if attempt.pin != PinInput::NotAsked
             || rule.is_some_and(|rule| !rule.spec.scope.numbers.is_empty())
         {
             return decision(verdict, trunk);
         }
+        // A number that an inbound trunk lists is served here, and is not called over the provider.
         let is_own_number = trunk.is_some_and(|trunk| !trunk.spec.numbers.is_empty());
         if self.accounts.dialled(attempt.called).is_some() {
             decision(Verdict::Enter(BuiltInRule::Account.rule()), None)

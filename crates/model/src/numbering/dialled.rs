@@ -63,6 +63,7 @@ impl DialledNumber {
         };
         let is_dialled = |letter: char| letter.is_ascii_digit() || letter == '+';
         let is_number = |part: &&str| part.len() > EXTENSION_DIGITS || part.starts_with('+');
+        // Each `+` begins a number of its own, also in the middle of the text.
         let spaced = text.replace('+', " +");
         let parts = spaced.split(|letter| !is_dialled(letter));
         let mut parts: Vec<&str> = parts.filter(is_number).collect();

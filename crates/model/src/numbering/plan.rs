@@ -93,6 +93,7 @@ pub(super) struct Reading<'a> {
 impl<'a> Reading<'a> {
     /// Reads digits that begin with a calling code; `None` if the code is not assigned.
     pub(super) fn international(digits: &'a str) -> Option<Self> {
+        // Calling codes have one to three digits, and none is the beginning of another.
         (1..=3).find_map(|length| {
             let (code, national) = digits.split_at_checked(length)?;
             let plan = &PLANS[PLANS.binary_search_by_key(&code, |plan| plan.code).ok()?];

@@ -37,6 +37,7 @@ impl<'a> Scope<'a> {
             trunks: vec![None],
             callers: numbers(&spec.allowed_numbers),
             called: match &spec.options {
+                // No value at all, not even the wildcard, so that an idle trunk has no claims.
                 Some(options) if options.is_idle => Vec::new(),
                 _ => numbers(&spec.numbers),
             },

@@ -60,6 +60,7 @@ fn add_trunk_to_rules(
         for rule in catalog.rules_of_number(number) {
             let follows = rule.direction() == direction && is_routing_rule(rule);
             let is_there = rule.spec.scope.trunk_ids.contains(trunk);
+            // A rule may have several of the new numbers, and is updated once.
             if follows && !is_there && seen.insert(&rule.id) {
                 events.extend(with_trunk(catalog, rule, trunk, now));
             }

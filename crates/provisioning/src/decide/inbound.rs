@@ -36,6 +36,7 @@ pub(super) fn replace(
     let stored = stored(catalog, id)?;
     let mut spec = spec.clone();
     keep_password(&mut spec.auth, &stored.spec.auth);
+    // The options are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
     spec.options.clone_from(&stored.spec.options);
     // The empty update only clears the idle mark of a trunk that has numbers again.
     TrunkOptionsUpdate::default().apply_to(&mut spec.options, &spec.numbers);

@@ -124,6 +124,7 @@ fn default_rule(direction: RuleDirection) -> DispatchRuleSpec {
         media: None,
         options: Some(Box::new(RuleOptions {
             direction,
+            // The rule has no numbers yet.
             is_idle: true,
             ..RuleOptions::default()
         })),
@@ -209,6 +210,7 @@ fn check_header_direction(
 
 /// Stores numbers in the field that LiveKit's clients see. A list with patterns is stored in the options.
 fn set_callers(scope: &mut RuleScope, options: &mut RuleOptions, callers: &[CallerPattern]) {
+    // A call must pass both lists, so numbers and patterns cannot be divided between them.
     let is_wild = callers.iter().any(CallerPattern::is_wild);
     let (exact, patterns) = if is_wild {
         (&[][..], callers)

@@ -49,6 +49,7 @@ pub(super) fn replace(
     check_rule(spec)?;
     let stored = stored_inbound(catalog, id)?;
     let mut spec = spec.clone();
+    // A client that does not know the options would otherwise open the rule to every caller by writing it back.
     spec.options.clone_from(&stored.spec.options);
     decide_update(catalog, stored, spec, now)
 }

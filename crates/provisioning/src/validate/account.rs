@@ -29,6 +29,7 @@ pub(crate) fn check(accounts: &Accounts, account: &Account) -> Result<(), Refusa
     check_lines("name", &[&spec.name])?;
     check_lines("identity", &[&spec.options().identity])?;
     check_media("media", spec.options().media.as_deref())?;
+    // Users and numbers share one name space, because a phone dials either.
     let owners = [accounts.by_user(&spec.user), accounts.by_number(&spec.user)];
     check_is_free(account, "user", &spec.user, &owners)?;
     let Some(number) = &spec.number else {
@@ -37,6 +38,7 @@ pub(crate) fn check(accounts: &Accounts, account: &Account) -> Result<(), Refusa
     check_number(number.as_str())?;
     let owners = [
         accounts.by_number(number.as_str()),
+        // Users are compared exactly, so the number is looked up with and without its `+`.
         accounts.by_user(&number.normalized()),
         accounts.by_user(without_plus(number.as_str())),
     ];

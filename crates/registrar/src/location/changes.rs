@@ -41,6 +41,7 @@ impl LocationService {
                 ..Cursor::default()
             };
         }
+        // A change during the pass may be in a shard that has been read. The next pass begins here, and so finds it.
         if cursor.shard == 0 {
             cursor.until = self.changes;
         }

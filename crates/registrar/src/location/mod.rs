@@ -105,6 +105,7 @@ impl LocationService {
         directory: &impl Directory,
         now: Timestamp,
     ) -> Presence {
+        // `change` would create an entry.
         if !self.shards[shard_of(id)].entries.contains_key(id) {
             return Presence::default();
         }
@@ -231,6 +232,7 @@ fn shard_of(id: &AccountId) -> usize {
 /// Removes the state that the account of this revision does not allow. Returns whether there was any.
 fn revoke(record: &mut Record, account: Option<&Account>, revision: Revision) -> bool {
     match account {
+        // The record's writer had a newer catalog, so this one may lack the account or its new password.
         _ if revision < record.revision => false,
         Some(account) => record.remove_bindings(|binding| {
             !still_admits(account, binding.credentials_hash, binding.flow.peer.ip())

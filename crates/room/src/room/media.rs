@@ -160,6 +160,7 @@ impl Room {
         if is_subscribed && !is_audio && !self.participants[index].sees_room() {
             return Err(SubscribeError::NotAudio);
         }
+        // A phone has no path for each track, so the track is left out of its mix instead.
         if self.participants[index].hears_mix() {
             self.set_heard_in_mix(subscriber, publisher, position, is_subscribed);
             return Ok(());
@@ -296,6 +297,7 @@ impl Room {
             .participants
             .iter()
             .filter(|one| one.sid() != participant);
+        // Clients must forget a participant that becomes hidden, so it is shown as having left.
         if changed.profile().permissions.is_hidden
             && !old.is_hidden
             && others.any(Participant::sees_room)
@@ -389,6 +391,7 @@ impl Room {
             .filter(|one| one.hears_mix())
             .count();
         for index in 0..self.participants.len() {
+            // A participant does not hear itself, so a track without other listeners need not be decoded.
             let has_listener = listeners > usize::from(self.participants[index].hears_mix());
             for position in 0..self.participants[index].tracks().len() {
                 let is_mixed = has_listener && self.can_mix(index, position);

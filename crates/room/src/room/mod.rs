@@ -124,6 +124,7 @@ impl Room {
         // Agents and recorders are dependent: they neither keep the room open nor count towards its maximum.
         let is_dependent = profile.kind.is_dependent();
         let people = self.participants.iter().enumerate();
+        // The participant that is replaced does not count, so a client can join a full room again.
         let others = people.filter(|(index, one)| !one.is_dependent() && Some(*index) != replaced);
         let most = usize::try_from(self.max_participants).unwrap_or(usize::MAX);
         if most > 0 && !is_dependent && others.count() >= most {
@@ -155,9 +156,11 @@ impl Room {
         self.publish_allowed(index, tracks);
         self.update_mix();
         self.announce_change(index);
+        // `RoomInfo::is_recorded` may have changed.
         if self.participants[index].is_recorder() {
             self.show_room();
         }
+        // Only clients connect their media after they have joined.
         if !self.participants[index].sees_room() {
             self.set_connected_at(index);
         }
@@ -443,6 +446,7 @@ impl Room {
                 .iter()
                 .filter(move |one| one.bridge() == Some(bridge))
         };
+        // A transfer target is not counted beside its referrer.
         let parties = members()
             .filter(|one| !members().any(|other| one.is_referred_by(other)))
             .take(2)
@@ -450,6 +454,7 @@ impl Room {
         if parties > 1 {
             return;
         }
+        // Each removal changes the indexes, so the search starts again.
         while let Some(index) = self
             .participants
             .iter()
@@ -461,6 +466,7 @@ impl Room {
 
     fn remove_at(&mut self, index: usize, reason: RemovalReason) {
         let participant = self.take(index);
+        // The identity stays in the room, so the others only see its new participant.
         if reason != RemovalReason::DuplicateIdentity {
             self.show_left(&participant, Departure::Removed(reason));
         }
@@ -470,6 +476,7 @@ impl Room {
     fn take(&mut self, index: usize) -> Participant {
         self.stop_receiving(index);
         self.unpublish_all(index);
+        // This changes the order, which is why `participants` sorts by the time of joining.
         let participant = self.participants.swap_remove(index);
         self.resume_waits(&participant);
         self.update_mix();

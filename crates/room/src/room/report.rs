@@ -23,6 +23,7 @@ impl Room {
     pub(super) fn set_connected_at(&mut self, index: usize) {
         if self.participants[index].set_connected() {
             self.report(|room| Lifecycle::Joined(room.participants[index].info()));
+            // Tracks that were published before are reported now, so that they follow their participant.
             for position in 0..self.participants[index].tracks().len() {
                 self.report_published(index, position);
             }

@@ -88,6 +88,7 @@ impl DialString {
         };
         let steps: Vec<Step> = text
             .chars()
+            // One more than the limit shows that the text is too long, without reading all of it.
             .take(Self::MAX_STEPS + 1)
             .map(step)
             .collect::<Result<_, _>>()?;
@@ -126,6 +127,7 @@ impl DtmfSender {
                 code,
                 is_first: ticks == 1,
                 is_end: ticks >= KEY_TICKS,
+                // The repetitions of the last packet keep its duration.
                 ticks: ticks.min(KEY_TICKS),
             }),
             Step::Key(_) | Step::Pause => None,

@@ -160,12 +160,12 @@ fn disturb(packets: &[Packet], draws: &[u8]) -> Vec<Packet> {
     let mut in_order = 0;
     for (packet, draw) in packets.iter().zip(draws.iter().cycle()) {
         if draw % 4 == 0 && (in_order > 2 || lost == 1) {
-            lost = lost + 1;
+            lost += 1;
             in_order = 0;
             continue;
         }
         lost = 0;
-        in_order = in_order + 1;
+        in_order += 1;
         arrived.push(*packet);
         if draw % 7 == 1 {
             arrived.push(*packet);

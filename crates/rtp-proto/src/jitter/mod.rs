@@ -140,6 +140,7 @@ impl JitterBuffer {
     }
 
     fn put(&mut self, timestamp: u32, payload: &[u8], now: Instant, is_arrival_known: bool) {
+        // The timestamp wraps on the stream's own clock, so it is unwrapped before it is scaled to 8 kHz.
         let factor = self.store.clock_ratio();
         let timestamp = match &self.stream {
             Some(stream) => unwrapped(factor * stream.newest, timestamp),
@@ -167,6 +168,7 @@ impl JitterBuffer {
         if is_arrival_known {
             stream.transit.add(arrival - timestamp + wait, now);
         }
+        // A late packet has counted for the delay above, so that the next one like it is in time.
         if timestamp + length <= stream.next {
             self.counters.late += 1;
             return;
@@ -300,6 +302,7 @@ impl Stream {
     /// Whether a packet belongs to this stream. Otherwise it begins a new one.
     fn continues_with(&mut self, timestamp: i64, length: i64, now: Instant) -> bool {
         let jump = timestamp - self.newest;
+        // A timestamp off the grid of 10 ms would not fit the slots.
         let is_near = jump.abs() < MAX_JUMP && (timestamp - self.next) % HALF == 0;
         if !is_near || self.is_silent(now) {
             return false;
@@ -346,6 +349,7 @@ impl Window {
 
 /// Whether both halves of the frame at this timestamp are in the buffer.
 fn is_whole(filled: &[i64; CHUNKS], at: i64) -> bool {
+    // A slot holds the timestamp of its payload, so stale payload is recognised without clearing the slot.
     filled[slot(at)] == at && filled[slot(at + HALF)] == at + HALF
 }
 

@@ -262,6 +262,7 @@ impl SourceLatch {
 impl Lock {
     fn record_packet(&mut self, sequence: u16, ssrc: u32, now: Instant) {
         let is_older = sequence.wrapping_sub(self.highest) > u16::MAX - MAX_DROPOUT;
+        // Another SSRC has its own sequence numbers.
         if ssrc != self.ssrc || !is_older {
             self.highest = sequence;
         }

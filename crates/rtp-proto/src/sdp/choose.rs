@@ -32,6 +32,7 @@ pub(super) fn choose(
 ) -> Result<Choice, Rejected> {
     let mut best: Result<Choice, Rejected> = Err(Rejected::NoAudio);
     for (section, media) in offer.sections.iter().enumerate() {
+        // Port 0 marks a section that must not be used (RFC 3264 §5.1).
         if !is_audio(media) || media.port == 0 {
             continue;
         }
@@ -60,6 +61,7 @@ fn accept_section(
         Encryption::Disable if is_secure => return Err(Rejected::Encrypted),
         Encryption::Disable => None,
         Encryption::Allow | Encryption::Require => {
+            // The peer lists its lines in its order of preference (RFC 4568 §5.1.1).
             lines.find(|line| policy.suites.contains(&line.suite))
         }
     };
@@ -84,6 +86,7 @@ pub(super) fn accept_formats(
     let codec = policy.codecs.iter().find(is_offered);
     let codec = *codec.ok_or(Rejected::NoCodec)?;
     let types = types(&formats, &formats, codec).ok_or(Rejected::NoCodec)?;
+    // The static payload type of comfort noise has a clock of 8 kHz (RFC 3389 §4).
     let has_comfort_noise =
         formats.payload_type(Kind::ComfortNoise).is_some() && codec.clock() == 8_000;
     let stream = AudioStream {
@@ -115,12 +118,14 @@ pub(super) fn read_answer(
     }
     let is_secure = is_secure(media)?;
     let has_lines = media.attributes.iter().any(|one| one.name == "crypto");
+    // An answer repeats the tag and the suite of the line that it accepts (RFC 4568 §5.1.2).
     let is_ours = |line: &Crypto| {
         let mut ours = offered.iter();
         ours.find(|ours| ours.tag == line.tag && ours.suite == line.suite)
             .map(|ours| keys(line, ours.key))
     };
     let keys = cryptos(media).find_map(|line| is_ours(&line));
+    // Keys may be offered over RTP/AVP, so the profile alone does not show whether the peer encrypts.
     let is_encrypted = is_secure || (has_lines && !offered.is_empty());
     match keys {
         None if is_encrypted && offered.is_empty() => return Err(Rejected::Encrypted),
@@ -344,6 +349,7 @@ fn rtcp_address(
         .next()
         .and_then(|port| port.parse().ok())
         .unwrap_or(above.port());
+    // The address is optional, and follows the words `IN IP4` or `IN IP6`.
     let ip = words.nth(2).and_then(|ip| ip.parse().ok());
     let ip = ip.filter(|ip| is_one_host(*ip)).unwrap_or(remote.ip());
     SocketAddr::new(ip, port)

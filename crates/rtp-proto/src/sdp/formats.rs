@@ -60,6 +60,7 @@ impl Kind {
         if payload_type == COMFORT_NOISE {
             return Some(Self::ComfortNoise);
         }
+        // Opus has only a usual number, which means nothing without an `rtpmap`.
         let mut all = Codec::ALL
             .into_iter()
             .filter(|_| payload_type < FIRST_DYNAMIC);

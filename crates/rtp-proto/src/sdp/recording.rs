@@ -26,6 +26,7 @@ impl RecordingSdp {
         let session_id = streams[0].0.session_id();
         let mut streams = streams.map(|(seed, local)| (Session::new(policy.clone(), seed), local));
         let offers = streams.each_mut().map(|(session, local)| {
+            // A held session offers `sendonly`, the direction of a recorded stream.
             session.hold(true);
             session.offer(*local).ok()
         });

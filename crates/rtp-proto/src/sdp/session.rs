@@ -241,11 +241,13 @@ impl Session {
             ..choice.stream
         };
         self.formats.adopt(&choice.formats);
+        // The answer must repeat every section of the offer, in its order (RFC 3264 §6).
         self.sections = offer.sections.iter().map(section).collect();
         self.audio_index = choice.section;
         self.is_regular = offer.is_regular;
         let media = &offer.sections[choice.section];
         self.peer_host = offer.host_name(media).map(Box::from);
+        // The answer repeats the tag and the suite, with our own key (RFC 4568 §5.1.2).
         let key = |line: Crypto| Crypto {
             key: self.seed.master(line.suite),
             mki: Mki::NONE,
@@ -304,6 +306,7 @@ impl Session {
 
     /// Writes a description. The version increases with each change (RFC 3264 §8).
     fn describe(&mut self, local: SocketAddr, audio: &Audio) -> String {
+        // Only the version in `o=` may change, even if another process has moved the media (RFC 3264 §8).
         let origin = self.origin.map(network);
         let network = network(local.ip());
         let text = body(

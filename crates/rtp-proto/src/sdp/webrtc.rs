@@ -124,12 +124,14 @@ impl WebRtc {
             .ok_or(Rejected::WebRtc)?;
         let before = self.parameters.peer.as_ref();
         let role = match value(offer, media, "setup") {
+            // An earlier role is kept, because a change would need a new handshake.
             Some("actpass") => before.map_or(DtlsRole::Server, |peer| peer.dtls.role),
             // An offer without the attribute is active (RFC 4145 §4.1).
             setup => DtlsRole::opposite_of(setup.unwrap_or("active"))?,
         };
         let peer = self.read_peer(offer, media, role).ok_or(Rejected::WebRtc)?;
         let choice = accept_formats(offer, index, policy, None)?;
+        // New credentials restart ICE, and the answer must then have new ones too (RFC 8839 §4.4.2.1).
         if before.is_some_and(|before| before.ice != peer.ice) {
             self.ice_restarts += 1;
             self.parameters.ice = IceCredentials::derive(&self.seed, self.ice_restarts);

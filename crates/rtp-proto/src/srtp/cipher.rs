@@ -69,6 +69,7 @@ impl Counter {
 
     /// Encrypts or decrypts a packet in place. The index has 48 bits for RTP, 31 for RTCP.
     pub(super) fn apply(&self, ssrc: u32, index: u64, octets: &mut [u8]) {
+        // The last two octets stay 0, and count the blocks of the packet (RFC 3711 §4.1.1).
         let mut counter = self.salt;
         xor(&mut counter[4..8], &ssrc.to_be_bytes());
         xor(&mut counter[8..14], &index.to_be_bytes()[2..]);

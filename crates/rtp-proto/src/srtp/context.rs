@@ -168,6 +168,7 @@ impl Protector {
         let tag = match &self.rtp {
             Cipher::Counter(counter) => {
                 counter.apply(ssrc, index, &mut space[start..length]);
+                // The tag covers the ciphertext, and the roll-over counter, which is not sent (RFC 3711 §4.2).
                 let tag = counter.tag([&space[..length], &roll_over_counter]);
                 put(space, length, &tag[..counter.tag_octets()])?
             }
@@ -202,6 +203,7 @@ impl Protector {
             Cipher::Gcm(gcm) => {
                 let (head, rest) = sealed.split_at_mut(RTCP_HEAD);
                 let tag = gcm.seal(ssrc, index.into(), &additional_data(head, word), rest)?;
+                // With GCM the index follows the tag, while in counter mode it precedes it (RFC 7714 §9.2).
                 sealed.extend(tag);
                 sealed.extend(word);
             }
@@ -275,6 +277,7 @@ impl Unprotector {
         let start = payload_at(packet).ok_or(BadSrtp::Malformed)?;
         let mut window = self.sources.window(ssrc);
         let index = index(&window, sequence) + (u64::from(missed_roll_overs) << 16);
+        // Replays are dropped before any cryptography (RFC 3711 §3.3).
         if !window.is_new(index) {
             return Err(BadSrtp::Replayed);
         }
@@ -300,6 +303,7 @@ impl Unprotector {
                 start + opened.ok_or(BadSrtp::Forged)?
             }
         };
+        // Only an authentic packet moves the window, or a forged one could make the peer's packets count as old.
         window.mark(index);
         self.sources.keep(ssrc, window);
         Ok(length)
@@ -314,6 +318,7 @@ impl Unprotector {
         let (end, tag) = match &self.rtcp {
             Cipher::Counter(counter) => {
                 let (rest, tag) = split_tail(packet, counter.tag_octets())?;
+                // Copied, because the packet is decrypted in place below.
                 let mut tag_copy = [0; 20];
                 tag_copy[..tag.len()].copy_from_slice(tag);
                 (without_mki(rest, &self.mki)?, tag_copy)

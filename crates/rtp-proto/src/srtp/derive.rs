@@ -66,7 +66,9 @@ pub(super) fn derive(
     let (secret, salt) = master.octets(suite).split_at(suite.key_octets());
     let mut counter = [0; COUNTER];
     counter[..salt.len()].copy_from_slice(salt);
+    // The label precedes the 48 bits of the index, which are 0 at this rate, at the end of the 14 octets of salt.
     counter[7] ^= label as u8 + if protocol == Protocol::Rtcp { 3 } else { 0 };
+    // Encrypting zeros yields the key stream itself.
     key.fill(0);
     CounterMode::new(secret).apply(&counter, key);
 }

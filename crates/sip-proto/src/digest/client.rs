@@ -152,6 +152,7 @@ impl DigestClient {
         let mut best: Vec<Challenge> = Vec::new();
         for value in response.headers(name) {
             is_asked = true;
+            // A peer may offer several algorithms, so an unknown one is no error yet.
             let Ok(challenge) = Challenge::parse(value) else {
                 continue;
             };
@@ -260,6 +261,7 @@ impl Realm {
             &challenge.realm,
             login.password.as_bytes(),
         ]);
+        // RFC 7616 §3.4.2.
         if challenge.is_session {
             secret = hash(&[secret.as_bytes(), nonce, cnonce]);
         }
@@ -297,6 +299,7 @@ impl Realm {
         if challenge.has_qop {
             text.extend(format!(", qop=auth, nc={count}").bytes());
         }
+        // A `-sess` algorithm hashes the cnonce even without `qop`, so the peer needs it.
         if challenge.has_qop || challenge.is_session {
             text.extend(format!(", cnonce=\"{}\"", self.cnonce).bytes());
         }

@@ -158,6 +158,7 @@ impl Endpoint {
         let timing = &self.config.timing;
         let is_reliable = plan.flow.transport.is_reliable();
         let state_machine = if request.method == Method::Invite {
+            // Only the header fields are needed later, for the ACK, the CANCEL and the dialogs.
             let kept = OutgoingRequest {
                 body: None,
                 ..request.clone()
@@ -327,6 +328,7 @@ impl Endpoint {
             &invite.cancel_fields,
         );
         self.update_client(id);
+        // A CANCEL has the branch of its INVITE (RFC 3261 §9.1), so an existing key means that it has been sent.
         let key = self.keys.client(branch.as_bytes(), b"CANCEL");
         if self.client_by_key.contains_key(&key) {
             return;
@@ -366,6 +368,7 @@ impl Endpoint {
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
+        // Any response shows that the transport works.
         client.fallback = None;
         match &mut client.state_machine {
             StateMachine::NonInvite(state_machine) => {
@@ -403,11 +406,13 @@ impl Endpoint {
             InviteResponse::Provisional => {
                 let is_cancel_wanted = invite.is_cancel_wanted;
                 self.report_response(id, message, flow);
+                // The CANCEL had to wait for this first provisional response (RFC 3261 §9.1).
                 if is_cancel_wanted {
                     self.send_cancel(id, now);
                 }
             }
             InviteResponse::Refused => {
+                // The ACK of a rejection belongs to the transaction, so the user never sends it (RFC 3261 §17.1.1.3).
                 let request = &invite.request;
                 let ack = request.write_for_invite(
                     Method::Ack,
@@ -450,6 +455,7 @@ impl Endpoint {
                 let ack_flow = *ack_flow;
                 self.repeat(ack_flow, ack);
             }
+            // The user has not acknowledged this 2xx yet, so there is no ACK to repeat.
             Some(Fork {
                 state: ForkState::Reported(..),
                 ..
@@ -506,6 +512,7 @@ impl Endpoint {
         };
         let timing = self.config.timing;
         let old = client.flow;
+        // The transaction starts again, because over UDP it needs the timers for retransmissions.
         client.flow = flow;
         match &mut client.state_machine {
             StateMachine::Invite(state_machine, _) => {
@@ -549,6 +556,7 @@ impl Endpoint {
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
+        // `pop_due` has already removed this deadline.
         client.deadline = None;
         let flow = client.flow;
         match client.handle_timeout(&self.config.timing, now) {

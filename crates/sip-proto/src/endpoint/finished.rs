@@ -55,6 +55,7 @@ impl Finished {
         while let Some((_, request)) = self.deadlines.pop_front_if(|(at, _)| *at <= now) {
             self.key_by_request.remove(&request);
         }
+        // Gives back the memory of a load peak, as `Table` does.
         if self.len() < self.deadlines.capacity() / crate::table::SHRINK_RATIO {
             self.deadlines.shrink_to(2 * self.len());
         }

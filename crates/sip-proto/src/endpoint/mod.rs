@@ -263,6 +263,7 @@ impl Endpoint {
         let (Some(message), Some(status)) = (&malformed.message, malformed.kind.status()) else {
             return;
         };
+        // An ACK is never answered, and without a Via the sender could not match a response to its request.
         if message.is_request()
             && message.method().as_bytes() != b"ACK"
             && message.header(HeaderName::Via).is_some()
@@ -318,6 +319,7 @@ impl Endpoint {
     pub fn handle_timeout(&mut self, now: Instant) {
         self.finished.handle_timeout(now);
         while let Some((_, id)) = self.deadlines.pop_due(now) {
+            // Both kinds of transactions take their ids from one counter, so an id is never in both tables.
             if self.servers.contains_key(&id) {
                 self.server_due(id, now);
             } else if self.clients.contains_key(&id) {

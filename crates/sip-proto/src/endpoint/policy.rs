@@ -44,6 +44,7 @@ impl Endpoint {
         let unsupported: Vec<&[u8]> = required.filter(is_unserved).collect();
         let unsupported = String::from_utf8_lossy(&unsupported.join(&b", "[..])).into_owned();
         let reply = match request.method() {
+            // 501 says that the method is not recognised, 405 that it is known but not served (RFC 3261 §21.5.2).
             Method::Unknown(_) => Reply::new(501).header("Allow", ALLOW),
             Method::Unserved(_) => Reply::new(405).header("Allow", ALLOW),
             // Valid inside a dialog only, where the user decides which of them to accept.
@@ -101,6 +102,7 @@ impl Endpoint {
     /// Derives our tag from the request, so that each retransmission gets the same one.
     pub(super) fn stateless_tag(&self, request: &Message) -> String {
         let seed = self.config.seed;
+        // Fixed seeds, so that the same request always gives the same hash.
         let hash = RandomState::with_seeds(seed, seed, seed, seed).hash_one((
             request.header(HeaderName::CallId),
             request.header(HeaderName::From),
@@ -154,6 +156,7 @@ fn body_refusal(request: &Message) -> Option<Reply<'static>> {
         .flat_map(list)
         .map(media_type)
         .peekable();
+    // Without `Accept`, SDP is assumed (RFC 3261 §20.1).
     accepted.peek()?;
     let takes_sdp = accepted.any(|value| {
         [&b"application/sdp"[..], b"application/*", b"*/*"]

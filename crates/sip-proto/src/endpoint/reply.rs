@@ -93,6 +93,7 @@ impl<'a> Reply<'a> {
     ) -> Bytes {
         let mut builder = Builder::status(std::mem::take(buffer), self.status, self.reason);
         builder.vias(request, source);
+        // These responses may create a dialog, whose route set the caller reads from them (RFC 3261 §12.1.1).
         if (101..300).contains(&self.status) {
             builder.copy_all(request, HeaderName::RecordRoute);
         }
@@ -120,6 +121,7 @@ impl<'a> Reply<'a> {
             return;
         };
         let has_tag = request.to().is_ok_and(|to| to.tag().is_some());
+        // A 100 comes from the next hop and creates no dialog, so it needs no tag (RFC 3261 §8.2.6.2).
         if has_tag || self.to_tag.is_empty() || self.status == 100 {
             return builder.copy(request, HeaderName::To);
         }

@@ -72,6 +72,7 @@ impl SendPlanner {
         };
         SendPlan {
             flow: stream,
+            // Written again, because Via names the transport.
             bytes: request.write(branch, stream),
             fallback: Some((flow, bytes)),
         }

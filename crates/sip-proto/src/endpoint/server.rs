@@ -179,6 +179,7 @@ impl Endpoint {
     /// Whether this copy of an INVITE is late, or an earlier one was. A retransmission that has crossed the 503 must not
     /// become a call, because the caller has gone elsewhere.
     fn was_ever_late(&mut self, key: Key, is_late: bool, now: Instant) -> bool {
+        // The table is only read here, so it is cleaned here and needs no timer.
         self.late.handle_timeout(now);
         if is_late && self.late.len() < self.config.max_transactions {
             self.late
@@ -313,11 +314,13 @@ impl Endpoint {
     /// answer even after the INVITE has ended.
     fn handle_cancel(&mut self, cancel: Message, key: Key, flow: Flow, now: Instant) {
         let invite_key = self.keys.server(&cancel, true);
+        // The CANCEL names its INVITE by the same branch (RFC 3261 §9.2).
         let id = invite_key.and_then(|key| self.server_by_key.get(&key).copied());
         let found = id.and_then(|id| Some((id, self.servers.get_mut(&id)?)));
         // CANCEL is hop by hop (§9.1), so it must come from the host that sent the INVITE.
         let found = found.filter(|(_, server)| server.flow.peer.ip() == flow.peer.ip());
         let Some((id, server)) = found else {
+            // A CANCEL that comes after the final response has no effect, but still gets 200 (RFC 3261 §9.2).
             let finished = invite_key.and_then(|key| self.repetition(&cancel, Method::Invite, key));
             let status = if finished == Some(Repetition::Retransmission) {
                 200
@@ -341,6 +344,7 @@ impl Endpoint {
                 message: cancel.clone(),
             });
         }
+        // A CANCEL ends a call, so it is served even when no transaction is left for it.
         if self.is_full() {
             self.answer_statelessly(&cancel, flow, &answer);
         } else {
@@ -350,6 +354,7 @@ impl Endpoint {
     }
 
     fn handle_new(&mut self, request: Message, key: Key, flow: Flow, now: Instant) {
+        // Only requests without a tag in To are checked for merging (RFC 3261 §8.2.2.2).
         let merge_key = if is_outside_dialog(&request) {
             self.keys.merge(&request)
         } else {
@@ -497,6 +502,7 @@ impl Endpoint {
         let Some(server) = self.servers.get_mut(&id) else {
             return;
         };
+        // `pop_due` has already removed this deadline.
         server.deadline = None;
         let flow = server.reply_flow();
         match server.handle_timeout(&self.config.timing, now) {
@@ -536,6 +542,7 @@ impl Endpoint {
         self.deadlines.set(id, server.deadline, None);
         self.held_octets -= server.octets;
         self.flows.forget_connection(server.flow, id);
+        // A later request under the same branch may have taken the key: see `is_next_request`.
         if self.server_by_key.get(&server.key) == Some(&id) {
             self.server_by_key.remove(&server.key);
         }

@@ -48,6 +48,7 @@ impl Message {
     pub fn parse(datagram: Bytes, limits: &Limits) -> Result<Self, Malformed> {
         let (mut message, fault) = scan(datagram, limits)?;
         let available = message.body.length();
+        // Over UDP the field is optional (RFC 3261 §18.3).
         let declared = match message.content_length() {
             Ok(length) => length.unwrap_or(available),
             Err(error) => return Err(message.refused(MalformedKind::ContentLength, error.0)),

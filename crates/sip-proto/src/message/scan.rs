@@ -27,6 +27,7 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
         reason,
         message: None,
     };
+    // Line ends before the start line are ignored, as RFC 3261 §7.5 requires for streams.
     let begin = octets
         .iter()
         .take_while(|octet| matches!(octet, b'\r' | b'\n'))
@@ -35,6 +36,7 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
     if octets.is_empty() {
         return Err(unreadable(MalformedKind::Empty, "Empty"));
     }
+    // Nearly all messages are plain, and skip the searches for stray octets and folds.
     let plain = Head::find_plain(&octets);
     let found = plain.or_else(|| Head::find(&octets));
     let head = found.unwrap_or(Head {
@@ -65,6 +67,7 @@ pub(crate) fn scan(mut octets: Bytes, limits: &Limits) -> Result<(Message, Fault
         repaired,
         is_plain: plain.is_some(),
     };
+    // The message is kept despite a fault, because the refusal must copy its Via, From, To, Call-ID and CSeq.
     let mut fault = first.fault.or(misfolded).or(broken).or(stray);
     if found.is_none() {
         fault = fault.or(message.end_header());

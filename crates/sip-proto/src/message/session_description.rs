@@ -93,6 +93,7 @@ impl<'a> Entity<'a> {
     /// Parses a part: header lines, an empty line and the content.
     fn of_part(part: &'a [u8]) -> Self {
         let mut entity = Self {
+            // The default type of a part (RFC 2046 §5.1).
             content_type: Cow::Borrowed(b"text/plain"),
             disposition: Cow::default(),
             encoding: Cow::default(),

@@ -59,6 +59,7 @@ impl Message {
             Some(first) if index == 0 => self.address(first),
             Some(_) | None => NameAddr::parse(value),
         };
+        // `*` is no address, but is valid in a REGISTER that removes all bindings (RFC 3261 §10.2.2).
         let is_broken_contact =
             |(index, value)| value != b"*".as_slice() && is_repaired(parsed(index, value));
         let has_headers = |uri: &[u8]| {

@@ -90,6 +90,7 @@ impl ClientInvite {
 
     /// Records the ACK of a rejection, which has been sent.
     pub(crate) fn completed(&mut self, ack: Bytes, timing: &Timing, now: Instant) {
+        // Timer D only absorbs retransmissions, which a reliable transport does not have.
         let linger = if self.is_reliable {
             Duration::ZERO
         } else {
@@ -122,6 +123,7 @@ impl ClientInvite {
                 timer_a: Some((at, interval)),
                 ..
             } if *at <= now => {
+                // Unlike timer E, timer A has no cap at T2 (RFC 3261 §17.1.1.2).
                 *interval *= 2;
                 *at = now + *interval;
                 ClientDue::Repeat(request.clone())

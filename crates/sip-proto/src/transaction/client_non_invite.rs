@@ -50,6 +50,7 @@ impl ClientNonInvite {
                 true
             }
             State::Trying { .. } | State::Proceeding { .. } => {
+                // Timer K only absorbs retransmissions, which a reliable transport does not have.
                 let linger = if self.is_reliable {
                     Duration::ZERO
                 } else {
@@ -84,6 +85,7 @@ impl ClientNonInvite {
         let Some((at, interval)) = self.timer_e.as_mut().filter(|(at, _)| *at <= now) else {
             return ClientDue::Nothing;
         };
+        // Retransmissions go on after a provisional response, as only they recover a lost final one (§17.1.2.2).
         *interval = if is_proceeding {
             timing.t2
         } else {

@@ -45,6 +45,7 @@ impl Keys {
         let call_id = request.call_id().ok()?;
         let tag = from.tag().unwrap_or_default();
         let branch = via.branch().unwrap_or_default();
+        // The cookie alone is no unique branch (RFC 4475 §3.2.1).
         if branch.len() > MAGIC_COOKIE.len() && branch.starts_with(MAGIC_COOKIE) {
             let mut host = SmallVec::<[u8; INLINE_HOST]>::from_slice(via.host());
             host.make_ascii_lowercase();

@@ -113,6 +113,7 @@ impl ServerInvite {
                 *trying_at = None;
             }
             200..300 => {
+                // A 2xx is retransmitted on every transport, because a later hop may use UDP (§13.3.1.4).
                 let unconfirmed = Some(Unconfirmed {
                     response,
                     again_at: now + timing.t1,

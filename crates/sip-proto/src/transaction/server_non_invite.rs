@@ -59,6 +59,7 @@ impl ServerNonInvite {
                 true
             }
             State::Trying | State::Proceeding { .. } => {
+                // Timer J only serves retransmitted requests, which a reliable transport does not have.
                 let linger = if self.is_reliable {
                     Duration::ZERO
                 } else {

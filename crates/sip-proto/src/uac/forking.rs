@@ -126,10 +126,13 @@ impl ForkingUac {
                 }
                 UacEvent::Refused(refused) => {
                     self.branches.remove(index);
+                    // A 6xx speaks for all phones of the callee (RFC 3261 §16.7, step 5).
                     if refused.status >= 600 {
                         self.cancel(endpoint, now);
                     }
                     let both = self.refusal.take().into_iter().chain([refused]);
+                    // A decline or a busy phone tells the caller more than other refusals, and any response more than a
+                    // timeout.
                     self.refusal = both.max_by_key(|one| {
                         (one.status >= 600, one.status == 486, one.message.is_some())
                     });

@@ -70,6 +70,7 @@ impl Endpoint {
             return;
         };
         let dialog = dialog.with_refused_networks(self.refused_networks());
+        // Even an unwanted 2xx must be acknowledged before its dialog is ended (RFC 3261 §13.2.2.4).
         let (ack, to) = dialog.ack(invite.request.sequence());
         self.acknowledge(ClientTx(id), dialog.remote_tag(), &ack, to);
         self.end_unwanted(UnwantedDialog { dialog, digest }, now);
@@ -82,6 +83,7 @@ impl Endpoint {
         let uri = bye.uri.clone();
         add_credentials(unwanted.digest.as_mut(), &mut bye, &uri);
         let tx = self.request(&bye, to, now);
+        // No user knows this dialog, so the responses to its BYE are not reported.
         self.release(tx, now);
         if let Some(client) = self.clients.get_mut(&tx.0) {
             client.unwanted = Some(Box::new(unwanted));
