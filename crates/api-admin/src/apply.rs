@@ -183,7 +183,7 @@ fn change_of(vault: &Vault, before: &Catalog, event: &Event) -> Option<wire::Obj
     let after = event.object();
     change(vault, before.object(&id).as_ref(), after.as_ref()).or_else(|| {
         // The request is a repeat, so `before` already contains the event, and the former values are gone.
-        let action = match after.clone().map(Object::created) {
+        let action = match after.clone().map(Event::created) {
             Some(created) if created == *event => "create",
             Some(_) => "update",
             None => "delete",

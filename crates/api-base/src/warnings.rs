@@ -6,9 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
-use tandem_model::{
-    Account, DispatchRule, Fallback, RECORDING_ATTRIBUTE, RingPolicy, WaitPolicy, normalize,
-};
+use tandem_model::{Account, DispatchRule, Fallback, RECORDING_ATTRIBUTE, WaitPolicy, normalize};
 use tandem_provisioning::{Accounts, Catalog};
 
 use crate::messages::to_wire::account::number;
@@ -59,10 +57,7 @@ impl RuleWarnings {
 
     /// Lists the agents of a rule that have no worker, its unknown accounts, and its sounds that this node does not have.
     pub fn rule_warnings(&self, rule: &DispatchRule, accounts: &Accounts) -> Vec<String> {
-        let policy = WaitPolicy::of(&rule.spec.attributes)
-            .ok()
-            .flatten()
-            .unwrap_or_default();
+        let policy = rule.spec.attributes.wait_policy();
         let agents = rule
             .spec
             .room
@@ -72,7 +67,7 @@ impl RuleWarnings {
         let mut agents: Vec<_> = agents
             .map(|agent| (&*agent.agent_name, &*agent.deployment))
             .collect();
-        if let Some(Fallback::Agent(name)) = &policy.fallback {
+        if let Some(Fallback::Agent(name)) = policy.and_then(|policy| policy.fallback.as_ref()) {
             agents.push((name, ""));
         }
         match &self.workers {
@@ -88,7 +83,8 @@ impl RuleWarnings {
             format!("no worker is registered for the agent {name}: start one, or callers wait")
         });
         let sounds = policy
-            .own_sounds()
+            .into_iter()
+            .flat_map(WaitPolicy::own_sounds)
             .filter(|name| !self.sounds.contains(*name))
             .map(|name| {
                 let name = quoted(name);
@@ -138,19 +134,16 @@ pub fn about_former_account(account: &Account, catalog: &Catalog) -> Vec<String>
 }
 
 fn unknown_names(rule: &DispatchRule, accounts: &Accounts) -> impl Iterator<Item = Box<str>> {
-    let attributes = &rule.spec.attributes;
-    let ring = RingPolicy::of(attributes)
-        .ok()
-        .flatten()
-        .unwrap_or_default();
-    let wait = WaitPolicy::of(attributes)
-        .ok()
-        .flatten()
-        .unwrap_or_default();
-    let mut names = ring.accounts;
-    for fallback in [ring.fallback, wait.fallback] {
+    let ring = rule.spec.attributes.ring_policy();
+    let wait = rule.spec.attributes.wait_policy();
+    let mut names = ring.map_or_else(Vec::new, |policy| policy.accounts.clone());
+    let fallbacks = [
+        ring.and_then(|policy| policy.fallback.as_ref()),
+        wait.and_then(|policy| policy.fallback.as_ref()),
+    ];
+    for fallback in fallbacks {
         if let Some(Fallback::Account(name)) = fallback {
-            names.push(name);
+            names.push(name.clone());
         }
     }
     names

@@ -65,8 +65,9 @@ fn key(samples: &[i16], rate: u32) -> Option<char> {
 /// The loudest of four tones, if it is clearly louder than the others.
 fn loudest(samples: &[i16], tones: &[f32; 4], rate: u32) -> Option<(usize, f32)> {
     let powers = tones.map(|hertz| power(samples, hertz, rate));
-    let (index, most) = (0..)
-        .zip(powers)
+    let (index, most) = powers
+        .into_iter()
+        .enumerate()
         .max_by(|one, other| one.1.total_cmp(&other.1))?;
     let is_clear = |(other, power): (usize, f32)| other == index || most >= MIN_RATIO * power;
     (0..).zip(powers).all(is_clear).then_some((index, most))

@@ -428,7 +428,7 @@ fn rule() -> DispatchRule {
                 numbers: numbers(&["+15105550199"]),
             },
             hide_phone_number: true,
-            attributes: pairs(&[("a", "1"), ("b", "2")]),
+            attributes: pairs(&[("a", "1"), ("b", "2")]).into(),
             room: RoomOptions {
                 preset: "preset".into(),
                 config: Some(Box::new(room_config())),
@@ -451,7 +451,7 @@ fn small_rule() -> DispatchRule {
         pin: None,
         scope: RuleScope::default(),
         hide_phone_number: false,
-        attributes: BTreeMap::new(),
+        attributes: BTreeMap::new().into(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

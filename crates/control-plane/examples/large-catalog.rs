@@ -11,7 +11,7 @@ use anyhow::Context as _;
 use futures::StreamExt as _;
 use tandem_control_plane::{Config, ControlPlane, Vault};
 use tandem_model::{
-    Attributes, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, PhoneNumber, RoomOptions,
+    DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, PhoneNumber, RoomOptions, RuleAttributes,
     RuleKind, RuleScope, TrunkId,
 };
 use tandem_provisioning::{Actor, Command, Event};
@@ -49,7 +49,7 @@ fn rule(trunk: u64, rule: u64, id: TrunkId) -> Command {
             ..RuleScope::default()
         },
         hide_phone_number: false,
-        attributes: Attributes::new(),
+        attributes: RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::default(),

@@ -108,7 +108,7 @@ fn rule(rules: Rules, trunk: usize, rule: usize) -> Event {
         pin,
         scope: rules.scope(trunk, rule),
         hide_phone_number: false,
-        attributes: tandem_model::Attributes::new(),
+        attributes: tandem_model::RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

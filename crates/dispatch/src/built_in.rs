@@ -1,7 +1,7 @@
 use std::sync::{Arc, LazyLock};
 
 use tandem_model::{
-    Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, MediaEncryption, RoomOptions,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, MediaEncryption, RoomOptions, RuleAttributes,
     RuleKind, RuleScope, Stamps,
 };
 
@@ -48,7 +48,7 @@ fn rule(id: &str) -> Arc<DispatchRule> {
             pin: None,
             scope: RuleScope::default(),
             hide_phone_number: false,
-            attributes: Attributes::new(),
+            attributes: RuleAttributes::default(),
             room: RoomOptions::default(),
             krisp_enabled: false,
             media_encryption: MediaEncryption::Disable,

@@ -85,7 +85,7 @@ pub fn entry(
     } else {
         attempt.caller
     };
-    let mut attributes = spec.attributes.clone();
+    let mut attributes = spec.attributes.to_map();
     let mut set = |name: &str, value: &str| {
         attributes.insert(name.into(), value.into());
     };

@@ -160,7 +160,7 @@ fn rule_spec(dice: &mut Dice, trunks: &[TrunkId]) -> DispatchRuleSpec {
             numbers: dice.some(&CALLED),
         },
         hide_phone_number: false,
-        attributes: tandem_model::Attributes::new(),
+        attributes: tandem_model::RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

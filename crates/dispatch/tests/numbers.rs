@@ -61,7 +61,7 @@ impl World {
                 numbers: numbers(called),
             },
             hide_phone_number: false,
-            attributes: tandem_model::Attributes::new(),
+            attributes: tandem_model::RuleAttributes::default(),
             room: RoomOptions::default(),
             krisp_enabled: false,
             media_encryption: MediaEncryption::Disable,

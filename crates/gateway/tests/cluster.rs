@@ -10,7 +10,7 @@ use tandem_gateway::{
     AnswerPolicy, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
 use tandem_model::{
-    Attributes, DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleKind, RuleScope,
+    DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command};
 use tandem_rooms::{Cluster, PlainDial, RoomDefaults, RoomNode, Rooms};
@@ -215,7 +215,7 @@ fn rule(number: &str, kind: RuleKind) -> DispatchRuleSpec {
             ..RuleScope::default()
         },
         hide_phone_number: false,
-        attributes: Attributes::new(),
+        attributes: RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::default(),

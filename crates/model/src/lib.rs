@@ -24,6 +24,7 @@ mod revision;
 mod room;
 mod route;
 mod rule;
+mod rule_attributes;
 mod secret;
 mod text;
 mod trunk;
@@ -60,6 +61,7 @@ pub use room::{
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
+pub use rule_attributes::RuleAttributes;
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use text::{Attributes, Headers};
 pub use trunk::{

@@ -1,6 +1,6 @@
 use crate::{
-    Attributes, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, RoomConfig, RoomName,
-    RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
+    DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, RoomConfig, RoomName,
+    RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
 };
 
 /// Selects the room that a call enters.
@@ -38,8 +38,8 @@ pub struct DispatchRuleSpec {
     pub scope: RuleScope,
     /// Hides the caller's number from the room.
     pub hide_phone_number: bool,
-    /// Copied to the participant's attributes.
-    pub attributes: Attributes,
+    /// Copied to the participant's attributes. They may set a wait policy and a ring policy.
+    pub attributes: RuleAttributes,
     /// Settings of a room that the rule creates.
     pub room: RoomOptions,
     /// Requests noise suppression.

@@ -155,7 +155,7 @@ fn create_rule(ids: &[TrunkId], number: u64) -> Command {
             numbers: vec![],
         },
         hide_phone_number: false,
-        attributes: [].into(),
+        attributes: tandem_model::RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

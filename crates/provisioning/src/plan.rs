@@ -8,8 +8,9 @@ use tandem_model::{Timestamp, TrunkId};
 
 use crate::object::stamps;
 use crate::validate::{
-    check_account, check_auth, check_inbound, check_new_webhook, check_outbound, check_route,
-    check_rule, check_rule_claims, check_rule_headers, check_trunk_claims, fallbacks,
+    check_account, check_auth, check_inbound, check_new_webhook, check_outbound,
+    check_policy_syntax, check_route, check_rule, check_rule_claims, check_rule_headers,
+    check_trunk_claims,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -120,8 +121,8 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         }
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
-            // Not `check_wait`, which would also look for the trunk of a fallback.
-            fallbacks(&rule.spec.attributes)?;
+            // Only the syntax, because a stored rule may outlive the trunk of its fallback.
+            check_policy_syntax(&rule.spec.attributes)?;
             if let Some(options) = &rule.spec.options {
                 check_rule_headers(&options.headers)?;
             }

@@ -2,10 +2,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use tandem_model::{Fallback, PhoneNumber, RuleDirection, Timestamp, TrunkId};
+use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
 use crate::object::stamps;
-use crate::validate::{check_numbers_are_free, fallbacks, is_routing_rule};
+use crate::validate::{check_numbers_are_free, fallback_trunks, is_routing_rule};
 use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
 
 /// The most numbers that a refusal lists.
@@ -147,7 +147,7 @@ fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
     for user in after.objects() {
         if let Some(trunk) = used_trunks(&user)
             .iter()
-            .chain(&fallback_trunk(&user))
+            .chain(fallback_trunk(&user))
             .find(|id| deleted.contains(*id))
         {
             let user = user.id();
@@ -172,15 +172,13 @@ fn used_trunks(object: &Object) -> &[TrunkId] {
 }
 
 /// The trunk over which a rule calls the fallback number of a waiting caller.
-fn fallback_trunk(object: &Object) -> Option<TrunkId> {
+fn fallback_trunk(object: &Object) -> Option<&TrunkId> {
     let Object::DispatchRule(rule) = object else {
         return None;
     };
-    let all = fallbacks(&rule.spec.attributes).ok()?;
-    all.into_iter().find_map(|(_, fallback)| match fallback? {
-        Fallback::Number(_, trunk) => Some(trunk),
-        Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
-    })
+    fallback_trunks(&rule.spec.attributes)
+        .next()
+        .map(|(_, trunk)| trunk)
 }
 
 fn conflict(other: &ObjectId, text: String) -> Refusal {

@@ -432,7 +432,8 @@ fn unchanged_objects_record_nothing() {
 fn rule_update_merges_attributes() {
     let mut harness = Harness::default();
     let mut spec = rule(Some(pin(1, "seal")), &[], &[], &[]);
-    spec.attributes = [("a".into(), "1".into()), ("b".into(), "2".into())].into();
+    spec.attributes =
+        tandem_model::Attributes::from([("a".into(), "1".into()), ("b".into(), "2".into())]).into();
     let id = harness.rule(spec);
     let kind = RuleKind::Individual {
         room_prefix: "call-".into(),
@@ -453,7 +454,7 @@ fn rule_update_merges_attributes() {
         },
     );
     let expected = [("b".into(), "2".into()), ("c".into(), "3".into())];
-    assert_eq!(rule.spec.attributes, expected.into());
+    assert_eq!(*rule.spec.attributes, expected.into());
     assert_eq!((&rule.spec.kind, &rule.spec.pin), (&kind, &None));
     assert_eq!(rule.spec.scope.trunk_ids.len(), 1);
 }

@@ -47,7 +47,8 @@ impl Notifier {
     pub fn subscribe(
         &mut self,
         mut subscription: Subscription,
-        (request, tx): (&Message, ServerTx),
+        request: &Message,
+        tx: ServerTx,
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> Result<(), Refusal> {
@@ -79,7 +80,8 @@ impl Notifier {
     pub fn refresh(
         &mut self,
         request: &Message,
-        (tx, flow): (ServerTx, Flow),
+        tx: ServerTx,
+        flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> Result<(), Refusal> {

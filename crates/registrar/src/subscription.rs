@@ -46,8 +46,10 @@ impl Subscription {
     /// # Errors
     /// The [`Refusal`] to answer with.
     pub fn new(
-        (request, flow): (&Message, Flow),
-        (mut dialog, tag): (Dialog, String),
+        request: &Message,
+        flow: Flow,
+        mut dialog: Dialog,
+        tag: String,
         subscriber: &Account,
         resource: Option<&Account>,
     ) -> Result<Self, Refusal> {

@@ -86,10 +86,14 @@ impl Node {
             ..Policy::default()
         };
         let request = Register::parse(&message, self.flow, &policy)?;
-        let account = (&self.catalog.0, self.catalog.1);
-        let bindings =
-            self.service
-                .register(account, &request, &RefusedNetworks::default(), self.now)?;
+
+        let bindings = self.service.register(
+            &self.catalog.0,
+            self.catalog.1,
+            &request,
+            &RefusedNetworks::default(),
+            self.now,
+        )?;
         let headers = request.response_headers(bindings, self.now);
         Ok(headers
             .iter()

@@ -28,31 +28,6 @@ impl Contacts {
     }
 }
 
-impl NameAddr<'_> {
-    /// The `q` of a Contact in thousandths; 1,000 by default, and `None` if it is malformed.
-    #[must_use]
-    pub fn quality(&self) -> Option<u16> {
-        self.param(b"q").flatten().map_or(Some(1000), thousandths)
-    }
-}
-
-/// Parses a `qvalue`, 0 to 1 with up to three decimal places, into thousandths.
-fn thousandths(text: &[u8]) -> Option<u16> {
-    let text = std::str::from_utf8(text).ok()?;
-    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
-    if part.len() > 3 || !part.bytes().all(|octet| octet.is_ascii_digit()) {
-        return None;
-    }
-    let whole = match whole {
-        "0" | "" => 0,
-        "1" => 1000,
-        _ => return None,
-    };
-    // Padded on the right, because `.5` is 500 thousandths.
-    let part: u16 = format!("{part:0<3}").parse().ok()?;
-    Some(whole + part).filter(|sum| *sum <= 1000)
-}
-
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;

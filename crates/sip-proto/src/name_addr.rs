@@ -133,6 +133,12 @@ impl<'a> NameAddr<'a> {
         self.parts.tag.map(|tag| tag.of(self.text))
     }
 
+    /// The `q` of a Contact in thousandths; 1,000 by default, and `None` if it is malformed.
+    #[must_use]
+    pub fn quality(&self) -> Option<u16> {
+        self.param(b"q").flatten().map_or(Some(1000), thousandths)
+    }
+
     /// Whether a syntax error was tolerated.
     pub(crate) fn is_repaired(&self) -> bool {
         self.parts.is_repaired
@@ -219,6 +225,23 @@ fn has_one_reading(name: &[u8], behind_bracket: &[u8]) -> bool {
         && !holds(b"sip:")
         && !holds(b"sips:")
         && !holds(b"tel:")
+}
+
+/// Parses a `qvalue`, 0 to 1 with up to three decimal places, into thousandths.
+fn thousandths(text: &[u8]) -> Option<u16> {
+    let text = std::str::from_utf8(text).ok()?;
+    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
+    if part.len() > 3 || !part.bytes().all(|octet| octet.is_ascii_digit()) {
+        return None;
+    }
+    let whole = match whole {
+        "0" | "" => 0,
+        "1" => 1000,
+        _ => return None,
+    };
+    // Padded on the right, because `.5` is 500 thousandths.
+    let part: u16 = format!("{part:0<3}").parse().ok()?;
+    Some(whole + part).filter(|sum| *sum <= 1000)
 }
 
 #[cfg(test)]

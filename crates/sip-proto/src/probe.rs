@@ -57,7 +57,9 @@ impl Probe {
         target: Flow,
         uri: String,
         interval: Duration,
-        (owner, call_id, seed): (u64, String, u64),
+        owner: u64,
+        call_id: String,
+        seed: u64,
         now: Instant,
     ) -> Self {
         let mut probe = Self {

@@ -240,7 +240,8 @@ impl SessionTimer {
     pub fn refused(
         &mut self,
         response: &Message,
-        (owns_call_id, random): (bool, u64),
+        owns_call_id: bool,
+        random: u64,
         now: Instant,
     ) -> bool {
         if matches!(response.status(), 408 | 481) {
@@ -431,7 +432,7 @@ mod tests {
             let response = answer(refreshes.len(), method);
             if response.status() == 200 {
                 timer = timer.refreshed(&response, now).expect("a timer");
-            } else if timer.refused(&response, (true, 0), now) {
+            } else if timer.refused(&response, true, 0, now) {
                 return (refreshes, Some(since(now)));
             }
         }

@@ -139,7 +139,7 @@ fn dispatch_rule(rule: wire::DispatchRule) -> Parsed<Arc<DispatchRule>> {
             numbers: numbers(&rule.numbers),
         },
         hide_phone_number: rule.hide_phone_number,
-        attributes: map(rule.attributes)?,
+        attributes: map(rule.attributes)?.into(),
         room: RoomOptions {
             preset: rule.room_preset.into(),
             config: rule.room_config.map(room_config).transpose()?,

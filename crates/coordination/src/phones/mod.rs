@@ -72,14 +72,16 @@ impl PhoneRegistry {
         role: DialogRole,
         state: DialogState,
     ) {
-        let account = (account, self.plane.catalog().revision());
-        self.with_locations(|locations| locations.set_dialog(account, call, (role, state), now()));
+        let revision = self.plane.catalog().revision();
+        self.with_locations(|locations| {
+            locations.set_dialog(account, revision, call, role, state, now())
+        });
     }
 
     /// Sets the counts that an account's phones show. They last as long as any node runs.
     pub fn set_messages(&self, account: &AccountId, messages: MessageSummary) {
-        let account = (account, self.plane.catalog().revision());
-        self.with_locations(|locations| locations.set_messages(account, messages, now()));
+        let revision = self.plane.catalog().revision();
+        self.with_locations(|locations| locations.set_messages(account, revision, messages, now()));
     }
 
     /// Locks the location service, and announces any change to the other nodes. SIP threads wait for this lock: work on one

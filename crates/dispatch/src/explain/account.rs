@@ -1,6 +1,6 @@
 //! The sentences of an explanation that concern accounts.
 
-use tandem_model::{ACCOUNTS_TRUNK, Account, RingPolicy, RingStrategy};
+use tandem_model::{ACCOUNTS_TRUNK, Account, RingStrategy};
 
 use super::search::Search;
 use super::{label, list, quoted};
@@ -34,7 +34,7 @@ pub(super) fn callees(search: &Search<'_>) -> Option<String> {
             format!(" Trunk {trunk} calls {called}, if the limits of trunk and account allow it.")
         }
         None => {
-            let policy = RingPolicy::of(&rule.spec.attributes).ok()??;
+            let policy = rule.spec.attributes.ring_policy()?;
             let accounts = list(&policy.accounts);
             match policy.strategy {
                 RingStrategy::All => format!(" The phones of {accounts} ring."),

@@ -75,17 +75,18 @@ impl LiveCall {
     }
 
     pub(super) fn wait_policy(&self) -> Option<WaitPolicy> {
-        let attributes = match &self.side {
-            Side::Inbound(inbound) => &inbound.rule.spec.attributes,
-            Side::Outbound(outbound) => &outbound.request().participant.attributes,
-        };
-        // Only a rule or a request that an earlier release has accepted can be invalid.
-        WaitPolicy::of(attributes).ok()?
+        match &self.side {
+            Side::Inbound(inbound) => inbound.rule.spec.attributes.wait_policy().cloned(),
+            // The API has refused requests with a malformed policy.
+            Side::Outbound(outbound) => {
+                WaitPolicy::of(&outbound.request().participant.attributes).ok()?
+            }
+        }
     }
 
-    pub(super) fn ring_policy(&self) -> Option<RingPolicy> {
+    pub(super) fn ring_policy(&self) -> Option<&RingPolicy> {
         match &self.side {
-            Side::Inbound(inbound) => RingPolicy::of(&inbound.rule.spec.attributes).ok()?,
+            Side::Inbound(inbound) => inbound.rule.spec.attributes.ring_policy(),
             Side::Outbound(_) => None,
         }
     }

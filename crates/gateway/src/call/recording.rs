@@ -39,7 +39,7 @@ fn is_requested(call: &LiveCall, cx: &CallContext<'_>) -> bool {
             .and_then(|id| catalog.dispatch_rule(id)),
     };
     let attributes = match &call.side {
-        Side::Inbound(inbound) => &inbound.rule.spec.attributes,
+        Side::Inbound(inbound) => &*inbound.rule.spec.attributes,
         Side::Outbound(outbound) => &outbound.request().participant.attributes,
     };
     let options = rule.and_then(|rule| rule.spec.options.as_ref());

@@ -115,7 +115,7 @@ impl SessionRefresh {
             self.timer = timer.refreshed(response, now);
             return false;
         }
-        timer.refused(response, (is_caller, rand::random()), now)
+        timer.refused(response, is_caller, rand::random(), now)
     }
 
     /// Our refresh got no response: the peer is gone (RFC 4028 §10), or only the connection to it has failed. Returns

@@ -82,13 +82,15 @@ impl Phones {
         }
         let plane = &self.services.plane;
         let refused = endpoint.refused_networks();
-        let account = (account, plane.catalog().revision());
+        let revision = plane.catalog().revision();
         let now = tandem_telemetry::now();
         let bindings = self
             .services
             .coordination
             .phones()
-            .with_locations(|locations| locations.register(account, &request, &refused, now))?;
+            .with_locations(|locations| {
+                locations.register(account, revision, &request, &refused, now)
+            })?;
         Ok(request.response_headers(bindings, now))
     }
 

@@ -45,7 +45,7 @@ impl Phones {
         let outcome = if request.to().is_ok_and(|to| to.tag().is_some()) {
             self.subscriptions
                 .notifier
-                .refresh(request, (tx, flow), endpoint, now)
+                .refresh(request, tx, flow, endpoint, now)
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
         } else if let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) {
@@ -79,12 +79,8 @@ impl Phones {
             .with_refused_networks(endpoint.refused_networks())
             .with_host_name(self.config.host_name(None, flow));
         let resource = self.account_in_to(request);
-        let subscription = Subscription::new(
-            (request, flow),
-            (dialog, tag),
-            subscriber,
-            resource.as_deref(),
-        )?;
+        let subscription =
+            Subscription::new(request, flow, dialog, tag, subscriber, resource.as_deref())?;
         let own = &mut self.subscriptions;
         if own.due_at.is_none() {
             own.cursor = self
@@ -95,7 +91,7 @@ impl Phones {
             own.due_at = Some(now + POLL_INTERVAL);
         }
         own.notifier
-            .subscribe(subscription, (request, tx), endpoint, now)
+            .subscribe(subscription, request, tx, endpoint, now)
     }
 
     pub(super) fn subscriptions_due(&mut self, endpoint: &mut Endpoint, now: Instant) {

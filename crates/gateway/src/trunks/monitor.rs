@@ -246,10 +246,18 @@ impl TrunkMonitor {
                 continue;
             }
             let owner = self.next_owner();
-            let names = (owner, call_id(), rand::random());
+
             let host = config.host_name(spec.options.as_deref(), *target);
-            let probe =
-                Probe::new(*target, probe_uri(spec), interval, names, now).with_host_name(host);
+            let probe = Probe::new(
+                *target,
+                probe_uri(spec),
+                interval,
+                owner,
+                call_id(),
+                rand::random(),
+                now,
+            )
+            .with_host_name(host);
             self.insert(owner, &plan.trunk.id, Work::Probe(Box::new(probe)));
             probes.push(owner);
         }

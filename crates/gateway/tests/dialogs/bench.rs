@@ -13,8 +13,8 @@ use tandem_gateway::{
     AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
 };
 use tandem_model::{
-    AllowedAddress, Attributes, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
-    RoomName, RoomOptions, RuleKind, RuleScope,
+    AllowedAddress, Auth, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin, RoomName,
+    RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_provisioning::{Actor, Command, Envelope};
 use tandem_rooms::{ParticipantInfo, RoomDefaults, Rooms};
@@ -308,7 +308,7 @@ fn rule() -> DispatchRuleSpec {
         pin: None,
         scope: RuleScope::default(),
         hide_phone_number: false,
-        attributes: Attributes::new(),
+        attributes: RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::default(),

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use tandem_model::{
     AgentDispatch, CallerPattern, DispatchRule, DispatchRuleId, DispatchRuleSpec, MediaEncryption,
-    PhoneNumber, RoomOptions, RuleDirection, RuleKind, RuleOptions, RuleScope, Timestamp, TrunkId,
-    TrunkOptions,
+    PhoneNumber, RoomOptions, RuleAttributes, RuleDirection, RuleKind, RuleOptions, RuleScope,
+    Timestamp, TrunkId, TrunkOptions,
 };
 
 use super::rule;
@@ -117,7 +117,7 @@ fn default_rule(direction: RuleDirection) -> DispatchRuleSpec {
         pin: None,
         scope: RuleScope::default(),
         hide_phone_number: false,
-        attributes: tandem_model::Attributes::new(),
+        attributes: RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

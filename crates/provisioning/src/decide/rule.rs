@@ -14,7 +14,7 @@ use crate::list_change::{change_list, check_list};
 use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::object::stamps;
-use crate::validate::{check_media, check_rule, check_rule_claims, check_wait};
+use crate::validate::{check_media, check_policies, check_rule, check_rule_claims};
 use crate::{Catalog, DispatchRuleUpdate, Event, Refusal, texts};
 
 pub(super) fn create(
@@ -27,7 +27,7 @@ pub(super) fn create(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
-    check_wait(catalog, &spec.attributes)?;
+    check_policies(catalog, &spec.attributes)?;
     check_rule_claims(catalog, None, &spec)?;
     // A created rule always has media options.
     spec.media.get_or_insert_default();
@@ -103,7 +103,7 @@ pub(super) fn decide_update(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
-    check_wait(catalog, &spec.attributes)?;
+    check_policies(catalog, &spec.attributes)?;
     check_rule_claims(catalog, Some(&stored.id), &spec)?;
     keep_seal(&mut spec.pin, stored.spec.pin.as_ref());
     if spec == stored.spec {
@@ -159,7 +159,9 @@ fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRu
     }
     set(&mut spec.name, update.name.as_ref());
     set(&mut spec.metadata, update.metadata.as_ref());
-    merge_attributes(&mut spec.attributes, &update.attributes);
+    let mut attributes = spec.attributes.to_map();
+    merge_attributes(&mut attributes, &update.attributes);
+    spec.attributes = attributes.into();
     set(&mut spec.media_encryption, update.media_encryption.as_ref());
     if update.media.is_some() {
         spec.media.clone_from(&update.media);

@@ -8,9 +8,9 @@ mod limits;
 mod media;
 mod numbers;
 mod outbound;
+mod policies;
 mod route;
 mod routing;
-mod wait;
 mod webhook;
 
 use tandem_model::{
@@ -26,9 +26,11 @@ pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_tr
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub(crate) use numbers::check as check_numbers;
+pub(crate) use policies::{
+    check as check_policies, check_syntax as check_policy_syntax, fallback_trunks,
+};
 pub(crate) use route::check as check_route;
 pub(crate) use routing::{check_is_free as check_numbers_are_free, is_routing_rule};
-pub(crate) use wait::{check as check_wait, fallbacks};
 pub(crate) use webhook::{
     check as check_webhook, check_new as check_new_webhook, check_token as check_webhook_token,
 };

@@ -159,7 +159,7 @@ pub(crate) fn rule(
             numbers: numbers(called),
         },
         hide_phone_number: false,
-        attributes: [].into(),
+        attributes: tandem_model::RuleAttributes::default(),
         room: RoomOptions::default(),
         krisp_enabled: false,
         media_encryption: MediaEncryption::Disable,

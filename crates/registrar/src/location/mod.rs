@@ -81,7 +81,8 @@ impl LocationService {
     /// [`Refusal::OUT_OF_ORDER`].
     pub fn register(
         &mut self,
-        (account, revision): (&Account, Revision),
+        account: &Account,
+        revision: Revision,
         request: &Register<'_>,
         refused: &RefusedNetworks,
         now: Timestamp,
@@ -117,9 +118,11 @@ impl LocationService {
     /// Records the state of a call that this process has with a phone of the account.
     pub fn set_dialog(
         &mut self,
-        (account, revision): (&AccountId, Revision),
+        account: &AccountId,
+        revision: Revision,
         call: &CallId,
-        (role, state): (DialogRole, DialogState),
+        role: DialogRole,
+        state: DialogState,
         now: Timestamp,
     ) {
         let id = hash::of(call.as_str().bytes());
@@ -152,7 +155,8 @@ impl LocationService {
     /// Replaces the counts of an account's voice messages.
     pub fn set_messages(
         &mut self,
-        (account, revision): (&AccountId, Revision),
+        account: &AccountId,
+        revision: Revision,
         messages: MessageSummary,
         now: Timestamp,
     ) {

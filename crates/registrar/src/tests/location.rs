@@ -44,7 +44,8 @@ fn paging_misses_no_concurrent_change() {
         if let Some(new) = rounds.next() {
             for id in (0..1000).map(AccountId::from_random) {
                 service.set_messages(
-                    (&id, Revision(1)),
+                    &id,
+                    Revision(1),
                     MessageSummary {
                         new,
                         ..MessageSummary::default()
@@ -63,11 +64,13 @@ fn paging_misses_no_concurrent_change() {
 #[test]
 fn dialogs_lapse_without_their_process() {
     let [mut a, mut b] = [1, 2].map(Node::new);
-    let ringing = (DialogRole::Recipient, DialogState::Early);
+
     a.service.set_dialog(
-        (&ann().id, Revision(1)),
+        &ann().id,
+        Revision(1),
         &CallId::from_random(1),
-        ringing,
+        DialogRole::Recipient,
+        DialogState::Early,
         at(0),
     );
     b.copy_from(&a);

@@ -24,13 +24,15 @@ impl Rig {
     fn subscribe(&mut self, tag: &str) {
         let message = request("SUBSCRIBE", 1, "", "Event: dialog");
         let flow = udp("192.0.2.7:5060");
-        let dialog = (Dialog::uas(&message, tag, flow).unwrap(), tag.to_owned());
+        let dialog = Dialog::uas(&message, tag, flow).unwrap();
         let subscription =
-            Subscription::new((&message, flow), dialog, &ann(), Some(&ann())).unwrap();
+            Subscription::new(&message, flow, dialog, tag.to_owned(), &ann(), Some(&ann()))
+                .unwrap();
         self.notifier
             .subscribe(
                 subscription,
-                (&message, ServerTx(0)),
+                &message,
+                ServerTx(0),
                 &mut self.endpoint,
                 self.now,
             )
@@ -41,7 +43,8 @@ impl Rig {
         let message = request("SUBSCRIBE", 2, &format!(";tag={tag}"), "o: dialog");
         self.notifier.refresh(
             &message,
-            (ServerTx(0), udp(source)),
+            ServerTx(0),
+            udp(source),
             &mut self.endpoint,
             self.now,
         )

@@ -24,8 +24,8 @@ fuzz_target!(|octets: &[u8]| {
         _ => Mki::NONE,
     };
     let keys = SrtpKeys { suite, local: key, remote: key, remote_mki };
-let mut from = Protector::new(&keys);
-let mut to = Unprotector::new(&keys);
+    let mut from = Protector::new(&keys);
+    let mut to = Unprotector::new(&keys);
     for packet in rest.chunks(60) {
         assert!(to.unprotect(&mut packet.to_vec()).is_err(), "forged");
         assert!(to.unprotect_rtcp(&mut packet.to_vec()).is_err(), "forged");

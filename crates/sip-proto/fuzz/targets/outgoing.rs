@@ -67,9 +67,9 @@ fn drain(endpoint: &mut Endpoint, uac: &mut Uac, now: Instant, via: &mut String)
 fuzz_target!(|octets: &[u8]| {
     let _ = (SessionExpires::parse(octets), ReferTo::parse(octets), Replaces::parse(octets), sipfrag_status(octets));
     let mut endpoint = Endpoint::new(EndpointConfig::default());
-let mut now = Instant::now();
-let mut uac = call();
-let mut via = String::new();
+    let mut now = Instant::now();
+    let mut uac = call();
+    let mut via = String::new();
     uac.place(vec![flow()], &mut endpoint, now);
     drain(&mut endpoint, &mut uac, now, &mut via);
     for part in octets.split(|octet| *octet == 0).take(8) {

@@ -32,7 +32,8 @@ fuzz_target!(|octets: &[u8]| {
     if let Ok(request) = Register::parse(&message, flow, &Policy::default()) {
         let bindings = LocationService::new(1, 1)
             .register(
-                (&account, Revision(1)),
+                &account,
+                Revision(1),
                 &request,
                 &RefusedNetworks::default(),
                 time,
@@ -46,16 +47,18 @@ fuzz_target!(|octets: &[u8]| {
     }
     if let Ok(dialog) = Dialog::uas(&message, "t", flow)
         && let Ok(subscription) = Subscription::new(
-            (&message, flow),
-            (dialog, "t".into()),
+            &message,
+            flow,
+            dialog,
+            "t".into(),
             &account,
             Some(&account),
         )
     {
-let mut notifier = Notifier::default();
-let now = Instant::now();
+        let mut notifier = Notifier::default();
+        let now = Instant::now();
         let mut endpoint = Endpoint::new(EndpointConfig::default());
-        let _ = notifier.subscribe(subscription, (&message, ServerTx(0)), &mut endpoint, now);
+        let _ = notifier.subscribe(subscription, &message, ServerTx(0), &mut endpoint, now);
         notifier.notify(0, |_| Ok(Presence::default()), &mut endpoint, now);
         assert!(endpoint.poll_transmit().is_some());
     }

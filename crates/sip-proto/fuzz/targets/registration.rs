@@ -57,13 +57,12 @@ fn drain(endpoint: &mut Endpoint, registrant: &mut Registrant, probe: &mut Probe
 
 fuzz_target!(|octets: &[u8]| {
     let mut endpoint = Endpoint::new(EndpointConfig::default());
-let mut now = Instant::now();
-let mut vias = Vec::new();
+    let mut now = Instant::now();
+    let mut vias = Vec::new();
     let mut registrant = registrant();
     let targets = vec![flow("192.0.2.1:5060"), flow("192.0.2.2:5060")];
     registrant.set_targets(targets, now);
-    let names = (PROBE, "2".to_owned(), 9);
-    let mut probe = Probe::new(flow("192.0.2.1:5060"), "sip:r.example".to_owned(), Duration::from_secs(5), names, now);
+    let mut probe = Probe::new(flow("192.0.2.1:5060"), "sip:r.example".to_owned(), Duration::from_secs(5), PROBE, "2".to_owned(), 9, now);
     for part in octets.split(|octet| *octet == 0).take(16) {
         let steps = part.first().copied().unwrap_or_default();
         now += Duration::from_millis(u64::from(steps) * 40);

@@ -29,7 +29,7 @@ impl Message {
         }
         self.top_via()?;
         for address in [self.from()?, self.to()?] {
-            address.check_tag()?;
+            check_tag(&address)?;
         }
         check_name(self.call_id()?)?;
         let cseq = self.cseq()?;
@@ -94,17 +94,15 @@ impl Message {
     }
 }
 
-impl NameAddr<'_> {
-    /// The tag identifies the dialog: there must be at most one, and it must be possible to send it back unchanged.
-    fn check_tag(&self) -> Result<(), HeaderError> {
-        if self.parts.tags > 1 {
-            return Err(HeaderError("From or To has two tags"));
-        }
-        if self.parts.tags == 1 && self.tag().is_none() {
-            return Err(HeaderError("the tag of From or To has no value"));
-        }
-        check_name(self.tag().unwrap_or_default())
+/// The tag identifies the dialog: there must be at most one, and it must be possible to send it back unchanged.
+fn check_tag(address: &NameAddr<'_>) -> Result<(), HeaderError> {
+    if address.parts.tags > 1 {
+        return Err(HeaderError("From or To has two tags"));
     }
+    if address.parts.tags == 1 && address.tag().is_none() {
+        return Err(HeaderError("the tag of From or To has no value"));
+    }
+    check_name(address.tag().unwrap_or_default())
 }
 
 /// Call-ID and tags are sent back unchanged, even if they are not valid UTF-8. White space and control characters would

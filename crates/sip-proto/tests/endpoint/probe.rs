@@ -18,12 +18,14 @@ struct Bench {
 impl Bench {
     fn new() -> Self {
         let rig = Rig::new();
-        let names = (9, "p1".to_owned(), 7);
+
         let probe = Probe::new(
             udp(),
             "sip:provider.example".into(),
             INTERVAL,
-            names,
+            9,
+            "p1".to_owned(),
+            7,
             rig.now,
         );
         Self { rig, probe }

@@ -181,7 +181,7 @@ impl Reader<'_> {
                 numbers: numbers(&info.numbers),
             },
             hide_phone_number: info.hide_phone_number,
-            attributes: map(info.attributes),
+            attributes: map(info.attributes).into(),
             room: RoomOptions {
                 preset: info.room_preset.into(),
                 config: info

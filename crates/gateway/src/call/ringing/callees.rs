@@ -66,10 +66,7 @@ impl Callees<'_> {
             }
             Some(BuiltInRule::DialOut) => self.outside(called)?,
             None => {
-                return self
-                    .call
-                    .ring_policy()
-                    .map(|policy| self.of_policy(&policy));
+                return self.call.ring_policy().map(|policy| self.of_policy(policy));
             }
         };
         Some(vec![

@@ -290,7 +290,9 @@ fn after_no_answer(
     error: &PlaceError,
     cx: &mut CallContext<'_>,
 ) -> RingOutcome {
-    let fallback = call.ring_policy().and_then(|policy| policy.fallback);
+    let fallback = call
+        .ring_policy()
+        .and_then(|policy| policy.fallback.clone());
     let has_begun = match fallback {
         Some(Fallback::Agent(name)) => call.replace_agents(Some(&name), cx.services),
         Some(Fallback::Room(room)) => move_room::to_fallback(call, room, cx),

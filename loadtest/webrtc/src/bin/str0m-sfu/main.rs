@@ -35,8 +35,8 @@ fn main() -> Result<()> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     println!("export LIVEKIT_URL=http://{}", listener.local_addr()?);
     loop {
-let stream = listener.accept()?.0;
-let joins = joins.clone();
+        let stream = listener.accept()?.0;
+        let joins = joins.clone();
         thread::spawn(move || {
             if let Err(error) = serve(stream, media, &joins) {
                 eprintln!("a join failed: {error:#}");

@@ -92,8 +92,8 @@ impl Sfu {
         let new_index = self.peers.len();
         for (index, peer) in self.peers.iter_mut().enumerate() {
             if peer.room == new.room {
-let section = peer.subscriptions.len();
-let new_section = new.subscriptions.len();
+                let section = peer.subscriptions.len();
+                let new_section = new.subscriptions.len();
                 peer.subscriptions.push(Subscription {
                     peer: new_index,
                     section: new_section,

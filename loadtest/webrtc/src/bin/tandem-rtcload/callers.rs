@@ -30,8 +30,8 @@ impl Callers {
         calls: usize,
         reception: &Reception,
     ) -> Result<Self> {
-let mut sockets = Vec::new();
-let mut addresses = Vec::new();
+        let mut sockets = Vec::new();
+        let mut addresses = Vec::new();
         for _ in 0..calls {
             let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).await?;
             addresses.push(socket.local_addr()?);

@@ -84,8 +84,8 @@ async fn main() -> Result<()> {
 
 impl Load {
     async fn forward(&self, size: usize) -> Result<Value> {
-let reception = Reception::default();
-let others = Others::Participants(size - 1);
+        let reception = Reception::default();
+        let others = Others::Participants(size - 1);
         let empty_mb = self.resident_mb()?;
         let participants = self.join(&room_prefix(), size, others, &reception).await?;
         let streams = participants.len() * (size - 1);
@@ -99,8 +99,8 @@ let others = Others::Participants(size - 1);
 
     async fn audio(&self, sip: SocketAddr) -> Result<Value> {
         self.warm_up(sip).await?;
-let prefix = room_prefix();
-let reception = Reception::default();
+        let prefix = room_prefix();
+        let reception = Reception::default();
         let empty_mb = self.resident_mb()?;
         let participants = self.join(&prefix, 1, Others::Caller, &reception).await?;
         let calls = participants.len();
@@ -121,15 +121,15 @@ let reception = Reception::default();
             let cpu_ms = ms(self.cpu_since(before)?) - idle_share * ms(start.elapsed());
             Ok(cpu_ms / f64::from(self.rooms))
         };
-let start = Instant::now();
-let before = self.cpu()?;
+        let start = Instant::now();
+        let before = self.cpu()?;
         let mut times = Vec::new();
         for _ in 0..self.rooms {
             times.push(self.short_call(sip).await?);
         }
         let alone_ms = cpu_ms_per_room(start, before).await?;
-let start = Instant::now();
-let before = self.cpu()?;
+        let start = Instant::now();
+        let before = self.cpu()?;
         try_join_all((0..self.rooms).map(|_| self.short_call(sip))).await?;
         let together_ms = cpu_ms_per_room(start, before).await?;
         let (joins, answers) = times.into_iter().unzip();
@@ -150,8 +150,8 @@ let before = self.cpu()?;
 
     /// Returns the participant's join time and the time from INVITE to 200, in milliseconds.
     async fn short_call(&self, sip: SocketAddr) -> Result<(f64, f64)> {
-let prefix = room_prefix();
-let reception = Reception::default();
+        let prefix = room_prefix();
+        let reception = Reception::default();
         let room = format!("{prefix}0");
         let participant =
             Participant::join(&self.server, &room, Others::Caller, &reception).await?;
@@ -183,11 +183,11 @@ let reception = Reception::default();
         reception.wait_for_speech(streams).await?;
         sleep(SETTLE_TIME).await;
         reception.reset();
-let start = Instant::now();
-let before = self.cpu()?;
+        let start = Instant::now();
+        let before = self.cpu()?;
         sleep(Duration::from_secs(self.seconds)).await;
-let elapsed = start.elapsed();
-let cpu = self.cpu_since(before)?;
+        let elapsed = start.elapsed();
+        let cpu = self.cpu_since(before)?;
         let rooms = f64::from(self.rooms);
         let mut report = reception.report(streams, elapsed, cpu)?;
         report["cpu_percent_per_room"] = (100.0 * cpu.div_duration_f64(elapsed) / rooms).into();

@@ -88,8 +88,8 @@ struct Client {
 
 impl Client {
     async fn run(mut self, mut stopped: oneshot::Receiver<()>) -> Result<()> {
-let mut frames = frame_timer();
-let mut pings = interval(PING_INTERVAL);
+        let mut frames = frame_timer();
+        let mut pings = interval(PING_INTERVAL);
         loop {
             tokio::select! {
                 _ = frames.tick() => self.connection.send_frame(self.is_stamped).await?,

@@ -61,11 +61,11 @@ fn encode() -> Vec<Frame> {
     let mut upsampler = Upsampler::new(Prompt::RATE);
     let mut downsampler = Downsampler::new(8_000);
     let frame = |samples: &[i16]| {
-let mut wide = [0; ROOM_FRAME];
-let mut narrow = [0; EDGE_FRAME];
+        let mut wide = [0; ROOM_FRAME];
+        let mut narrow = [0; EDGE_FRAME];
         upsampler.process(samples, &mut wide);
-let mut packet = [0; 400];
-let mut payload = [0; Codec::FRAME_OCTETS];
+        let mut packet = [0; 400];
+        let mut payload = [0; Codec::FRAME_OCTETS];
         let opus_length = opus.encode_i16(&wide, ROOM_FRAME, &mut packet);
         let pcmu_length = pcmu.encode(downsampler.process(&wide, &mut narrow), &mut payload);
         Frame {

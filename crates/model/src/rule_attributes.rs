@@ -1,0 +1,128 @@
+use std::fmt;
+use std::ops::Deref;
+
+use crate::{Attributes, InvalidAttribute, RingPolicy, WaitPolicy};
+
+/// The attributes of a dispatch rule, with the policies that they set.
+///
+/// The policies are parsed once, when the value is made. The attributes cannot be changed in place, so the two never
+/// disagree. Only the attributes are stored and sent.
+///
+/// Making the value never fails, because a stored rule must always load. Commands refuse malformed policies by
+/// [`Self::check`]; in a rule that was stored nevertheless, a malformed policy has no effect.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct RuleAttributes {
+    attributes: Attributes,
+    /// `None` for a rule without policies, which keeps most rules small.
+    policies: Option<Box<Policies>>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+struct Policies {
+    wait: Option<Result<WaitPolicy, InvalidAttribute>>,
+    ring: Option<Result<RingPolicy, InvalidAttribute>>,
+}
+
+impl RuleAttributes {
+    /// The policy of `tandem.wait.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn wait_policy(&self) -> Option<&WaitPolicy> {
+        self.policies.as_ref()?.wait.as_ref()?.as_ref().ok()
+    }
+
+    /// The policy of `tandem.ring.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn ring_policy(&self) -> Option<&RingPolicy> {
+        self.policies.as_ref()?.ring.as_ref()?.as_ref().ok()
+    }
+
+    /// Checks that both policies are well-formed.
+    ///
+    /// # Errors
+    /// [`InvalidAttribute`] for the first wrong attribute of the wait policy, or else of the ring policy.
+    pub fn check(&self) -> Result<(), &InvalidAttribute> {
+        match self.policies.as_deref() {
+            Some(
+                Policies {
+                    wait: Some(Err(fault)),
+                    ..
+                }
+                | Policies {
+                    ring: Some(Err(fault)),
+                    ..
+                },
+            ) => Err(fault),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// A copy of the attributes, to change them or to give them to a participant.
+    #[must_use]
+    pub fn to_map(&self) -> Attributes {
+        self.attributes.clone()
+    }
+}
+
+impl From<Attributes> for RuleAttributes {
+    fn from(attributes: Attributes) -> Self {
+        let wait = WaitPolicy::of(&attributes).transpose();
+        let ring = RingPolicy::of(&attributes).transpose();
+        let has_policy = wait.is_some() || ring.is_some();
+        Self {
+            attributes,
+            policies: has_policy.then(|| Box::new(Policies { wait, ring })),
+        }
+    }
+}
+
+impl Deref for RuleAttributes {
+    type Target = Attributes;
+
+    fn deref(&self) -> &Attributes {
+        &self.attributes
+    }
+}
+
+impl fmt::Debug for RuleAttributes {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.attributes.fmt(formatter)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn attributes(pairs: &[(&str, &str)]) -> RuleAttributes {
+        let pairs = pairs
+            .iter()
+            .map(|&(name, value)| (name.into(), value.into()));
+        pairs.collect::<Attributes>().into()
+    }
+
+    #[test]
+    fn other_attributes_set_no_policy() {
+        let attributes = attributes(&[("team", "sales")]);
+
+        assert_eq!(attributes.check(), Ok(()));
+        assert_eq!(attributes.wait_policy(), None);
+        assert_eq!(attributes.ring_policy(), None);
+    }
+
+    #[test]
+    fn malformed_policy_is_kept_without_effect() {
+        let attributes = attributes(&[
+            ("tandem.wait.timeout", "soon"),
+            ("tandem.ring.accounts", "ann"),
+        ]);
+
+        let fault = attributes.check().expect_err("the timeout is malformed");
+        assert!(fault.to_string().contains("tandem.wait.timeout"), "{fault}");
+        assert_eq!(attributes.len(), 2);
+        assert_eq!(attributes.wait_policy(), None);
+        assert_eq!(
+            attributes.ring_policy().expect("well-formed").accounts,
+            ["ann".into()]
+        );
+    }
+}
