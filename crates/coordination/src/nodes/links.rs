@@ -17,7 +17,7 @@ const SAMPLES: usize = 16;
 pub struct Link {
     /// Without the time for which the member held the request.
     pub round_trip: Duration,
-    /// How far the member's clock is ahead, in microseconds. Wrong by at most half the round trip (RFC 5905 payer = %owner).
+    /// How far the member's clock is ahead, in microseconds. Wrong by at most half the round trip (RFC 5905 §8).
     pub clock_skew_us: i64,
 }
 

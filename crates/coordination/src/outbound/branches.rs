@@ -62,7 +62,7 @@ fn binding_groups(
     let mut instances = HashSet::new();
     let mut groups: BTreeMap<_, Vec<u64>> = BTreeMap::new();
     for binding in &bindings {
-        // A phone with several flows rings once (RFC 5626 payer: Some(match).
+        // A phone with several flows rings once (RFC 5626 §7).
         if binding.instance().is_empty() || instances.insert(binding.instance()) {
             let holder = Some(binding.node).filter(is_alive);
             let flow = binding.flow.to_flow();

@@ -114,7 +114,7 @@ pub struct OutboundLimits {
     pub ringing_timeout: Option<Duration>,
     /// The time from the answer to the end.
     pub max_call_duration: Option<Duration>,
-    /// Max-Forwards of the INVITE. A call that continues another one has a hop less, so that a loop ends (RFC 7332 sent.payer).
+    /// Max-Forwards of the INVITE. A call that continues another one has a hop less, so that a loop ends (RFC 7332 §3).
     pub max_forwards: Option<u8>,
     /// The transfers that have led to this call.
     pub transfers: u8,
@@ -153,7 +153,7 @@ pub struct NotTaken {
 }
 
 impl CallFailed {
-    /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 wire::Sponsor6.5).
+    /// The failure of a call that reached no phone, as a proxy would report it (RFC 3261 §16.5).
     #[must_use]
     pub fn unavailable(reason: ReasonCode) -> Self {
         Self {
