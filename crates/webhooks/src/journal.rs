@@ -78,14 +78,13 @@ impl Journal {
     }
 
     fn replace_by(&mut self, temporary: &Path, records: &[Record]) -> io::Result<()> {
-        let file = File::create(temporary)?;
-        let frames = records
-            .chunks(SNAPSHOT_BATCH)
-            .map(|batch| write_frame(&file, batch.to_vec()));
-        let octets = frames.sum::<io::Result<usize>>()?;
-        file.sync_data()?;
-        fs::rename(temporary, &self.path)?;
-        self.file = file;
+        let mut octets = 0;
+        self.file = tandem_atomic_file::replace_via(&self.path, temporary, |file| {
+            for batch in records.chunks(SNAPSHOT_BATCH) {
+                octets += write_frame(file, batch.to_vec())?;
+            }
+            Ok(())
+        })?;
         self.octets = octets;
         Ok(())
     }
