@@ -9,13 +9,13 @@ use std::time::Instant;
 use tandem_agents::{Action, JobFault, ListedDispatch, Supervisor};
 use tandem_model::{AgentDispatch, DispatchId, RoomName};
 use tandem_rooms::{ParticipantSink, RoomEvent};
-use tandem_rtc_io::ClientConnection;
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
 use tokio::task::JoinSet;
 
 use crate::backend::Shared;
 use crate::caller::{Caller, RULE_ID};
+use crate::connection::Connection;
 use crate::error::{ServerError, none_if_not_found};
 use crate::signal::retry_pause;
 use crate::{from_wire, to_wire};
@@ -66,7 +66,7 @@ impl Agents {
     pub(crate) fn tick(
         &mut self,
         caller: &mut Caller,
-        connection: &mut ClientConnection,
+        connection: &mut Connection,
         is_alone: bool,
         now: Instant,
     ) {
@@ -92,7 +92,7 @@ impl Agents {
         while let Some(action) = self.supervisor.as_mut().and_then(Supervisor::poll_action) {
             let api = self.api.clone();
             match action {
-                Action::Probe(identity) => connection.send_data(to_wire::probe(&identity), now),
+                Action::Probe(identity) => connection.send_data(to_wire::probe(&identity)),
                 Action::List => drop(
                     self.requests
                         .spawn(async move { api.list().await.map(Some) }),

@@ -2,7 +2,7 @@ use std::error::Error;
 
 use http::StatusCode;
 use tandem_rooms::{BackendError, NotEntered};
-use tandem_rtc_io::NegotiationError;
+use tandem_rtc_io::DescriptionError;
 
 /// Why a request or a connection has failed.
 #[derive(Debug, thiserror::Error)]
@@ -24,7 +24,9 @@ pub(crate) enum ServerError {
     )]
     NoMedia,
     #[error("media cannot be negotiated with the LiveKit server: {0}")]
-    Negotiation(#[from] NegotiationError),
+    Negotiation(#[from] webrtc::error::Error),
+    #[error("media cannot be negotiated with the LiveKit server: {0}")]
+    Description(#[from] DescriptionError),
 }
 
 impl ServerError {
@@ -44,9 +46,11 @@ impl ServerError {
                 NotEntered::BackendUnreachable
             }
             Self::Unreachable(_) | Self::NoMedia => NotEntered::BackendUnreachable,
-            Self::Unauthorized | Self::Status(..) | Self::Dismissed(_) | Self::Negotiation(_) => {
-                NotEntered::BackendRefused
-            }
+            Self::Unauthorized
+            | Self::Status(..)
+            | Self::Dismissed(_)
+            | Self::Negotiation(_)
+            | Self::Description(_) => NotEntered::BackendRefused,
         }
     }
 }

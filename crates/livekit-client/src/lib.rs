@@ -11,15 +11,16 @@
 mod agents;
 mod backend;
 mod caller;
+mod connection;
 mod error;
 mod from_wire;
+mod negotiation;
 mod roster;
 mod sent_track;
 mod server;
 mod session;
 mod signal;
 mod to_wire;
-mod transport;
 
 pub use backend::{LiveKit, LiveKitConfig, RuleSettings};
 pub use server::ServerUrl;

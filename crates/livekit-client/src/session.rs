@@ -15,7 +15,6 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_model::{ParticipantSid, ReasonCode};
 use tandem_rooms::{Change, Data, Departure, RemovalReason, RoomEvent, RoomUpdate};
-use tandem_rtc_io::ClientEvent;
 use tandem_rtp_io::TrackPacket;
 use tandem_wire::livekit::ParticipantInfo;
 use tandem_wire::livekit::participant_info::{Kind, State};
@@ -23,13 +22,14 @@ use tokio::time::MissedTickBehavior;
 
 use crate::agents::Agents;
 use crate::caller::{Caller, End};
+use crate::connection::{Connection, Event};
 use crate::error::ServerError;
 use crate::from_wire::{self, Packet};
+use crate::negotiation::Negotiation;
 use crate::roster::{Roster, has_wait_policy};
 use crate::sent_track::SentTrack;
 use crate::signal::{Request, Response, Signal, SignalEvent, closed};
 use crate::to_wire;
-use crate::transport::Transport;
 
 /// How often deadlines, silence and agents are checked.
 const TICK: Duration = Duration::from_millis(100);
@@ -42,7 +42,8 @@ const LEAVE_DELAY: Duration = Duration::from_secs(2);
 pub(crate) struct Session<'a> {
     caller: &'a mut Caller,
     signal: Signal,
-    transport: Transport,
+    connection: Connection,
+    negotiation: Negotiation,
     roster: Roster,
     track: SentTrack,
     agents: Agents,
@@ -58,13 +59,14 @@ pub(crate) struct Session<'a> {
 
 impl<'a> Session<'a> {
     pub(crate) async fn run(caller: &'a mut Caller, signal: Signal) -> End {
-        let transport = match Transport::bind().await {
-            Ok(transport) => transport,
+        let connection = match Connection::open().await {
+            Ok(connection) => connection,
             Err(error) => return error.into(),
         };
         let mut session = Self {
             signal,
-            transport,
+            connection,
+            negotiation: Negotiation::default(),
             roster: Roster::new(caller.shared.media.clone(), caller.mix),
             track: SentTrack::new(),
             agents: Agents::new(caller),
@@ -83,7 +85,7 @@ impl<'a> Session<'a> {
     }
 
     async fn leave(mut self, departure: Departure) {
-        self.transport.flush();
+        self.connection.flush().await;
         self.signal.leave(to_wire::leave(departure)).await;
     }
 
@@ -92,12 +94,13 @@ impl<'a> Session<'a> {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
         loop {
             tokio::select! {
-                event = self.transport.next() => self.handle_media(event),
+                event = self.connection.next() => self.handle_media(event),
                 Some(packet) = self.caller.audio.recv() => self.send_voice(packet),
-                event = self.signal.next() => self.handle_signal(event)?,
+                event = self.signal.next() => self.handle_signal(event).await?,
                 change = self.caller.link.changes.recv() => self.handle_change(change)?,
                 _ = ticks.tick() => self.tick(Instant::now())?,
             }
+            self.connection.flush().await;
         }
     }
 
@@ -118,7 +121,7 @@ impl<'a> Session<'a> {
         if self.caller.lost_at.is_none() && !self.expects_full_roster {
             let is_alone = !self.has_company();
             self.agents
-                .tick(self.caller, &mut self.transport.connection, is_alone, now);
+                .tick(self.caller, &mut self.connection, is_alone, now);
         }
         Ok(())
     }
@@ -131,15 +134,15 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
-    fn handle_signal(&mut self, event: SignalEvent) -> Result<(), End> {
+    async fn handle_signal(&mut self, event: SignalEvent) -> Result<(), End> {
         match event {
-            SignalEvent::Message(response) => self.handle_response(*response)?,
+            SignalEvent::Message(response) => self.handle_response(*response).await?,
             SignalEvent::Interrupted => {
                 self.caller.lost_at.get_or_insert_with(Instant::now);
             }
             SignalEvent::Failed(error) => return Err(error.into()),
         }
-        if let Some(offer) = self.transport.poll_offer()? {
+        if let Some(offer) = self.negotiation.poll_offer(&mut self.connection).await? {
             self.signal.send(Request::Offer(offer));
         }
         Ok(())
@@ -149,27 +152,31 @@ impl<'a> Session<'a> {
         clippy::wildcard_enum_match_arm,
         reason = "the other messages are for clients with a screen"
     )]
-    fn handle_response(&mut self, response: Response) -> Result<(), End> {
+    async fn handle_response(&mut self, response: Response) -> Result<(), End> {
         match response {
             Response::Join(mut join) => {
                 self.signal.send(to_wire::add_track(
                     &self.caller.join.identity,
                     self.caller.is_muted,
                 ));
-                self.transport.request_offer(0);
+                self.negotiation.request_offer(0);
                 join.other_participants.extend(join.participant);
                 self.update_participants(join.other_participants);
                 self.send_attributes();
             }
             Response::Reconnect(_) => self.resume(),
-            Response::Answer(answer) => self.transport.take_answer(answer)?,
+            Response::Answer(answer) => {
+                self.negotiation
+                    .take_answer(answer, &mut self.connection)
+                    .await?
+            }
             Response::Trickle(trickle) => {
                 if let Some(candidate) = from_wire::candidate(&trickle) {
-                    self.transport.connection.add_candidate(candidate);
+                    self.connection.add_candidate(candidate).await;
                 }
             }
             Response::MediaSectionsRequirement(needed) => {
-                self.transport.request_offer(needed.num_audios)
+                self.negotiation.request_offer(needed.num_audios)
             }
             Response::Update(update) => self.update_participants(update.participants),
             Response::Mute(request) => self.caller.is_muted = request.muted,
@@ -187,10 +194,10 @@ impl<'a> Session<'a> {
         self.expects_full_roster = true;
         self.roster.forget_requests();
         self.send_attributes();
-        if let Some(offer) = self.transport.pending_offer.clone() {
+        if let Some(offer) = self.negotiation.pending_offer().cloned() {
             self.signal.send(Request::Offer(offer));
         }
-        self.transport.request_offer(0);
+        self.negotiation.request_offer(0);
     }
 
     fn update_participants(&mut self, infos: Vec<ParticipantInfo>) {
@@ -260,9 +267,10 @@ impl<'a> Session<'a> {
     }
 
     fn has_company(&self) -> bool {
-        match self.needs_attendant {
-            true => self.roster.has_attendant(),
-            false => self.roster.has_audible(),
+        if self.needs_attendant {
+            self.roster.has_attendant()
+        } else {
+            self.roster.has_audible()
         }
     }
 
@@ -289,18 +297,18 @@ impl<'a> Session<'a> {
         }
     }
 
-    fn handle_media(&mut self, event: ClientEvent) {
+    fn handle_media(&mut self, event: Event) {
         let now = Instant::now();
         match event {
-            ClientEvent::Connected => {
+            Event::Connected => {
                 self.media_deadline = None;
                 self.caller.mark_connected();
                 self.send_due(now);
             }
-            ClientEvent::Failed => {
+            Event::Failed => {
                 self.media_deadline.get_or_insert(now + LEAVE_DELAY);
             }
-            ClientEvent::Audio {
+            Event::Audio {
                 track,
                 ssrc,
                 packet,
@@ -310,7 +318,7 @@ impl<'a> Session<'a> {
                         .supervise(|supervisor| supervisor.audio_received(publisher, now));
                 }
             }
-            ClientEvent::Data(octets) => self.handle_data(octets, now),
+            Event::Data(octets) => self.handle_data(octets, now),
         }
     }
 
@@ -334,10 +342,8 @@ impl<'a> Session<'a> {
 
     fn send_voice(&mut self, packet: TrackPacket) {
         if self.media_deadline.is_none() && !self.caller.is_muted && !self.shows_hold {
-            let now = Instant::now();
-            self.transport
-                .connection
-                .send_audio(self.track.voice(packet, now), now);
+            self.connection
+                .send_audio(self.track.voice(packet, Instant::now()));
         }
     }
 
@@ -347,10 +353,10 @@ impl<'a> Session<'a> {
             return;
         }
         for packet in self.caller.packets.drain(..) {
-            self.transport.connection.send_data(packet, now);
+            self.connection.send_data(packet);
         }
         if let Some(silence) = self.track.poll_silence(now) {
-            self.transport.connection.send_audio(silence, now);
+            self.connection.send_audio(silence);
         }
     }
 }

@@ -7,13 +7,13 @@ use prost::Message as _;
 use serde_json::{Value, json};
 use tandem_model::{AgentDispatch, Attributes, RoomConfig, RoomName};
 use tandem_rooms::{Departure, Join};
-use tandem_rtc_io::ClientConnection;
 use tandem_wire::livekit::RoomEgress;
 use tandem_wire::livekit::{self as wire, DisconnectReason};
 use tandem_wire::livekit_rtc as rtc;
 use tandem_wire::livekit_rtc::data_packet::Value as Content;
 
 use crate::RuleSettings;
+use crate::connection::Connection;
 use crate::signal::Request;
 
 /// The last version of LiveKit's protocol in which clients open their data channels in-band.
@@ -120,7 +120,7 @@ pub(crate) fn join_request(sid: &str) -> rtc::WrappedJoinRequest {
 
 pub(crate) fn add_track(name: &str, muted: bool) -> Request {
     Request::AddTrack(rtc::AddTrackRequest {
-        cid: ClientConnection::TRACK.to_owned(),
+        cid: Connection::TRACK.to_owned(),
         name: name.to_owned(),
         r#type: wire::TrackType::Audio.into(),
         source: wire::TrackSource::Microphone.into(),

@@ -4,13 +4,13 @@
 //! gives audio tracks to the room's mix. DTLS, SCTP and the repair of losses come from the `rtc` crate. Signalling
 //! happens elsewhere: this crate gets session descriptions and returns them. Read [`Rtc`] and [`PeerEvent`] first.
 //! In a cluster, a connection may be on another node than its room: see [`Rtc::open_remote`].
-//! [`ClientConnection`] is the opposite side, for rooms of another server.
+//! [`client_settings`] is for the opposite side, for rooms of another server.
 
 mod backlog;
 mod budget;
 mod channels;
 mod chunk_limits;
-mod client;
+pub mod client_settings;
 mod command;
 mod description;
 mod dropped;
@@ -42,7 +42,6 @@ mod transport;
 
 pub use budget::Budget;
 pub use channels::Channel;
-pub use client::{ClientConnection, ClientEvent, NegotiationError};
 pub use command::{COMMAND_BOUND, Offerer};
 pub use description::{Description, DescriptionError, MAX_DESCRIPTION_LEN};
 pub use media::MediaKind;

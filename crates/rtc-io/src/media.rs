@@ -84,7 +84,7 @@ impl MediaKind {
         }
     }
 
-    pub(crate) fn codec(self) -> &'static Codec {
+    pub(crate) const fn codec(self) -> &'static Codec {
         match self {
             Self::Audio => &OPUS,
             Self::Video => &VP8,

@@ -106,7 +106,8 @@ impl Rtc {
     /// [`NoSession`].
     pub fn open_remote(
         &self,
-        (relay, session): (&Relay, &RelaySession),
+        relay: &Relay,
+        session: &RelaySession,
         commands: Box<dyn Outbox<PeerCommand>>,
         events: Arc<dyn PeerEvents>,
     ) -> Result<PeerId, NoSession> {
@@ -119,7 +120,8 @@ impl Rtc {
     /// [`NoSession`].
     pub fn open_for_node(
         &self,
-        (relay, session): (&Relay, &RelaySession),
+        relay: &Relay,
+        session: &RelaySession,
         client: IpAddr,
         offerer: Offerer,
         events: Arc<dyn Outbox<RelayedEvent>>,

@@ -109,7 +109,7 @@ fn leg(media: &Media, index: u16, codec: Codec, is_secure: bool) -> Stream {
     let socket = socket();
     let peer = socket.local_addr().expect("bound");
     let reservation = media
-        .reserve_for((HOST, HOST), Some(&AudioStream::plain(codec, peer)), HOST)
+        .reserve_for(HOST, HOST, Some(&AudioStream::plain(codec, peer)), HOST)
         .expect("a port");
     let remote = reservation.address();
     let keys = is_secure.then(|| keys(index));

@@ -130,7 +130,8 @@ impl Media {
     /// [`NoPort`].
     pub fn reserve_for(
         &self,
-        (bind, announced): (IpAddr, IpAddr),
+        bind: IpAddr,
+        announced: IpAddr,
         offer: Option<&AudioStream>,
         sip_host: IpAddr,
     ) -> Result<Reservation, NoPort> {

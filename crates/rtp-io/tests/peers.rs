@@ -377,7 +377,7 @@ fn shared_port_keeps_rooms_apart_across_shards() {
     events.wait(|(_, event)| matches!(event, MediaEvent::Report(_)));
     let claimed = phones[0].socket.local_addr().expect("bound");
     for peer in [claimed, SocketAddr::from(([192, 168, 1, 2], 4000))] {
-        let port = media.reserve_for((*HOST, *HOST), Some(&stream(Codec::Pcmu, peer)), *HOST);
+        let port = media.reserve_for(*HOST, *HOST, Some(&stream(Codec::Pcmu, peer)), *HOST);
         assert_ne!(port.expect("a port").address().port(), shared, "{peer}");
     }
     owner.shutdown();

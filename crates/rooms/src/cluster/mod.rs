@@ -278,7 +278,8 @@ impl Cluster {
     pub fn reenter(
         &self,
         checkpoint: Checkpoint,
-        (leg, audio): (LegId, RelayedAudio),
+        leg: LegId,
+        audio: RelayedAudio,
         sink: Arc<dyn ParticipantSink>,
         at: Timestamp,
     ) -> Option<RemoteParticipant> {

@@ -7,18 +7,24 @@ use rand::rngs::StdRng;
 use rtc::data_channel::RTCDataChannelId;
 use rtc::ice::mdns::MulticastDnsMode;
 use rtc::peer_connection::RTCPeerConnection;
+use rtc::peer_connection::RTCPeerConnectionBuilder;
+use rtc::peer_connection::configuration::setting_engine::SettingEngine;
 use rtc::peer_connection::configuration::setting_engine::SettingEngineBuilder;
 use rtc::peer_connection::message::RTCMessage;
 use rtc::peer_connection::sdp::RTCSessionDescription;
 use rtc::peer_connection::transport::RTCDtlsRole;
+use rtc::peer_connection::transport::{
+    CandidateConfig, CandidateHostConfig, RTCIceCandidate, RTCIceCandidateInit,
+};
 use rtc::rtp_transceiver::rtp_sender::RtpCodecKind;
 use rtc::rtp_transceiver::{RTCRtpSenderId, RTCRtpTransceiverDirection, RTCRtpTransceiverInit};
 use rtc::sansio::Protocol as _;
+use rtc::shared::error::Error;
 use rtc::shared::{TaggedBytesMut, TransportContext};
 use tandem_model::ParticipantSid;
 
 use super::*;
-use crate::client::settings::{audio_track, build, host_candidate};
+use crate::client_settings::{self, audio_track};
 use crate::stun::is_response;
 use crate::{Answer, Channel, Description, Offer};
 
@@ -329,4 +335,29 @@ pub(super) fn damaged(octets: &[u8], random: &mut StdRng) -> Vec<u8> {
         copy[at] ^= random.random_range(1..=u8::MAX);
     }
     copy
+}
+
+/// A connection for Opus, without candidates.
+fn build(settings: SettingEngine, now: Instant) -> Result<RTCPeerConnection, Error> {
+    RTCPeerConnectionBuilder::new()
+        .with_configuration(client_settings::configuration())
+        .with_media_engine(client_settings::media_engine()?)
+        .with_interceptor_registry(client_settings::interceptors())
+        .with_setting_engine(settings)
+        .build(now)
+}
+
+/// A candidate for UDP.
+fn host_candidate(address: SocketAddr) -> Result<RTCIceCandidateInit, Error> {
+    let host = CandidateHostConfig {
+        base_config: CandidateConfig {
+            network: "udp".to_owned(),
+            address: address.ip().to_string(),
+            port: address.port(),
+            component: 1,
+            ..Default::default()
+        },
+        ..Default::default()
+    };
+    RTCIceCandidate::from(&host.new_candidate_host()?).to_json()
 }

@@ -107,7 +107,7 @@ impl Nodes {
         let ((outbox, commands), (sink, events), (input, packets)) = (queue(), queue(), queue());
         let id = self
             .rtc
-            .open_remote((room, &session), Box::new(outbox), Arc::new(sink));
+            .open_remote(room, &session, Box::new(outbox), Arc::new(sink));
         let session = RelaySession {
             peer: room.address(),
             ..session

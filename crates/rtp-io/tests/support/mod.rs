@@ -109,7 +109,7 @@ impl Phone {
     ) -> Self {
         let stream = stream(codec, remote);
         let reservation = media
-            .reserve_for((*HOST, *HOST), Some(&stream), *HOST)
+            .reserve_for(*HOST, *HOST, Some(&stream), *HOST)
             .expect("a port");
         let engine = reservation.address();
         let leg = media.open(

@@ -223,11 +223,11 @@ impl Intake<'_> {
             .with_host_name(cx.config.host_name(options, self.flow));
         toll::admit_inbound(cx.services, &self.id, trunk.map(|trunk| &**trunk))?;
         // Last, so that a refused INVITE takes no port.
-        let ips = cx.config.media_ips(self.flow);
+        let (bind, announced) = cx.config.media_ips(self.flow);
         let reservation = cx
             .services
             .media
-            .reserve_for(ips, stream.as_ref(), self.flow.peer.ip())
+            .reserve_for(bind, announced, stream.as_ref(), self.flow.peer.ip())
             .map_err(|_| {
                 cx.services.coordination.usage().cancel(&self.id);
                 try_later(ReasonCode::NoPort, cx.config)

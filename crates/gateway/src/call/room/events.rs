@@ -54,7 +54,7 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     if let Some(leg) = call.media.leg() {
         let audio = call.relayed_audio();
         let now = tandem_telemetry::now();
-        let participant = cx.cluster.reenter(checkpoint, (leg, audio), sink, now);
+        let participant = cx.cluster.reenter(checkpoint, leg, audio, sink, now);
         call.participant = participant.map(RoomParticipant::Remote);
     }
 }

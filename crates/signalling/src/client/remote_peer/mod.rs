@@ -121,11 +121,7 @@ impl Signal {
             peer: node.relay_address,
         };
         let (outbox, commands) = outbox();
-        let peer = rtc.open_remote(
-            (&node.relay, &session),
-            Box::new(outbox),
-            Arc::clone(&events),
-        )?;
+        let peer = rtc.open_remote(&node.relay, &session, Box::new(outbox), Arc::clone(&events))?;
         let open = to_wire::open(self.cluster_name(), client, offerer, &session, node);
         let commands = futures::stream::iter([open]).chain(commands.map(to_wire::command));
         let rtc = rtc.clone();
@@ -162,7 +158,8 @@ impl Signal {
             ports.ok_or_else(|| Status::unavailable("this node has no WebRTC port"))?;
         let (outbox, events) = outbox();
         let peer = rtc.open_for_node(
-            (relay, &open.session),
+            relay,
+            &open.session,
             open.client,
             open.offerer,
             Arc::new(outbox),

@@ -1,20 +1,13 @@
-//! The library's settings for the client's side.
+//! The library's settings for the client's side of a connection, which `livekit-client` opens to other servers.
 
-use std::net::SocketAddr;
 use std::sync::LazyLock;
-use std::time::Instant;
 
 use rtc::crypto::{SignatureScheme, default_provider};
-use rtc::interceptor::{NackResponderBuilder, Slot};
+use rtc::interceptor::{NackResponderBuilder, Registry, Slot};
 use rtc::media_stream::MediaStreamTrack;
 use rtc::peer_connection::certificate::{CertificateParams, RTCCertificate};
-use rtc::peer_connection::configuration::RTCConfigurationBuilder;
 use rtc::peer_connection::configuration::media_engine::{MIME_TYPE_OPUS, MediaEngine};
-use rtc::peer_connection::configuration::setting_engine::SettingEngine;
-use rtc::peer_connection::transport::{
-    CandidateConfig, CandidateHostConfig, RTCIceCandidate, RTCIceCandidateInit,
-};
-use rtc::peer_connection::{RTCPeerConnection, RTCPeerConnectionBuilder};
+use rtc::peer_connection::configuration::{RTCConfiguration, RTCConfigurationBuilder};
 use rtc::rtp_transceiver::rtp_sender::{
     RTCPFeedback, RTCRtpCodec, RTCRtpCodecParameters, RTCRtpCodingParameters,
     RTCRtpEncodingParameters, RTCRtpHeaderExtensionCapability, RtpCodecKind,
@@ -23,7 +16,7 @@ use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI};
 use rtc::shared::error::Error;
 
 use crate::media::MediaKind;
-use crate::rtp_session::interceptors;
+use crate::{Description, DescriptionError, rtp_session};
 
 /// Sent packets that are kept for retransmission: 5 s of audio.
 const NACK_HISTORY: u16 = 256;
@@ -39,32 +32,55 @@ static CERTIFICATE: LazyLock<RTCCertificate> = LazyLock::new(|| {
     .expect("ring supports P-256")
 });
 
-/// A connection for Opus, without candidates.
-pub(crate) fn build(settings: SettingEngine, now: Instant) -> Result<RTCPeerConnection, Error> {
-    let configuration = RTCConfigurationBuilder::new().with_certificates(vec![CERTIFICATE.clone()]);
-    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
-    RTCPeerConnectionBuilder::new()
-        .with_configuration(configuration.build())
-        .with_media_engine(media_engine()?)
-        .with_interceptor_registry(interceptors().with(Slot::NackResponder, responder.build()))
-        .with_setting_engine(settings)
-        .build(now)
+/// The payload type of Opus in offers.
+pub const OPUS_PAYLOAD_TYPE: u8 = MediaKind::Audio.codec().payload_type;
+
+/// A configuration without STUN and TURN servers.
+#[must_use]
+pub fn configuration() -> RTCConfiguration {
+    RTCConfigurationBuilder::new()
+        .with_certificates(vec![CERTIFICATE.clone()])
+        .build()
 }
 
-fn media_engine() -> Result<MediaEngine, Error> {
+/// Reports, and retransmissions in both directions.
+#[must_use]
+pub fn interceptors() -> Registry {
+    let responder = NackResponderBuilder::new().with_size(NACK_HISTORY);
+    rtp_session::interceptors().with(Slot::NackResponder, responder.build())
+}
+
+/// The number of the header extension for the audio level (RFC 6464) in the first section of an answer.
+///
+/// # Errors
+/// [`DescriptionError`].
+pub fn level_extension(answer: &str) -> Result<Option<u8>, DescriptionError> {
+    let sections = Description::parse(answer)?.sections;
+    Ok(sections
+        .first()
+        .and_then(|sent| sent.media()?.extension(AUDIO_LEVEL_URI)))
+}
+
+/// Opus with NACK, and the header extensions for level and section.
+///
+/// # Errors
+/// If the library refuses one of them.
+pub fn media_engine() -> Result<MediaEngine, Error> {
     let mut media = MediaEngine::default();
     let kind = RtpCodecKind::Audio;
     let codec = RTCRtpCodecParameters {
         rtp_codec: opus(),
-        payload_type: MediaKind::Audio.codec().payload_type,
+        payload_type: OPUS_PAYLOAD_TYPE,
     };
     media.register_codec(codec, kind)?;
     for uri in [AUDIO_LEVEL_URI, SDES_MID_URI].map(str::to_owned) {
         media.register_header_extension(RTCRtpHeaderExtensionCapability { uri }, kind, None)?;
     }
-    let typ = "nack".to_owned();
-    let parameter = String::new();
-    media.register_feedback(RTCPFeedback { typ, parameter }, kind);
+    let nack = RTCPFeedback {
+        typ: "nack".to_owned(),
+        parameter: String::new(),
+    };
+    media.register_feedback(nack, kind);
     Ok(media)
 }
 
@@ -80,7 +96,8 @@ fn opus() -> RTCRtpCodec {
 }
 
 /// An audio track to send. `id` is both parts of its `a=msid`.
-pub(crate) fn audio_track(id: &str, ssrc: u32) -> MediaStreamTrack {
+#[must_use]
+pub fn audio_track(id: &str, ssrc: u32) -> MediaStreamTrack {
     let encoding = RTCRtpEncodingParameters {
         rtp_coding_parameters: RTCRtpCodingParameters {
             ssrc: Some(ssrc),
@@ -91,19 +108,4 @@ pub(crate) fn audio_track(id: &str, ssrc: u32) -> MediaStreamTrack {
     };
     let id = || id.to_owned();
     MediaStreamTrack::new(id(), id(), id(), RtpCodecKind::Audio, vec![encoding])
-}
-
-/// A candidate for UDP.
-pub(crate) fn host_candidate(address: SocketAddr) -> Result<RTCIceCandidateInit, Error> {
-    let host = CandidateHostConfig {
-        base_config: CandidateConfig {
-            network: "udp".to_owned(),
-            address: address.ip().to_string(),
-            port: address.port(),
-            component: 1,
-            ..Default::default()
-        },
-        ..Default::default()
-    };
-    RTCIceCandidate::from(&host.new_candidate_host()?).to_json()
 }
