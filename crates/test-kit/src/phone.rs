@@ -98,6 +98,17 @@ impl Phone {
         self.invite_with(cseq, more, "");
     }
 
+    /// Accepts the next REFER, and reports that its target has answered (RFC 3515 §2.4.5).
+    pub fn follow_refer(&self, cseq: u32) {
+        let refer = self.expect("REFER", |message| {
+            message.is_request() && message.method() == Method::Refer
+        });
+        self.send(&response(&refer, "202 Accepted", "", ""));
+        let fields =
+            "Event: refer\r\nSubscription-State: terminated\r\nContent-Type: message/sipfrag\r\n";
+        self.send(&self.request("NOTIFY", cseq, fields, "SIP/2.0 200 OK\r\n"));
+    }
+
     /// Holds or resumes the call with a re-INVITE for this direction.
     pub fn hold(&mut self, cseq: u32, direction: &str) {
         self.invite_with(cseq, "", &format!("a={direction}\r\n"));

@@ -10,6 +10,7 @@ mod buckets;
 mod cluster;
 mod commands;
 mod console;
+mod debug_log;
 mod disk;
 mod examples;
 mod explain;

@@ -224,10 +224,15 @@ impl Drop for Node {
 }
 
 fn token() -> String {
+    token_for_room("meeting")
+}
+
+/// A token with all grants, of which those for rooms apply to `room`.
+pub(crate) fn token_for_room(room: &str) -> String {
     let claims = json!({
         "iss": "devkey", "sub": "test", "exp": 4_000_000_000_u64,
         "sip": {"admin": true, "call": true},
-        "video": {"roomList": true, "roomRecord": true, "roomCreate": true, "roomAdmin": true, "room": "meeting",
+        "video": {"roomList": true, "roomRecord": true, "roomCreate": true, "roomAdmin": true, "room": room,
             "destinationRoom": "office"},
     });
     encode(
