@@ -13,31 +13,8 @@ use tracing::Span;
 use crate::caller::Caller;
 use crate::error::none_if_not_found;
 use crate::server::Server;
-use crate::{ServerUrl, from_wire, to_wire};
-
-/// The server, and how long calls wait for it.
-pub struct LiveKitConfig {
-    pub url: ServerUrl,
-    pub api_key: String,
-    pub api_secret: String,
-    /// How long a call continues without its room.
-    pub reconnect_timeout: Duration,
-    /// How long an agent may give no sign of life, at least 1 s. `None` leaves agents to the server.
-    pub agent_timeout: Option<Duration>,
-    /// Looks up the dispatch rule with an id. Must not block.
-    pub rule_settings: Box<RuleLookup>,
-}
-
-type RuleLookup = dyn Fn(&str) -> Option<RuleSettings> + Send + Sync;
-
-/// The settings of a dispatch rule that only the server interprets.
-#[derive(Default)]
-pub struct RuleSettings {
-    /// The name of a room configuration of the server; empty for none.
-    pub preset: Box<str>,
-    /// A `livekit.RoomEgress`, with its passwords.
-    pub egress: Option<Vec<u8>>,
-}
+use crate::shared::Shared;
+use crate::{LiveKitConfig, from_wire, to_wire};
 
 /// The rooms of a LiveKit server. Owns a task for each call.
 pub struct LiveKit {
@@ -46,13 +23,6 @@ pub struct LiveKit {
     tasks: Mutex<JoinSet<()>>,
     /// The id of the next call's mix. Ids cannot collide, because a node with this backend hosts no rooms.
     next_mix: AtomicU64,
-}
-
-/// The parts that all calls use.
-pub(crate) struct Shared {
-    pub(crate) config: LiveKitConfig,
-    pub(crate) server: Server,
-    pub(crate) media: Media,
 }
 
 impl LiveKit {
@@ -84,10 +54,8 @@ impl LiveKit {
 
 /// Tells the operator of a wrong setting before the first call fails.
 async fn check(shared: Arc<Shared>) {
-    let (url, room) = (
-        shared.config.url.as_str(),
-        RoomName::try_new("tandem").expect("a short name"),
-    );
+    let url = shared.config.url.as_str();
+    let room = RoomName::try_new("tandem").expect("a short name");
     match shared.server.room(&room).await {
         Ok(_) => tracing::info!(url, "calls join the rooms of a LiveKit server"),
         Err(error) => tracing::warn!(url, %error, "calls cannot join rooms now"),

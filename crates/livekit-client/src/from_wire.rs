@@ -13,7 +13,7 @@ use tandem_wire::livekit_rtc::data_packet::Value;
 use tandem_wire::livekit_rtc::leave_request::Action;
 use tandem_wire::livekit_rtc::{DataPacket, LeaveRequest, TrickleRequest};
 
-use crate::caller::End;
+use crate::end::End;
 use crate::error::ServerError;
 
 /// A message of another participant that concerns a caller; `from` is its identity.

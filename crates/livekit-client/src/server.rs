@@ -1,11 +1,10 @@
 use std::io;
-use std::str::FromStr;
 use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE};
 use bytes::Bytes;
-use http::{Request, Response, StatusCode, Uri, header};
+use http::{Request, Response, StatusCode, header};
 use http_body_util::{BodyExt as _, Full, Limited};
 use hyper::body::Incoming;
 use hyper::upgrade::Upgraded;
@@ -40,41 +39,6 @@ const MAX_IDLE_CONNECTIONS: usize = 8;
 
 pub(crate) type WebSocket = WebSocketStream<TokioIo<Upgraded>>;
 
-/// The URL of a LiveKit server: `ws`, `wss`, `http` or `https`, with an optional path.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ServerUrl(String);
-
-impl FromStr for ServerUrl {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let is_valid = text.parse::<Uri>().is_ok_and(|uri| {
-            matches!(uri.scheme_str(), Some("ws" | "wss" | "http" | "https"))
-                && uri.host().is_some_and(|host| !host.is_empty())
-        });
-        match is_valid && !text.contains(['?', '#', '@']) {
-            true => Ok(Self(text.trim_end_matches('/').to_owned())),
-            false => Err(format!(
-                "{text:?} is not the URL of a server: write one such as \"wss://livekit.example.com\""
-            )),
-        }
-    }
-}
-
-impl ServerUrl {
-    /// The URL without a final slash.
-    #[must_use]
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-
-    fn to_http(&self) -> String {
-        self.0
-            .strip_prefix("ws")
-            .map_or_else(|| self.0.clone(), |rest| format!("http{rest}"))
-    }
-}
-
 /// The HTTP client of the server, which signs each request.
 pub(crate) struct Server {
     base: String,
@@ -85,10 +49,8 @@ pub(crate) struct Server {
 
 impl Server {
     pub(crate) fn new(config: &LiveKitConfig) -> io::Result<Self> {
-        let (base, provider) = (
-            config.url.to_http(),
-            rustls::crypto::ring::default_provider(),
-        );
+        let base = config.url.to_http();
+        let provider = rustls::crypto::ring::default_provider();
         let tls = if base.starts_with("http:") {
             // Without TLS, the machine needs no certificates.
             let tls = ClientConfig::builder_with_provider(provider.into())
@@ -249,24 +211,4 @@ pub(crate) async fn with_timeout<T, E: std::error::Error + Send + Sync + 'static
     result
         .map_err(ServerError::unreachable)?
         .map_err(ServerError::unreachable)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn urls() {
-        for (text, expected) in [
-            ("ws://[::1]:7880", Some("http://[::1]:7880")),
-            ("wss://ws.test/livekit/", Some("https://ws.test/livekit")),
-            ("https://ws.test", Some("https://ws.test")),
-            ("ws.test:7880", None),
-            ("sip://ws.test", None),
-            ("ws://ws.test?token=1", None),
-        ] {
-            let url = text.parse::<ServerUrl>().ok();
-            assert_eq!(url.map(|url| url.to_http()).as_deref(), expected, "{text}");
-        }
-    }
 }

@@ -15,9 +15,9 @@ use tokio_tungstenite::tungstenite::Message as Frame;
 pub(crate) use wire::signal_request::Message as Request;
 pub(crate) use wire::signal_response::Message as Response;
 
-use crate::backend::Shared;
 use crate::error::ServerError;
 use crate::server::{WebSocket, with_timeout};
+use crate::shared::Shared;
 use crate::to_wire;
 
 /// Messages that may wait in each direction.
@@ -142,7 +142,8 @@ impl SignalTask {
     }
 
     async fn exchange(&mut self, mut socket: WebSocket) -> Result<Infallible, ServerError> {
-        let (mut pings, mut heard_at) = (interval(PING_INTERVAL), Instant::now());
+        let mut pings = interval(PING_INTERVAL);
+        let mut heard_at = Instant::now();
         while heard_at.elapsed() < SILENCE_TIMEOUT {
             let request = tokio::select! {
                 frame = socket.next() => {

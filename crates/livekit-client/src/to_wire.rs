@@ -11,10 +11,10 @@ use tandem_wire::livekit::RoomEgress;
 use tandem_wire::livekit::{self as wire, DisconnectReason};
 use tandem_wire::livekit_rtc as rtc;
 use tandem_wire::livekit_rtc::data_packet::Value as Content;
+use tandem_wire::livekit_rtc::signal_request::Message as Request;
 
 use crate::RuleSettings;
 use crate::connection::Connection;
-use crate::signal::Request;
 
 /// The last version of LiveKit's protocol in which clients open their data channels in-band.
 const PROTOCOL: i32 = 17;

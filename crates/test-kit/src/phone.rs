@@ -117,7 +117,8 @@ impl Phone {
 
     fn description(&self, attributes: &str) -> String {
         let rtp = self.rtp.local_addr().expect("an address").port();
-        let (number, name) = (self.codec.payload_type(), self.codec.name());
+        let number = self.codec.payload_type();
+        let name = self.codec.name();
         format!(
             "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {rtp} RTP/AVP {number} 101\r\n\
              a=rtpmap:{number} {name}/8000\r\na=rtpmap:101 telephone-event/8000\r\n{attributes}"
@@ -250,7 +251,8 @@ impl Phone {
 
     /// Returns the header line with which another phone's INVITE takes over this call (RFC 3891).
     pub fn replaces(&self) -> String {
-        let (id, ours) = (&self.call_id, &self.to_tag);
+        let id = &self.call_id;
+        let ours = &self.to_tag;
         format!("Replaces: {id};to-tag={ours};from-tag=f{id}\r\n")
     }
 

@@ -39,8 +39,15 @@ pub(super) fn last_change(
     history: &History,
     filter: &Filter,
 ) -> Result<Option<Revision>, ApiError> {
-    let all = (Revision::ZERO, history.revision());
-    Ok(history.revisions(filter, all, Order::LatestFirst, 1)?.pop())
+    Ok(history
+        .revisions(
+            filter,
+            Revision::ZERO,
+            history.revision(),
+            Order::LatestFirst,
+            1,
+        )?
+        .pop())
 }
 
 fn kinds(kind: &str) -> Result<&'static [ObjectKind], ApiError> {

@@ -102,7 +102,7 @@ fn entries(
         "" => None,
         token => Some(token.parse().map_err(|_| invalid_token(token))?),
     };
-    let (order, range) = if request.oldest_first {
+    let (order, (after, until)) = if request.oldest_first {
         let listed = Revision(start.unwrap_or(0).saturating_sub(1));
         (Order::OldestFirst, (after.max(listed), until))
     } else {
@@ -114,7 +114,7 @@ fn entries(
     } else {
         LISTED_CHANGES
     };
-    let revisions = history.revisions(&filter, range, order, limit(request.limit) + 1)?;
+    let revisions = history.revisions(&filter, after, until, order, limit(request.limit) + 1)?;
     let found = revisions.into_iter().map(|one| Ok((one, one)));
     let (entries, next_page_token) = page(found, request.limit, |revision| {
         let entry = history.entry(revision, &filter, max_changes)?;
@@ -152,7 +152,7 @@ fn changes(
     let filter = filter(history, &request.kind, &request.id)?;
     let from = point(history, "from", &request.from)?;
     let to = point(history, "to", &request.to)?;
-    let found = history.changes(&filter, (from, to), start(&request.page_token)?)?;
+    let found = history.changes(&filter, from, to, start(&request.page_token)?)?;
     let (changes, next_page_token) =
         page(found, request.limit, |one| Ok(to_wire::change(vault, &one)))?;
     Ok(wire::DiffResponse {

@@ -170,7 +170,7 @@ fn resolve(
         let objects = history.catalog_at(to)?.objects().collect();
         return Ok((Rollback::Everything(objects), summary));
     }
-    let found = history.changes(&filter, (from, to), ObjectKey::default())?;
+    let found = history.changes(&filter, from, to, ObjectKey::default())?;
     let changes = found.map(|found| found.map(|(_, change)| change));
     let changes: Vec<_> = changes.collect::<Result<_, _>>()?;
     if let Some(id) = filter.id.as_ref().filter(|_| changes.len() > 1) {

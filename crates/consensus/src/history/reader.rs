@@ -82,7 +82,8 @@ impl History {
     pub fn revisions(
         &self,
         filter: &Filter,
-        (after, until): (Revision, Revision),
+        after: Revision,
+        until: Revision,
         order: Order,
         limit: usize,
     ) -> Result<Vec<Revision>> {
@@ -161,7 +162,8 @@ impl History {
     pub fn changes(
         &self,
         filter: &Filter,
-        (from, to): (Revision, Revision),
+        from: Revision,
+        to: Revision,
         start: ObjectKey,
     ) -> Result<impl Iterator<Item = Result<(ObjectKey, Change)>>> {
         let earlier = from.min(to).0;
@@ -180,7 +182,7 @@ impl History {
     /// The catalog with the objects of a revision. The cost grows with the number of objects that changed since.
     pub fn catalog_at(&self, revision: Revision) -> Result<Catalog> {
         let all = Filter::default();
-        let changes = self.changes(&all, (self.revision(), revision), ObjectKey::default())?;
+        let changes = self.changes(&all, self.revision(), revision, ObjectKey::default())?;
         let changes: Result<Vec<_>> = changes.map(|found| Ok(found?.1)).collect();
         Ok(self.catalog.rewound(revision, &changes?))
     }

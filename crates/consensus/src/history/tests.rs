@@ -151,7 +151,7 @@ fn revisions_of_one_object() {
         };
         let found = |order, limit| {
             history
-                .revisions(&filter, (Revision(100), Revision(550)), order, limit)
+                .revisions(&filter, Revision(100), Revision(550), order, limit)
                 .unwrap()
         };
         assert_eq!(found(Order::OldestFirst, usize::MAX), expected);

@@ -200,13 +200,14 @@ fn write_config(
             "<sip:anna@127.0.0.1;transport={transport}>;regint=0;auth_pass=none;answermode={answers}{keys}{codec}\n"
         ),
     );
-    let certificates = match folder.join("phone.pem").exists() {
-        true => format!(
+    let certificates = if folder.join("phone.pem").exists() {
+        format!(
             "sip_certificate {}\nsip_cafile {}\n",
             own.join("both.pem").display(),
             folder.join("ca.pem").display()
-        ),
-        false => String::new(),
+        )
+    } else {
+        String::new()
     };
     let modules = "g711 opus aubridge aufile sndfile srtp";
     let modules: String = modules

@@ -80,9 +80,10 @@ impl Callee {
             "" => String::new(),
             tag => format!(";tag={tag}"),
         };
-        let contact = match lines.contains("Contact:") {
-            true => String::new(),
-            false => format!("Contact: <sip:eve@{own}>\r\n"),
+        let contact = if lines.contains("Contact:") {
+            String::new()
+        } else {
+            format!("Contact: <sip:eve@{own}>\r\n")
         };
         let text = format!(
             "{method} sip:100@{node} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{method};rport\r\n\
@@ -137,9 +138,10 @@ impl Callee {
         ];
         let kept = kept.map(|name| field(name) + "\r\n").concat();
         let to = field(HeaderName::To);
-        let to = match to.contains(";tag=") {
-            true => to,
-            false => format!("{to};tag={tag}"),
+        let to = if to.contains(";tag=") {
+            to
+        } else {
+            format!("{to};tag={tag}")
         };
         let text = format!(
             "SIP/2.0 {status} x\r\n{kept}{to}\r\n{lines}Content-Type: application/sdp\r\n\

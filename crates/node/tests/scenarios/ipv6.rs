@@ -119,9 +119,10 @@ const CASES: [Case<'_>; 11] = [
 
 fn request(number: usize, (_, first, sent_by, lines, body, _): &Case<'_>, to_tag: &str) -> String {
     let method = first.split(' ').next().unwrap_or_default();
-    let kind = match body.is_empty() {
-        true => "",
-        false => "Content-Type: application/sdp\r\n",
+    let kind = if body.is_empty() {
+        ""
+    } else {
+        "Content-Type: application/sdp\r\n"
     };
     format!(
         "{first} SIP/2.0\r\nVia: SIP/2.0/UDP {sent_by};rport;branch=z9hG4bK5118-{number}{method}\r\n{lines}\

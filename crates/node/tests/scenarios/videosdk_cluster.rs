@@ -14,9 +14,10 @@ use crate::videosdk::manager;
 const NUMBERS: [&str; 2] = ["+14155551234", "+14155555678"];
 
 fn v2(http: SocketAddr, method: &str, path: &str, body: &Value) -> (u16, Value) {
-    let body = match body.is_null() {
-        true => String::new(),
-        false => body.to_string(),
+    let body = if body.is_null() {
+        String::new()
+    } else {
+        body.to_string()
     };
     let path = format!("/v2/sip/{path}");
     send_request(http, method, &path, &manager(), &body).expect("it answers")

@@ -3,6 +3,9 @@
 //! A *resume* only replaces the WebSocket of a session. A *rejoin* starts a new session, with a new WebRTC
 //! connection. Keys are DTMF keys, and the leg is the call's RTP stream in the media engine.
 
+mod agents;
+mod session;
+
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -14,16 +17,17 @@ use serde_json::Value;
 use tandem_model::{
     AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, ParticipantSid, is_listening,
 };
-use tandem_rooms::{Change, Departure, Join, ParticipantLink, RemovalReason, RoomEvent};
+use tandem_rooms::{Change, Departure, Join, ParticipantLink, RoomEvent};
 use tandem_rtp_io::{MixId, TrackPacket, TrackSink};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
 use tokio::sync::mpsc;
 use tracing::Span;
 
-use crate::backend::Shared;
+use self::session::Session;
+use crate::end::End;
 use crate::error::ServerError;
-use crate::session::Session;
+use crate::shared::Shared;
 use crate::signal::{Signal, retry_pause};
 use crate::{from_wire, to_wire};
 
@@ -36,43 +40,28 @@ pub(crate) const RULE_ID: &str = "sip.ruleID";
 
 /// One call in one room. Keeps the state that outlasts a session with the server.
 pub(crate) struct Caller {
-    pub(crate) shared: Arc<Shared>,
-    pub(crate) join: Join,
+    shared: Arc<Shared>,
+    join: Join,
     /// Brings changes from the gateway, and shares the attributes with it.
-    pub(crate) link: ParticipantLink,
+    link: ParticipantLink,
     /// Contains the caller's leg and the tracks that it hears.
-    pub(crate) mix: MixId,
-    pub(crate) audio: mpsc::Receiver<TrackPacket>,
+    mix: MixId,
+    audio: mpsc::Receiver<TrackPacket>,
     /// Changes of attributes that the server has not shown yet.
-    pub(crate) unconfirmed: BTreeMap<String, String>,
+    unconfirmed: BTreeMap<String, String>,
     /// Data packets that have not been sent yet.
-    pub(crate) packets: VecDeque<Bytes>,
+    packets: VecDeque<Bytes>,
     /// Whether an API client has muted the caller.
-    pub(crate) is_muted: bool,
+    is_muted: bool,
     /// The start of the current interruption.
-    pub(crate) lost_at: Option<Instant>,
+    lost_at: Option<Instant>,
     /// Whether a fallback has changed the agents in `join`, and the server does not know yet.
-    pub(crate) has_new_agents: bool,
+    has_new_agents: bool,
     permission: Option<wire::ParticipantPermission>,
     /// The span of the first join, until it has succeeded.
     joining: Option<Span>,
     /// Whether the room has had a participant for the caller to talk to. Reset when a caller has to wait again.
     is_heard: bool,
-}
-
-/// Why a session ends.
-pub(crate) enum End {
-    /// The call has ended or moved.
-    Left(Departure),
-    Removed(RemovalReason),
-    /// A new session may succeed.
-    Failed(ServerError),
-}
-
-impl<E: Into<ServerError>> From<E> for End {
-    fn from(error: E) -> Self {
-        Self::Failed(error.into())
-    }
 }
 
 struct AudioSender(mpsc::Sender<TrackPacket>);
@@ -156,7 +145,8 @@ impl Caller {
 
     /// Opens the signalling after a pause, and follows the call meanwhile.
     async fn connect(&mut self, pause: Duration) -> Result<Signal, End> {
-        let (shared, claims) = (Arc::clone(&self.shared), self.claims());
+        let shared = Arc::clone(&self.shared);
+        let claims = self.claims();
         let room = self.join.room.clone();
         let mut connecting = std::pin::pin!(async {
             tokio::time::sleep(pause).await;

@@ -13,10 +13,10 @@ use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
 use tokio::task::JoinSet;
 
-use crate::backend::Shared;
-use crate::caller::{Caller, RULE_ID};
+use super::{Caller, RULE_ID};
 use crate::connection::Connection;
 use crate::error::{ServerError, none_if_not_found};
+use crate::shared::Shared;
 use crate::signal::retry_pause;
 use crate::{from_wire, to_wire};
 
@@ -196,7 +196,8 @@ impl RoomApi {
     }
 
     async fn create(&self, agent: &AgentDispatch) -> Result<(), ServerError> {
-        let (server, room) = (&self.shared.server, &self.room);
+        let server = &self.shared.server;
+        let room = &self.room;
         let request = to_wire::dispatch(room, agent);
         let create = || server.call::<()>("AgentDispatchService/CreateDispatch", room, &request);
         for _ in 1..MAX_ATTEMPTS {

@@ -20,9 +20,10 @@ use tandem_wire::livekit::ParticipantInfo;
 use tandem_wire::livekit::participant_info::{Kind, State};
 use tokio::time::MissedTickBehavior;
 
-use crate::agents::Agents;
-use crate::caller::{Caller, End};
+use super::Caller;
+use super::agents::Agents;
 use crate::connection::{Connection, Event};
+use crate::end::End;
 use crate::error::ServerError;
 use crate::from_wire::{self, Packet};
 use crate::negotiation::Negotiation;
