@@ -254,6 +254,7 @@ pub(crate) async fn cluster(regions: &[&str]) -> Vec<Node> {
         until("all members are known", || {
             node.plane.status().members.len() == nodes.len()
                 && node.plane.leader() != Leader::Nobody
+                && node.plane.has_log()
         })
         .await;
     }

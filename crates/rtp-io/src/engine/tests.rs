@@ -45,12 +45,17 @@ struct Shards {
     counters: Arc<Counters>,
 }
 
+thread_local! {
+    /// Reserved once for each test, because a test makes hundreds of engines, one after the other.
+    static PORTS: PortRange = PortRange(media_ports(100));
+}
+
 impl Shards {
     fn new() -> Self {
         let (senders, inboxes): (Vec<_>, Vec<_>) = (0..SHARDS)
             .map(|_| bounded(QUEUE).expect("a queue"))
             .unzip();
-        let ports = Ports::new(&PortRange(media_ports(100)), Duration::ZERO);
+        let ports = Ports::new(&PORTS.with(PortRange::clone), Duration::ZERO);
         let closed = Arc::new(Closed::default());
         let counters = Arc::new(Counters::default());
         let engine = |(shard, inbox)| {

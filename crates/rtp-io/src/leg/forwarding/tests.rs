@@ -38,10 +38,15 @@ struct Packet {
     frame: Option<u32>,
 }
 
+thread_local! {
+    /// Reserved once for each test, because a test makes hundreds of engines, one after the other.
+    static PORTS: PortRange = PortRange(media_ports(100));
+}
+
 impl Room {
     fn new(codec: Codec) -> Self {
         let start = Instant::now();
-        let ports = Ports::new(&PortRange(media_ports(100)), Duration::ZERO);
+        let ports = Ports::new(&PORTS.with(PortRange::clone), Duration::ZERO);
         let phones = [0, 1].map(|_| UdpSocket::bind((HOST, 0)).expect("a socket"));
         let legs = [0, 1].map(|index: u64| {
             let phone = &phones[usize::try_from(index).expect("small")];
