@@ -51,7 +51,13 @@ impl Supervisor {
     pub(crate) async fn run(mut self) {
         let mut changes = self.context().raft.server_metrics();
         loop {
-            if self.context().leader() == Some(self.context().id) {
+            // openraft updates its other metrics only after it has signalled these. Reading those could miss an election,
+            // and no further change need follow.
+            let is_leader = {
+                let server = changes.borrow_and_update();
+                server.current_leader == Some(server.id) && server.vote.committed
+            };
+            if is_leader {
                 let next = Instant::now() + INTERVAL;
                 self.round().await;
                 sleep_until(next).await;
