@@ -24,6 +24,7 @@ impl Selection {
     pub fn new(accounts: &Accounts, names: &[String], search: &str) -> Self {
         let named = names.iter().filter_map(|name| accounts.named(name));
         Self {
+            // A list of unknown names selects no account, and not all of them.
             ids: (!names.is_empty()).then(|| named.map(|account| account.id.clone()).collect()),
             search: search.to_lowercase(),
         }

@@ -61,6 +61,7 @@ impl DraftService {
         self.check_expected(&context, catalog.revision())?;
         let base = Arc::clone(&catalog);
         let message = request.draft.unwrap_or_default();
+        // Planned here to report all problems at once. The log decides the draft again, against its pending changes.
         let planned = on_blocking_thread(self, move |this| this.planner.plan_draft(&base, message));
         let (mut draft, plan) = planned.await??;
         let drafted = draft.put.len();
@@ -73,18 +74,22 @@ impl DraftService {
             let base = Arc::clone(&catalog);
             let mut events = plan.events;
             events.extend(tests.map(|tests| Event::PolicyTestsSet(tests.into())));
+            // A real change is tested when the log decides it. A dry run never gets there, so it runs the tests itself.
             let checked = on_blocking_thread(self, move |this| {
                 check_change(&this.plane.routing(), &base, &events).map(|()| events)
             });
             (catalog.revision(), checked.await??)
         } else {
+            // Not for a dry run, which is how the client learns what would be deleted.
             check_deletions(&draft, request.max_deletions)?;
+            // The first webhook creates the cluster's signing key. The log's decision cannot generate it.
             if draft.needs_webhook_key(&catalog) {
                 let key = self.signing_keys.key(self.plane.vault()).await?;
                 draft.webhook_key = Some(Box::new(key));
             }
             let mut command = Command::Apply(Box::new(draft));
             if let Some(tests) = tests {
+                // One envelope for both, so that the new objects must pass the new tests, and not the old ones.
                 command = Command::All(vec![command, Command::SetPolicyTests(tests)]);
             }
             let receipt = self.commands.execute(&context, command).await?;

@@ -50,6 +50,7 @@ impl RegionService {
         };
         let command = Command::SetCountryRoute(destination, Box::new(spec));
         let receipt = self.commands.execute(context, command).await?;
+        // Setting the same route again records no event, so the response then shows the stored route.
         let stored = self.plane.catalog().country_route(destination).cloned();
         let route = recorded_or_stored(&receipt, Event::country_route, stored)
             .ok_or_else(|| ApiError::new(Code::NotFound, texts::ROUTE_NOT_FOUND))?;
@@ -77,6 +78,7 @@ impl RegionService {
     ) -> Outcome<wire::CountryRoute> {
         context.caller.check(Grant::SipAdmin)?;
         let destination = destination(&request.country)?;
+        // Read before the command, because the event of a deletion has only the country.
         let former = self.plane.catalog().country_route(destination).cloned();
         let command = Command::DeleteCountryRoute(destination);
         let receipt = self.commands.execute(context, command).await?;

@@ -61,7 +61,8 @@ impl UsageService {
         ))
     }
 
-    /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such.
+    /// `None` for an account that has neither limits of its own nor outside calls today. There may be 100,000 such
+    /// accounts, which would swamp the list.
     fn usage_of_account(&self, account: &Account) -> Option<wire::Usage> {
         let options = account.spec.options();
         let quota_owner = QuotaOwner::Account(account.id.clone());

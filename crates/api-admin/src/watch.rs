@@ -106,6 +106,8 @@ impl Watchers {
     fn take_slot(&self) -> Result<Arc<Slot>, ApiError> {
         let mut slots = lock(&self.slots);
         if slots.len() >= self.bounds.readers {
+            // A stalled reader is no longer polled, so it cannot free its own slot. It is evicted once the slot is
+            // needed.
             slots.retain(|slot| !slot.revoke_if_slow(self.bounds.reader_timeout));
         }
         if slots.len() >= self.bounds.readers {
@@ -139,12 +141,14 @@ impl Watch {
         let sent_at = lock(&self.slot.sent_at).take();
         let is_late = sent_at.is_some_and(|sent_at| sent_at.elapsed() > bounds.reader_timeout);
         let is_revoked = self.slot.is_revoked.load(Ordering::Relaxed);
+        // A late reader may go on if no change has been waiting for it.
         if is_revoked || (is_late && self.changes.is_behind()) {
             let text = "this client reads too slowly";
             return Step::End(self.resumable(Code::ResourceExhausted, text));
         }
         let mut stopped = self.watchers.stopped.clone();
         let step = tokio::select! {
+            // In this order, so that a backlog of changes cannot delay a shutdown or outlast the token.
             biased;
             // A dropped sender stops the server as well.
             _ = stopped.wait_for(|stopped| *stopped) => {
@@ -220,7 +224,7 @@ impl<T, F: Fn(Step) -> T + Unpin> Stream for Steps<F> {
     }
 }
 
-/// Returns at a time, and never without one.
+/// Waits until `time`; for `None`, it waits for ever.
 async fn reached(time: Option<Instant>) {
     match time {
         // A timer that has passed is not always ready at its first poll, and waiting changes would come first.

@@ -104,6 +104,7 @@ impl WebhookService {
     ) -> Outcome<wire::ResendWebhookEventsResponse> {
         context.caller.check(Grant::SipAdmin)?;
         let filter = request.filter.clone().unwrap_or_default();
+        // An empty filter selects every event, including all that were delivered.
         if filter == wire::WebhookEventFilter::default() {
             let text = "filter is empty: set id, or state to \"failed\"";
             return Err(ApiError::invalid(text).with("argument", "filter"));

@@ -65,6 +65,7 @@ impl Keys {
         if token.is_empty() {
             return Ok(Caller::default());
         }
+        // The key of the cache is the whole token with its signature, so a hit proves as much as a verification.
         if let Some(caller) = self.cached(token) {
             return Ok(caller);
         }
@@ -123,7 +124,7 @@ impl Keys {
             .ok_or_else(|| "invalid API key".to_owned())
     }
 
-    /// The caller of a cached token that has not expired. `nbf` needs no second check.
+    /// The caller of a cached token that has not expired. `nbf` was checked before it was cached.
     fn cached(&self, token: &str) -> Option<Caller> {
         let cached = self.lock();
         let caller = cached.get(token)?;
@@ -290,7 +291,7 @@ pub enum Grant<'a> {
     SipRead,
     /// Place and transfer calls.
     SipCall,
-    /// Make and delete rooms.
+    /// Create and delete rooms.
     RoomCreate,
     /// List rooms.
     RoomList,
@@ -387,6 +388,8 @@ impl Caller {
         wire::Claims {
             key: self.key().to_owned(),
             sip_admin: self.sip.admin,
+            // The message cannot tell an empty list, which allows no call, from an absent one. So the grant itself is
+            // withheld.
             sip_call: self.sip.may_call(),
             sip_read: self.sip.read,
             sip_trunks: self.trunks().to_vec(),
@@ -418,6 +421,7 @@ impl Caller {
                 admin: claims.sip_admin,
                 call: claims.sip_call,
                 read: claims.sip_read,
+                // Here an empty list means no limit: `to_wire` has withheld `call` from a token with an empty list.
                 trunks: Some(claims.sip_trunks).filter(|list| !list.is_empty()),
                 destinations: Some(claims.sip_destinations).filter(|list| !list.is_empty()),
             },

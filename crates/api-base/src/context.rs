@@ -113,7 +113,10 @@ impl Context {
             return Err(ApiError::invalid(text).with("field", KEY));
         }
         let event_id = match key {
+            // Every request gets an ID, so that its retries between nodes are recorded only once.
             "" => EventId::from_random(rand::random()),
+            // Derived, so that every node finds the same ID. The API key and the method keep the keys of different
+            // clients and methods apart.
             key => once::event_id(&[caller.key(), method, key]),
         };
         let origin = |client| Origin::new(client, &caller.identity, header("user-agent"));

@@ -1,5 +1,5 @@
 //! Refuses buckets in forbidden networks while the requester can still correct them. The recorder's HTTP client is the
-//! actual guard: it also stops names that resolve inwards later.
+//! actual guard: it also stops host names that later resolve to an inner network.
 
 use prost::Message as _;
 use tandem_control_plane::Vault;

@@ -1,4 +1,4 @@
-//! What the services are built from.
+//! The handles from which the services are built.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

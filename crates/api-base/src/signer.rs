@@ -36,6 +36,7 @@ impl SigningKeyGenerator {
         };
         let kept = Arc::clone(&self.0);
         let vault = vault.clone();
+        // The search for primes takes too long for a thread of the runtime.
         spawn_blocking(move || {
             // Concurrent requests wait here for the same keys.
             let mut kept = kept.lock().unwrap_or_else(PoisonError::into_inner);

@@ -11,7 +11,7 @@ use tandem_provisioning::{Accounts, Catalog};
 
 use crate::messages::to_wire::account::number;
 
-/// Warnings of one response, and characters of a name in them. Clients limit the size of headers.
+/// The most warnings in one response, and the most characters of a name in them. Clients limit the size of headers.
 const MAX_WARNINGS: usize = 4;
 const MAX_NAME_LEN: usize = 64;
 
@@ -21,7 +21,7 @@ pub trait KnownWorkers: Send + Sync {
     fn has_worker(&self, agent_name: &str, deployment: &str) -> bool;
 }
 
-/// Finds what a rule names, but the cluster does not have.
+/// Finds the agents, accounts and sounds that a rule names and the cluster does not have.
 #[derive(Clone)]
 pub struct RuleWarnings {
     plane: ControlPlane,

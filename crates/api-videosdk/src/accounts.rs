@@ -218,6 +218,7 @@ impl From<AccountChange> for wire::SipAccountUpdate {
     fn from(change: AccountChange) -> Self {
         // The admin service removes a text that is set to the empty one.
         let text = |text: Option<Option<String>>| text.map(Option::unwrap_or_default);
+        // An empty `set` counts as absent, so `[]` must become `clear`.
         let list = |texts: Vec<String>| ListUpdate {
             clear: texts.is_empty(),
             set: texts,

@@ -1,3 +1,5 @@
+//! Authenticates requests by VideoSDK's tokens: JWTs that are signed with the secret of an API key.
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -73,6 +75,7 @@ impl VideoSdkKeys {
                 "Authorization is missing: send a token without any prefix".to_owned(),
             ));
         }
+        // The token names its own key, so that claim must be read before the signature can be checked.
         let issuer: Issuer = unverified(token).map_err(refused)?;
         let key = self.0.get(&issuer.apikey);
         let key = key.ok_or_else(|| refused("invalid API key".to_owned()))?;

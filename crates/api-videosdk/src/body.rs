@@ -24,7 +24,8 @@ use utoipa::openapi::schema::{AllOf, Schema};
 use utoipa::openapi::{Ref, RefOr};
 use utoipa::{PartialSchema, ToSchema};
 
-/// The body of a request, described as a `T`. The handler parses it, because a missing grant or object is reported first.
+/// The unparsed body of a request, which the OpenAPI description shows as a `T`. The handler parses it, so that a
+/// missing grant or object is reported before a mistake in the body.
 pub(crate) struct Body<'a, T> {
     bytes: &'a [u8],
     described_as: PhantomData<T>,
@@ -161,7 +162,8 @@ impl<Own: ToSchema, Shared: ToSchema> ToSchema for With<Own, Shared> {
     }
 }
 
-/// A field that only some requests use. The others may have any value in it.
+/// A field that only some requests use. Its error is kept until the field is needed, so that the other requests may
+/// have any value in it.
 pub(crate) struct Deferred<T>(Result<T, String>);
 
 impl<T> Deferred<T> {

@@ -240,6 +240,7 @@ pub(crate) fn find(method: &str, path: &str) -> Result<Route, NoRoute> {
             if endpoint.method == method {
                 return Ok(Route { endpoint, id });
             }
+            // The search goes on, because a later line may have the same path with the right method.
             fault = NoRoute::Method;
         }
     }

@@ -43,6 +43,7 @@ impl Recordings {
         let object = body.object()?;
         let new: NewRecording = object.read()?;
         let file = wire::EncodedFileOutput {
+            // With the final slash the path names a folder, and the recorder chooses the file's name.
             filepath: format!("{}/", new.aws_dir_path.unwrap_or_default()),
             ..Default::default()
         };

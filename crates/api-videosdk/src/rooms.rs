@@ -18,7 +18,7 @@ use crate::request::{Outcome, RestRequest};
 /// How long a created room waits for its first participant, in seconds. VideoSDK's rooms wait for ever; here, a call
 /// creates the room again.
 const EMPTY_TIMEOUT_S: u32 = 24 * 60 * 60;
-/// The letters of a generated id. They can be read aloud.
+/// The characters of a generated id, without `l`, `o`, `0` and `1`, which are easily confused.
 const LETTERS: &[u8] = b"abcdefghijkmnpqrstuvwxyz23456789";
 /// Refused, because ignoring it would admit participants whom the client wants to keep out.
 const UNSUPPORTED: [&str; 1] = ["allowedParticipantIds"];
@@ -101,7 +101,7 @@ impl Rooms {
         check_own_rooms(&self.rooms)?;
         let name = room_name("roomId", &body.parse()?.room_id)?;
         let mut room = self.find(name.as_str()).await?;
-        // It may have ended during this request.
+        // The room may have ended by itself during this request, which counts as success too.
         let _ = self
             .rooms
             .delete_room(&name)

@@ -27,7 +27,7 @@ use crate::endpoints::{self, Handler, NoRoute, Resources, Route};
 use crate::page::Query;
 use crate::request::{RestRequest, SERVICE};
 
-/// VideoSDK's API: authenticates a request, and has the right node serve it.
+/// VideoSDK's API: authenticates a request, and serves it on this node or forwards it to the right one.
 #[derive(Clone)]
 pub struct VideoSdk {
     commands: Commands,
@@ -105,6 +105,7 @@ impl VideoSdk {
         } else {
             limits.timeout
         };
+        // Nodes forward a request by name and body, so the name must carry the method, the path and the query.
         let name = request_name(parts.method.as_str(), path, &parts.uri);
         let client = client_address(&parts.extensions);
         let context = Context::read(caller, client, &name, |name| header(&parts.headers, name))?;

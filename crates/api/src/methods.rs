@@ -1,4 +1,4 @@
-//! All methods of this node: the parts of the table, and the entrance for other nodes.
+//! All methods of this node: the list of their names, and the entry point for requests from other nodes.
 
 use std::sync::{Arc, LazyLock};
 
@@ -52,6 +52,7 @@ impl LocalMethods for NodeMethods {
         method: &str,
         call: Call,
     ) -> Option<Result<Reply, ApiError>> {
+        // VideoSDK's API is not in the table of methods, and has a service name of its own between nodes.
         if service == SERVICE {
             return Some(self.videosdk.serve_for_node(method, call).await);
         }

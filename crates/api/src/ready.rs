@@ -78,6 +78,7 @@ impl CatchingUp {
 
     /// The missing step; `None` once the node has caught up, or has no leader to catch up with.
     fn missing_step(&self, status: &Status) -> Option<String> {
+        // The target is fixed once. A node that followed the newest index might never catch up with a busy leader.
         let target = status
             .leader_index
             .map(|index| *self.target.get_or_init(|| index));
@@ -85,6 +86,7 @@ impl CatchingUp {
         let silence = status
             .heard_leader
             .unwrap_or_else(|| self.started_at.elapsed());
+        // A node that hears no leader routes calls with the catalog that it has.
         if has_caught_up || silence >= CONTACT_TIMEOUT {
             self.is_done.store(true, Ordering::Relaxed);
         }

@@ -116,6 +116,7 @@ async fn start(
     metrics: MetricsPage,
     options: Options,
 ) -> Result<Running, ServeError> {
+    // Bound before any task starts, so that a port in use leaves nothing to stop.
     let listeners = Listeners::bind(&config).await?;
     let http = listeners.http.address();
     let grpc = listeners.grpc.address();
@@ -242,6 +243,7 @@ fn handles(
     agents: &Agents,
 ) -> Handles {
     let plane = coordination.plane().clone();
+    // An external LiveKit server uploads from its own network and does not show its workers, so neither is checked.
     let has_own_rooms = rooms.backend().is_none();
     let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
     let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
@@ -284,8 +286,9 @@ impl Running {
         self.is_draining.store(true, Ordering::Relaxed);
     }
 
-    /// Stops both servers; requests in progress may take this long, and then the last webhooks.
+    /// Stops both servers. Requests in progress get `timeout` to finish, and then the last webhooks get it again.
     pub async fn shutdown(mut self, timeout: Duration) {
+        // Other nodes reach the methods through a weak reference, so their requests are refused from here on.
         drop(self.served);
         self.stop.send_replace(true);
         let all = async { while self.tasks.join_next().await.is_some() {} };

@@ -78,7 +78,7 @@ pub struct LockoutEvent {
 pub trait CallObserver: Send + Sync {
     /// Called on the SIP thread while the record is locked, so it must not block.
     fn call_event(&self, event: CallEvent, call: &CallRecord);
-    /// Must not block either. Ignored by default.
+    /// Called when a lock-out begins. It must not block either, and does nothing by default.
     fn locked_out(&self, _event: &LockoutEvent) {}
 }
 
@@ -106,7 +106,7 @@ impl EventSender {
         self.is_enabled.load(Ordering::Relaxed) || self.is_always_enabled.load(Ordering::Relaxed)
     }
 
-    /// Also while events are turned off.
+    /// Lock-outs are sent even while call events are turned off.
     pub(crate) fn send_lockout(&self, event: &LockoutEvent) {
         if let Some(observer) = self.observer.get() {
             observer.locked_out(event);

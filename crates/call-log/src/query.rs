@@ -151,7 +151,8 @@ impl CallQuery<'_> {
     }
 }
 
-/// A part with `+` is the beginning of the number, which some providers send without its `+`.
+/// A part that begins with `+` must match the beginning of the number. The number itself may lack the `+`, because some
+/// providers leave it out.
 fn has_part(number: &str, part: &str) -> bool {
     match part.strip_prefix('+') {
         Some(digits) => number.trim_start_matches('+').starts_with(digits),

@@ -1,3 +1,5 @@
+//! The record of a call: its parties, times, routing and media statistics.
+
 use std::net::SocketAddr;
 
 use tandem_model::{
@@ -153,7 +155,7 @@ pub struct VerdictRecord {
     pub rule: Option<DispatchRuleId>,
     /// The catalog revision of the decision.
     pub revision: Revision,
-    /// The keyed hash of the dialled PIN, to repeat the decision. Leaves the node only encrypted.
+    /// The keyed hash of the dialled PIN, with which the decision can be repeated. It leaves the node only encrypted.
     pub pin: PinInput,
     /// Whether the caller requested privacy, which changes the names of individual rooms.
     pub is_private: bool,

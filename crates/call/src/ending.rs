@@ -1,3 +1,5 @@
+//! The short delay between a participant's request to end a call and the end itself.
+
 use std::time::{Duration, Instant};
 
 /// How long a call goes on after a participant has asked for its end. The last word is still on its way to the peer, and

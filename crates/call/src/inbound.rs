@@ -1,3 +1,5 @@
+//! The state machine of an inbound call: ringing, the PIN, the answer and the end.
+
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
@@ -301,6 +303,7 @@ impl InboundCall {
             // The caller can only hear the sounds of a wait policy in an answered call.
             State::Ringing { .. } if has_sound || self.may_answer(heard) => self.answer(),
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
+            // The call was answered earlier, as for a PIN or before a take-over.
             State::Active => self.activate(),
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Closing(_) | State::Over => {}
         }
@@ -350,6 +353,7 @@ impl InboundCall {
 
     fn on_heard(&mut self) {
         self.end_wait();
+        // While phones ring, only their outcome answers the call. It then needs to know that the room has audio.
         if let Callees::Ringing { is_heard } = &mut self.callees {
             *is_heard = true;
         } else if matches!(self.state, State::Ringing { .. }) {
@@ -430,6 +434,7 @@ impl InboundCall {
         };
         match entry.dial(symbol) {
             Dialled::More => {
+                // A digit during the prompt starts no timeout: the end of the prompt does.
                 if let DigitTimeout::Until(at) = timeout {
                     *at = now + self.config.digit_timeout;
                 }

@@ -1,3 +1,6 @@
+//! The state machine of an outbound call. A *branch* is one of several calls that ring for one answer: the *lead* is in
+//! the room while it rings, and a *standby* only enters when its requester *settles* it as the winner.
+
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
@@ -193,6 +196,7 @@ impl OutboundCall {
             None => {}
         }
         if self.state_deadline().is_some_and(|at| now >= at) {
+            // An answered call only gets here as a standby branch that its requester has never settled.
             self.end(if self.is_answered() {
                 ReasonCode::AskerGone
             } else {

@@ -1,3 +1,5 @@
+//! The notifier's side of a REFER that a peer has sent.
+
 /// Decides which NOTIFYs a peer receives about the call that it requested by REFER (RFC 3515), and when it is hung up.
 ///
 /// Pass in each response status of that call's INVITE, and the peer's response to each NOTIFY.

@@ -1,3 +1,5 @@
+//! The retries and timeouts of the re-INVITE after a take-over.
+
 use std::time::{Duration, Instant};
 
 /// How long the peer may take to accept the re-INVITE: five transmissions over UDP.
@@ -32,7 +34,7 @@ pub enum ResumptionStep {
 }
 
 impl Resumption {
-    /// `is_contested` if the former owner is only silent.
+    /// `is_contested` if the call's former node is only silent, and so may still carry the call.
     #[must_use]
     pub fn new(is_contested: bool, now: Instant) -> Self {
         Self {

@@ -1,3 +1,5 @@
+//! The sender's side of a REFER, with which we transfer a peer.
+
 use std::time::{Duration, Instant};
 
 /// How long a transferred peer has to send BYE before we do.

@@ -38,7 +38,7 @@ pub(crate) fn with_age(text: String) -> String {
     })
 }
 
-/// Rounds down to the largest unit that fits twice, so that 90 minutes do not read as one hour.
+/// Formats a time span, rounded down to the largest unit that fits twice, so that 90 minutes do not read as one hour.
 pub(crate) fn span(span: TimeDelta) -> String {
     let seconds = span.num_seconds().unsigned_abs();
     let fitting = UNITS.into_iter().find(|(_, length)| seconds >= 2 * length);

@@ -30,6 +30,7 @@ pub struct WriteArgs {
 
 impl WriteArgs {
     pub(crate) fn client(&self) -> Result<Client, Fault> {
+        // The comment travels in an HTTP header, which cannot carry line breaks or arbitrary Unicode.
         let comment = utf8_percent_encode(
             self.comment.as_deref().unwrap_or_default(),
             NON_ALPHANUMERIC,

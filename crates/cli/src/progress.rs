@@ -38,6 +38,7 @@ impl Progress {
 impl Drop for Progress {
     fn drop(&mut self) {
         if let Some((stop, thread)) = self.spinner.take() {
+            // Closing the channel wakes the spinner, which then erases its line.
             drop(stop);
             // The work does not depend on its spinner.
             let _ = thread.join();

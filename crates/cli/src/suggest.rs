@@ -11,6 +11,7 @@ fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&
         // People omit prefixes, as in `password` for `auth_password`.
         let suffixes = known.match_indices('_').map(|(at, _)| &known[at + 1..]);
         suffixes
+            // A suffix counts a little less, so that an equally good whole name wins.
             .map(|suffix| 0.9 * strsim::jaro_winkler(suffix, &word))
             .fold(strsim::jaro_winkler(&known, &word), f64::max)
     };

@@ -88,6 +88,7 @@ impl View {
         render: impl Fn(&Output, &T) -> String,
     ) -> Result<T, Fault> {
         let output = &self.common.output;
+        // Only later polls are retried, so that a wrong URL fails at once.
         let mut answer = fetch()?;
         if !self.watch {
             warn_if_partial(answer.as_json());
@@ -98,6 +99,7 @@ impl View {
         let mut shown = None;
         loop {
             let state = Some(without_volatile(answer.as_json()));
+            // A terminal is redrawn even without a change, because the ages in it grow.
             if redraws || shown != state {
                 show_item(output, answer.as_json(), out, |_| {
                     let text = render(output, &answer);

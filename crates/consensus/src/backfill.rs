@@ -62,6 +62,7 @@ fn peers(context: &NodeContext) -> Vec<Arc<dyn Peer>> {
     let own = membership.membership().get_node(&context.id);
     let mut members: Vec<_> = membership
         .nodes()
+        // A journal that differs from the leader's would put another history into this one.
         .filter(|(id, _)| id.node != context.id.node && !context.findings.journal_differs(id.node))
         .collect();
     members.sort_by_key(|(id, member)| {
@@ -110,6 +111,7 @@ async fn next_chunk(
     chunks: &mut Replies<wire::JournalChunk>,
     first: u64,
 ) -> Result<Option<Vec<Bytes>>, PeerError> {
+    // A chunk may end with an envelope of the largest size.
     let time_limit = transfer_time(MAX_ENVELOPE_BYTES as u64);
     let Some(chunk) = within(time_limit, async { chunks.next().await.transpose() }).await? else {
         return Ok(None);

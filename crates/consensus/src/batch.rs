@@ -105,6 +105,7 @@ impl Batch {
         catalog: &Catalog,
         timeout: Duration,
     ) -> PendingBatch {
+        // No empty entry is written, because refused requests could then fill the disk.
         let progress = if self.records.is_empty() {
             let mut task = JoinSet::new();
             task.spawn(lead.clone().confirm());
@@ -174,6 +175,7 @@ impl PendingBatch {
             Progress::Written { committed, applied } => {
                 if let Some(receiver) = committed {
                     let is_committed = receiver.await.is_ok();
+                    // A oneshot receiver panics if it is polled again after it has resolved.
                     *committed = None;
                     if is_committed {
                         begin_step(&mut self.decisions, spans::log_apply);
@@ -196,6 +198,7 @@ impl PendingBatch {
         for decision in &mut self.decisions {
             let failure = match decision.verdict {
                 Verdict::Written(_) | Verdict::Repeated(_) => Failure::Unknown(cause),
+                // These decisions have written nothing, so a late commit cannot record them.
                 Verdict::Unchanged(_) | Verdict::Refused => {
                     Failure::NotApplied(NotApplied::NoQuorum)
                 }
@@ -208,6 +211,7 @@ impl PendingBatch {
 
     /// Answers the submitters. `is_sound` is false if this batch or an earlier one of its term has failed.
     pub(crate) fn answer(self, outcome: Outcome, is_sound: bool) {
+        // Raft returns only the revision of the last envelope. The others are counted back from it.
         let mut later = self.event_ids().count() as u64;
         for decision in self.decisions {
             if let Verdict::Written(_) = decision.verdict {
@@ -225,6 +229,7 @@ impl PendingBatch {
                     proposal.answer(Ok(recorded));
                 }
                 (Verdict::Refused, true) => proposal.refuse(),
+                // The decision may rest on a change that was lost, so the submitter must try again.
                 (Verdict::Unchanged(_) | Verdict::Refused, false) => {
                     let cause = match outcome {
                         Err(Failure::NotApplied(cause)) => cause,

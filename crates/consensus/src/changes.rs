@@ -38,6 +38,7 @@ pub(crate) type Changes = BoxStream<'static, Result<(Revision, Arc<Envelope>), J
 impl ChangeReader {
     pub(crate) fn new(from: Revision, published: &Arc<Published>, journal: &Arc<Journal>) -> Self {
         Self {
+            // Revision 0 is the empty catalog, and has no envelope.
             next: from.max(Revision(1)),
             ahead: VecDeque::new(),
             cursor: None,
@@ -103,6 +104,7 @@ impl ChangeReader {
         };
         let (cursor, envelopes) = blocking(read).await?;
         if envelopes.is_empty() {
+            // The wait may be long, and must not keep the node's state alive.
             drop(published);
             // The revision is still being fetched from another node.
             let there = self.gaps.wait_for(|gaps| gaps.at(from.0).is_none());

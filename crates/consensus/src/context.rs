@@ -77,6 +77,7 @@ impl NodeContext {
         let timeout = self
             .pace
             .stretch(QUORUM_TIMEOUT_ELECTIONS * self.timing.election_max);
+        // A single voter is its own majority, however old the last acknowledgement is.
         if acked.is_some_and(|acked| acked.age() > timeout)
             && self.membership().voter_ids().count() > 1
         {

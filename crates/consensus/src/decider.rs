@@ -105,6 +105,7 @@ impl Decider {
     pub(crate) async fn run(mut self) {
         let mut waiting = Vec::with_capacity(MAX_BATCH_SUBMISSIONS);
         let mut is_open = true;
+        // Submissions that were accepted are still answered after the queue has closed.
         while is_open || !waiting.is_empty() || !self.in_flight.is_empty() {
             let decide_at = match self.next_batch(waiting.len()) {
                 NextBatch::Now if !waiting.is_empty() => {
@@ -136,6 +137,8 @@ impl Decider {
     }
 
     fn next_batch(&self, waiting: usize) -> NextBatch {
+        // A busy log waits briefly for the clients that it has just answered. Otherwise they would stay split into two
+        // groups that are written alternately.
         let Some(newest) = self.in_flight.back() else {
             let deadline = self.answered_at + RETURN_TIME;
             let is_full = waiting >= self.expected.min(MAX_BATCH_SUBMISSIONS);
@@ -165,6 +168,7 @@ impl Decider {
                 return;
             }
         };
+        // Submissions that no longer fit keep their order, and begin the next batch.
         let mut batch = Batch::default();
         let mut proposals = std::mem::take(waiting).into_iter();
         while batch.bytes() < GROUP_BYTES
@@ -185,10 +189,12 @@ impl Decider {
             return;
         }
         let published = &self.context.published;
+        // Checked again, because the first try may have been applied while this one waited in the queue.
         if let Some(revision) = proposal.event_id().and_then(|id| published.recorded(id)) {
             let journal = Arc::clone(&self.context.journal);
             return proposal.answer(recorded(published, journal, revision).await);
         }
+        // The first try is not committed yet, so the retry must wait for its result.
         if let Some(pending) = proposal.event_id().and_then(|id| self.by_event.get(id)) {
             return batch.add(proposal, Verdict::Repeated(pending.clone()));
         }
@@ -203,6 +209,7 @@ impl Decider {
             return batch.add(proposal, Verdict::Unchanged(unchanged));
         }
         let record = Record::new(envelope);
+        // Before the envelope is applied, so that later decisions do not rest on a rejected one.
         if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
         }
@@ -224,6 +231,7 @@ impl Decider {
         if bytes > max {
             return Err(NotApplied::TooLarge { bytes, max });
         }
+        // Learners count too: every member applies the envelope, and stops if it cannot read it.
         let metrics = self.context.raft.server_metrics();
         let membership = Arc::clone(&metrics.borrow_watched().membership_config);
         let members = membership.nodes().map(|(id, _)| id.node);

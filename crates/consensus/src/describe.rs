@@ -1,4 +1,4 @@
-//! A node's description of itself, and the leader's judgement of it.
+//! A node's description of itself, and the leader's check whether the node may be a member.
 
 use std::sync::Arc;
 
@@ -67,6 +67,7 @@ fn accept_report(context: &NodeContext, report: LeaderReport) {
     if report.term < term || context.leader() == Some(context.id) {
         return;
     }
+    // The leader reports every second, and the error is logged only once.
     let is_new = context.findings.leader_key_check() != Some(report.key_check);
     if is_new && report.key_check != context.profile.key_check {
         tracing::error!(
@@ -142,6 +143,7 @@ pub(crate) async fn schedule_repair(
 ) -> Result<(), PeerError> {
     let is_whole =
         context.journal.gaps().borrow().first().is_none() && !context.hashes.is_unreadable();
+    // The new log is built from this journal alone, so it must have every revision.
     if matches!(repair, Some(Repair::Found(_))) && !is_whole {
         return Err(PeerError::Failed("its journal is incomplete".to_owned()));
     }

@@ -40,6 +40,7 @@ impl Freshness {
             return;
         };
         let is_due = |(index, at): &(u64, Instant)| *index < committed && now - *at >= RESOLUTION;
+        // The newest commits are left out at the limit, because only the oldest one decides the staleness.
         if state.lacking.back().is_none_or(is_due) && state.lacking.len() < MAX_COMMITS {
             state.lacking.push_back((committed, now));
         }

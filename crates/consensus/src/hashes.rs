@@ -71,6 +71,7 @@ impl JournalHashes {
         loop {
             let next = self.newest().revision + 1;
             let is_missing = journal.gaps().borrow().at(next).is_some();
+            // Each hash depends on the one before, so hashing cannot skip a gap.
             if next > journal.last().0 || is_missing {
                 sleep(INTERVAL).await;
                 continue;
@@ -78,11 +79,13 @@ impl JournalHashes {
             let hashes = Arc::clone(&self);
             let files = Arc::clone(&journal);
             let stepped = blocking(move || hashes.step(&files, cursor)).await;
+            // Reading flushes the journal first, which fails on a full disk. That is not damage.
             let has_failed = stepped.as_ref().is_err_and(|error| !lacks_room(error));
             let had_failed = std::mem::replace(&mut self.state().is_unreadable, has_failed);
             if let (Err(error), true, false) = (&stepped, has_failed, had_failed) {
                 tracing::error!(%error, revision = next, "the journal cannot be read");
             }
+            // Pauses only near the end of the journal, so that a start hashes a long history at full speed.
             if stepped.is_err() || self.newest().revision + 1 >= journal.last().0 {
                 sleep(INTERVAL).await;
             }

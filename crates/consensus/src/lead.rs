@@ -26,6 +26,7 @@ impl Lead {
             .map_err(|forward| not_leader(&forward))?
             .term();
         let mut applied = raft.watch_apply_progress();
+        // Log ids compare by term first, so any entry of this term reaches the id with index 0.
         let needed = raft
             .watch_commit_progress()
             .get()
@@ -59,6 +60,7 @@ impl Lead {
     pub async fn confirm(self) -> Result<(), NotApplied> {
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(read) if term_of(*read.read_log_id().log_id()) == self.term => Ok(()),
+            // This node leads a later term, and another node may have led in between.
             Ok(_) => Err(NotApplied::NotLeader { leader: None }),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
                 Err(not_leader(&forward))

@@ -162,6 +162,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
         Box::pin(async move {
+            // Each heartbeat gets its own stream, so that it can be timed for a voter and skipped for a learner.
             if self.purpose == Purpose::Heartbeat {
                 let Some(request) = input.next().await else {
                     return Ok(stream::empty().boxed());
@@ -198,6 +199,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let request = raft_codec::vote_request_to_wire(&rpc, true);
+        // This node supports itself, so that it refuses a simultaneous rival with a higher id.
         self.network.tie_break.support(&request);
         self.ask_vote(request, &option).await
     }
@@ -409,6 +411,7 @@ impl PendingRequests {
             let due = self.lock().front().map(due);
             match due {
                 Some(due) => return sleep_until(due).await,
+                // A request that is sent during this sleep cannot be overdue before its end.
                 None => sleep(APPEND_TIMEOUT).await,
             }
         }

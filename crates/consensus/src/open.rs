@@ -70,6 +70,7 @@ impl Opening {
         let settings = raft_config(&config.timing, &config.retention)?;
         let raft = Raft::build(id, settings, network.clone(), storage.log, state_machine).await;
         let raft = raft.map_err(raft_error)?;
+        // Building Raft has replayed the log. The observer gets the result once, instead of each old change.
         self.observer.installed(&published.catalog.load());
         published.live.store(true, Ordering::Release);
         network.follow_members(raft.server_metrics());
@@ -159,6 +160,7 @@ fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, Op
 /// Creates a cluster of one at the first start. Waits until this node leads and has applied the whole log.
 async fn lead(raft: &Raft, id: RaftId) -> Result<(), OpenError> {
     if raft.is_initialized().await.map_err(raft_error)? {
+        // The only voter need not wait for an election timeout.
         raft.trigger().elect(false).await.map_err(raft_error)?;
     } else {
         let members = BTreeMap::from([(id, Member::default())]);
@@ -167,6 +169,7 @@ async fn lead(raft: &Raft, id: RaftId) -> Result<(), OpenError> {
     let wait = raft.wait(Some(LEAD_TIMEOUT));
     let led = wait.current_leader(id, "the only voter leads").await;
     led.map_err(raft_error)?;
+    // Nothing is read. The call returns when the whole log is applied.
     let read = raft.ensure_linearizable(ReadPolicy::ReadIndex).await;
     read.map(|_| ()).map_err(raft_error)
 }
@@ -209,6 +212,7 @@ pub(crate) async fn follow_regions(context: Arc<NodeContext>) {
 pub(crate) async fn bridge_speed_up(context: Arc<NodeContext>) {
     loop {
         context.pace.sped_up().await;
+        // This many fast intervals outlast one slow interval.
         for _ in 0..=SLOW_FACTOR {
             // If Raft has stopped, no heartbeat is needed.
             let _ = context.raft.trigger().heartbeat().await;

@@ -1,7 +1,9 @@
+//! Flags that this node reports to the leader when the supervisor asks for its description.
+
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The facts about this node that only its description shows.
+/// The state of this node that the leader cannot learn from Raft.
 pub(crate) struct OwnState {
     dir: PathBuf,
     is_drained: AtomicBool,

@@ -130,6 +130,7 @@ impl Pace {
             return;
         }
         let last = Instant::now();
+        // A series that has expired begins anew, because nothing is known about the time in between.
         let first = state.series().map_or(last, |series| series.first);
         state.near = Some(Series { first, last });
     }

@@ -75,6 +75,7 @@ pub(crate) struct Envelopes {
 
 impl Envelopes {
     pub(crate) fn push(&mut self, revision: Revision, envelope: Arc<Envelope>, bytes: usize) {
+        // A snapshot has skipped revisions, and positions would no longer match revisions.
         if revision.0 != self.first + self.kept.len() as u64 {
             self.kept.clear();
             self.bytes = 0;

@@ -54,6 +54,7 @@ impl Repair {
     pub(crate) fn schedule(&self, dir: &Path) -> io::Result<()> {
         let is_free = |number: &u32| !set_aside_dir(dir, *number).exists();
         let number = (1..u32::MAX).find(is_free).unwrap_or(u32::MAX);
+        // The number is fixed in the note, so that an interrupted repair continues in the same directory.
         let mut note = number.to_le_bytes().to_vec();
         note.extend(Self::to_wire(Some(self)).encode_to_vec());
         replace_file(&dir.join(NOTE), &note)
@@ -92,9 +93,11 @@ pub(crate) async fn make_pending(config: &ConsensusConfig) -> io::Result<()> {
         return Ok(());
     };
     let aside = set_aside_dir(dir, number);
+    // If an interrupted repair has moved the journal already, it has made the backup before that.
     if !aside.join("journal").exists()
         && let Err(error) = save_journal(dir, &config.cluster)
     {
+        // The new log is built from this backup.
         if let Repair::Found(_) = repair {
             return Err(error);
         }
@@ -113,6 +116,7 @@ pub(crate) fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal
     let (open, _) = mpsc::channel(1);
     let journal = Arc::new(Journal::open(&dir.join("journal"), open)?);
     let gap = journal.gaps().borrow().first();
+    // A backup has every revision from 1 on, so it ends before the first gap.
     let last = gap.map_or(journal.last(), |gap| Revision(gap.first.saturating_sub(1)));
     let path = dir.join(BACKUP);
     let mut file = File::create(&path)?;

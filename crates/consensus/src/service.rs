@@ -180,6 +180,7 @@ async fn pre_vote(
     let mut reply = context.raft.pre_vote(parsed).await.map_err(failed)?;
     let tie_break = context.network.tie_break();
     let round_trip = context.pace.stretch(context.timing.heartbeat);
+    // Two candidates that both pass the pre-vote would split the election; see `tie_break.rs`.
     reply.vote_granted &= !tie_break.loses(&request, round_trip);
     if reply.vote_granted {
         tie_break.support(&request);
@@ -241,6 +242,7 @@ fn accept(
         .chain(request.leader_commit);
     check_leader(context, request.vote, ids)?;
     let (term, applied) = progress(context);
+    // A deposed leader must not set the pace, or make this node look up to date.
     if request.vote.leader_id.term >= term {
         context.pace.follow(is_slow);
         let index = |id: LogId| id.index;

@@ -225,6 +225,7 @@ impl SnapshotFile {
     pub(crate) fn read(&self) -> io::Result<Content> {
         let mut reader = Reader::open(&self.path)?;
         let head = reader.head()?;
+        // The catalog is built while the file is read. Its iterator cannot return errors, so they are kept aside.
         let mut failure = None;
         let objects = std::iter::from_fn(|| {
             reader.object().unwrap_or_else(|error| {
@@ -387,6 +388,7 @@ impl Reader {
         if length == END {
             return Ok(false);
         }
+        // The checksum comes last, so a corrupt length must be caught before memory is allocated for it.
         if length > MAX_RECORD_BYTES {
             return Err(corrupt("a record of the snapshot is too long"));
         }
@@ -401,6 +403,7 @@ impl Reader {
         let mut stored = [0; 32];
         self.file.read_exact(&mut stored)?;
         let computed: [u8; 32] = self.hash.finalize().into();
+        // Bytes after the checksum are not covered by it, so the file must end here.
         if stored != computed || self.file.read(&mut [0])? != 0 {
             return Err(corrupt(
                 "the snapshot's checksum does not match its content",

@@ -198,6 +198,7 @@ impl StateMachine {
         let records = || groups.iter().flat_map(|(group, _)| group.records());
         let before = self.catalog.revision();
         let bytes: Vec<Bytes> = records().map(|record| record.bytes.clone()).collect();
+        // The journal comes first, so that every published revision can be read from it.
         self.journal.append(before.next(), &bytes)?;
         let mut applied = Vec::with_capacity(bytes.len());
         for (group, _) in &groups {
@@ -208,6 +209,7 @@ impl StateMachine {
         if self.published.live.load(Ordering::Acquire) {
             self.observer.applied(&applied, &catalog);
         }
+        // After the observer, so that a task that waits for this revision also finds the observer up to date.
         self.published.revision.send_replace(catalog.revision());
         let mut revision = before;
         for (group, responder) in groups {
@@ -295,11 +297,13 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                 }
             }
             if let (Some(watermark), Some(applied)) = (&self.watermark, self.applied) {
+                // Otherwise a gateway could restart with an older catalog than the one it has routed calls by.
                 watermark.await_committed(applied).await?;
             }
             if !groups.is_empty() {
                 self.apply_and_answer(groups)?;
             }
+            // Last, because `is_member` promises that the catalog has all earlier changes.
             self.published.set_membership(&self.membership);
         }
         Ok(())
@@ -310,6 +314,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let behind = revision.0 - self.snapshot_revision.0;
         let due = self.snapshots.due(self.catalog.object_count());
         let wanted = self.published.snapshot_wanted.swap(false, Ordering::AcqRel);
+        // openraft asks by the number of entries, but an entry may hold one envelope or hundreds.
         if !force && !wanted && behind < due {
             return None;
         }

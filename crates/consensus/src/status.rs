@@ -56,7 +56,7 @@ pub struct Status {
     /// The highest index that a leader has announced as committed; on the leader, that of its last entry.
     pub leader_index: Option<u64>,
     /// The age of the oldest committed change that this node lacks; zero if it has all. After [`CONTACT_TIMEOUT`]
-    /// without a leader, at least `heard_leader`. `None` when that is.
+    /// without a leader, at least `heard_leader`. `None` whenever `heard_leader` is `None`.
     pub staleness: Option<Duration>,
     /// The number of revisions that this node is behind the leader's last report.
     pub revision_lag: u64,
@@ -119,7 +119,7 @@ impl Status {
         Some(entries(self.last_log_index).saturating_sub(entries(member.matched_index)))
     }
 
-    /// The status, if this node leads.
+    /// The status as a leader would report it. `of` corrects it for the other roles.
     fn from_metrics(context: &NodeContext, metrics: &RaftMetrics<TypeConfig>) -> Self {
         let heard_quorum = metrics.last_quorum_acked.map(|acked| acked.age());
         let gap = context.journal.gaps().borrow().first();
@@ -198,6 +198,7 @@ fn matched(metrics: &RaftMetrics<TypeConfig>, id: RaftId) -> Option<u64> {
 
 fn role(metrics: &RaftMetrics<TypeConfig>) -> Role {
     match metrics.state {
+        // An elected node counts as leader only after its election is stored on disk.
         ServerState::Leader if !metrics.vote.committed => Role::Candidate,
         ServerState::Leader => Role::Leader,
         ServerState::Follower => Role::Follower,

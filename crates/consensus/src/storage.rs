@@ -53,6 +53,7 @@ impl Storage {
         if let Some(full) = DiskSpace::new(dir).probe().err().filter(lacks_room) {
             return Err(disk(part)(full));
         }
+        // No other node has this data, so the operator must restore it. An intact journal can serve as the backup.
         if config.start == Start::Alone {
             let saved = (part != JOURNAL).then(|| repair::save_journal(dir, &config.cluster));
             let saved = saved.and_then(Result::ok);
@@ -75,6 +76,7 @@ impl Storage {
         let simulated_disk = simulated_disk.cloned();
         let snapshots = SnapshotDir::open(dir.join("snapshot")).map_err(disk("the snapshot"))?;
         let (in_snapshot, revision) = snapshots.verify().map_err(classify("the snapshot"))?;
+        // Before the journal is opened, because opening removes everything after a corrupt record.
         Journal::check(&dir.join("journal"), revision).map_err(classify(JOURNAL))?;
         let watermark = Watermark::open(dir, simulated_disk.clone());
         let watermark = watermark.map_err(disk("the watermark"))?;

@@ -170,6 +170,7 @@ impl Incoming {
         blocking(move || {
             fs::rename(&self.path, &received.path)?;
             self.file.sync_all()?;
+            // Verified before Raft gets the file, because a corrupt snapshot would stop the node there.
             received.file().verify()?;
             Ok(received)
         })

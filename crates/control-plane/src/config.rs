@@ -1,3 +1,5 @@
+//! The settings with which a node opens its control plane.
+
 use std::path::PathBuf;
 use std::sync::Arc;
 

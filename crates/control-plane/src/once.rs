@@ -1,4 +1,5 @@
-//! Idempotent commands: event ids that a repeated request has again, and the check that it is the same command.
+//! Idempotent commands. A repeated request has the same event id as the first one. This module derives such ids, and
+//! checks that a request with a known id really repeats the recorded command.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -38,6 +39,8 @@ pub fn event_id(words: &[&str]) -> EventId {
 /// Commands with a whole object are compared with the recorded object. Updates have only some fields, so only the
 /// object's id is compared.
 pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envelope) -> bool {
+    // The envelope does not store its command, so only its events can be compared. If in doubt, the request counts as a
+    // repeat and gets the recorded answer.
     let Some(event) = recorded.events.first() else {
         return true;
     };
@@ -95,6 +98,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::Apply(draft) => is_drafted(vault, draft, recorded),
         Command::Rollback(rollback) => rollback.may_have_led_to(&recorded.events),
         Command::All(commands) => {
+            // Most comparisons above look at the envelope's first event, which later commands have not made.
             let first = commands.first();
             first.is_none_or(|command| may_have_led_to(vault, command, recorded))
         }
@@ -183,6 +187,7 @@ enum Options {
 
 /// Whether a command makes the object of an event, apart from id and times.
 fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) -> bool {
+    // These values are arbitrary: they only affect ids, times and the envelope, none of which is compared.
     let facts = Facts {
         event_id: EventId::from_random(0),
         random: 0,
@@ -191,6 +196,8 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
         comment: "".into(),
         expected_revision: None,
     };
+    // Deciding the command gives the object in the form in which it is stored. The catalog is empty, because in the
+    // real one the object would conflict with its recorded self.
     let Ok(envelope) = decide(&Catalog::default(), create, facts) else {
         // For example, the command keeps the old password, which the empty catalog does not have. Nothing can be
         // compared.
@@ -223,6 +230,7 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
         if options == Options::Kept {
             made.options.clone_from(&recorded.options);
         }
+        // Each sealing of a PIN gives other bytes, but equal PINs have equal tags.
         let tag = |pin: Option<SealedPin>| pin.map(|pin| pin.tag);
         return tag(made.pin.take()) == tag(recorded.pin.take()) && made == recorded;
     }

@@ -72,6 +72,8 @@ impl Vault {
     /// Makes a vault from a key of 256 random bits.
     #[must_use]
     pub fn from_key(key: [u8; 32]) -> Self {
+        // Each purpose has its own key, so a key that is handed to another crate reveals nothing about the others. The
+        // labels must never change: stored secrets could no longer be opened.
         let sealing = derived(&key, b"tandem vault sealing 1");
         let tagging = derived(&key, b"tandem vault pin tags 1");
         let nonces = derived(&key, b"tandem vault nonces 1");
@@ -95,6 +97,7 @@ impl Vault {
     /// [`InvalidKey`] for any other text.
     pub fn from_hex(text: &str) -> Result<Self, InvalidKey> {
         let digits = text.trim().as_bytes();
+        // The digits are checked here, because `from_str_radix` would also accept a leading `+`.
         if digits.len() != 64 || !digits.iter().all(u8::is_ascii_hexdigit) {
             return Err(InvalidKey);
         }
@@ -148,7 +151,9 @@ impl Vault {
             }
             linked => linked?,
         }
+        // The file's name is durable only once its directory is synced. Without the key, sealed secrets are lost.
         if let Some(dir) = path.parent() {
+            // The parent of a bare file name is the empty path, which cannot be opened.
             let dir = if dir.as_os_str().is_empty() {
                 Path::new(".")
             } else {
@@ -330,6 +335,7 @@ impl Vault {
     fn seal_equally(&self, purpose: &[u8], secret: &[u8]) -> Sealed {
         let mut mac = self.keys.nonces.clone();
         mac.update(purpose);
+        // No purpose contains a zero, so this marks where the secret begins.
         mac.update(&[0]);
         mac.update(secret);
         let digest = mac.finalize().into_bytes();

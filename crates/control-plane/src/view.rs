@@ -68,6 +68,7 @@ impl View {
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
         self.calls.set_events_enabled(catalog.webhooks().len() > 0);
         let revision = catalog.revision();
+        // After the matcher, so that a client that has waited for this revision finds calls routed by it.
         self.revision.send_replace(revision);
         self.metrics.recorded(revision, catalog.object_count());
     }
@@ -85,6 +86,7 @@ impl Observer for View {
     }
 
     fn installed(&self, catalog: &Arc<Catalog>) {
+        // This setting comes from the node's configuration and not from the catalog, so it must be carried over.
         let setting = self.matcher.load().calls_without_trunk();
         let matcher = Matcher::from_catalog(catalog).with_calls_without_trunk(setting);
         self.publish(matcher, catalog);

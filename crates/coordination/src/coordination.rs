@@ -1,3 +1,5 @@
+//! Builds the handles of all modules, and owns their tasks.
+
 use std::path::Path;
 use std::sync::Arc;
 

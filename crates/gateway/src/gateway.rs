@@ -148,7 +148,7 @@ impl Gateway {
         }
     }
 
-    /// Handles a request now, or after the delay that wrong passwords have earned its sender.
+    /// Handles a request now, or after a delay if its sender has sent wrong passwords before.
     fn screen_request(
         &mut self,
         tx: ServerTx,
@@ -162,6 +162,7 @@ impl Gateway {
             message: &message,
             flow,
         };
+        // The dialog with a recorder belongs to no call, so `route_request` would answer its requests with 481.
         if self.siprec.take_request(request, endpoint, now) {
             return;
         }
@@ -184,6 +185,7 @@ impl Gateway {
         let message = request.message;
         let is_probe =
             message.method() == Method::Options && message.to().is_ok_and(|to| to.tag().is_none());
+        // A retransmitted probe is simply answered again, so it needs no transaction.
         let keeps_transaction = if endpoint.is_refused_at_once(request.tx) {
             self.edge.keeps_refusal(request.flow, now)
         } else {
@@ -249,6 +251,7 @@ impl Gateway {
         self.handle_keep_alive(request.flow);
         let is_available = self.context(endpoint, now).unavailable().is_none();
         let status = if is_available { 200 } else { 503 };
+        // A stranger gets the short response, because its address may be that of a victim.
         let reply = if self.edge.may_amplify(request.flow) {
             capabilities(status)
         } else {
@@ -267,7 +270,8 @@ impl Gateway {
         now: Instant,
     ) {
         let owner = Owner::unpack(packed);
-        // A stranger gets a BYE by not confirming its call, which must earn it nothing.
+        // A final response proves the peer's address. That to a BYE does not count, because a stranger can provoke a
+        // BYE by never confirming its call.
         if response.status() >= 200 && !matches!(owner, Some(Owner::Bye(_))) {
             self.edge.verify_source(flow.peer.ip(), now);
         }
@@ -348,6 +352,7 @@ impl TransactionUser for Gateway {
             Event::Request { tx, message, flow } => {
                 self.screen_request(tx, message, flow, endpoint, now)
             }
+            // The INVITE either waits for its password check or belongs to a call, so both places are tried.
             Event::Cancelled { tx, message } => {
                 self.delayed.cancel(tx, endpoint, now);
                 self.context(endpoint, now)
@@ -475,6 +480,7 @@ impl TransactionUser for Gateway {
         if let Some(mut monitor) = self.own_trunk_monitor() {
             monitor.handle_timeout(endpoint, now);
         }
+        // Too many answered calls wait for their ACK, so the oldest give up before the usual 32 s.
         while let Some(invite) = self.calls.unconfirmed().pop_due(now) {
             endpoint.abandon(invite);
             route::ack_timeout(invite, &mut self.context(endpoint, now));
@@ -509,6 +515,7 @@ impl TransactionUser for Gateway {
         [
             self.calls.poll_timeout(),
             self.phones.poll_timeout(),
+            // A thread without calls has nothing to revoke, and need not wake up for the check.
             (!self.calls.is_empty()).then(|| self.revocations.due_at()),
             self.failover.poll_timeout(),
             self.siprec.poll_timeout(),

@@ -44,6 +44,7 @@ impl Originate for Originator {
         request: TransferRequest,
     ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
         let (requester, outcome) = oneshot::channel();
+        // The id of a call determines its SIP thread, so no table is needed to find the call.
         let sender = self.command_sender.to_owner_of(request.call.as_str());
         let order = Box::new(TransferOrder { request, requester });
         let posted = sender.post(GatewayCommand::Transfer(order));
@@ -256,6 +257,7 @@ impl Originator {
             return Err(refused(ReasonCode::GatewaysFull, "the gateway is too busy"));
         }
         let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        // The first error is that of a gateway that has dropped the order, and the second is its refusal.
         let placed = has_begun.await.map_err(stopped)??;
         let participant = match placed.participant {
             Some(participant) => participant,
@@ -303,6 +305,7 @@ pub(crate) async fn fork_targets(
     let mut bindings = registry.bindings(&phones.account);
     bindings.retain(|binding| phones.bindings.contains(&binding.key()));
     for binding in bindings {
+        // The flow of a registration passes the phone's NAT, but only the node that holds it can use it.
         let flow = if binding.node == own_node {
             Some(Flow {
                 peer: binding.target(),

@@ -93,6 +93,7 @@ fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
 pub(crate) fn abandon(coordination: &Coordination, id: &CallId, record: Option<CallRecord>) {
     instruments::failover_call("failed");
     coordination.copies().end(id);
+    // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
     match record.filter(|_| !coordination.replication().is_contested(id)) {
         Some(record) => {
             let calls = coordination.plane().calls();

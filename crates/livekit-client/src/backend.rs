@@ -1,3 +1,5 @@
+//! The entry point: the `Backend` of `tandem-rooms` that starts a task for each caller.
+
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -55,6 +57,7 @@ impl LiveKit {
 /// Tells the operator of a wrong setting before the first call fails.
 async fn check(shared: Arc<Shared>) {
     let url = shared.config.url.as_str();
+    // Any name will do: the request only tests the URL and the key.
     let room = RoomName::try_new("tandem").expect("a short name");
     match shared.server.room(&room).await {
         Ok(_) => tracing::info!(url, "calls join the rooms of a LiveKit server"),
@@ -73,6 +76,7 @@ impl Backend for LiveKit {
         let mix = MixId(self.next_mix.fetch_add(1, Ordering::Relaxed));
         let caller = Caller::new(Arc::clone(&self.shared), join, link, mix, Span::current());
         let mut tasks = self.tasks();
+        // A `JoinSet` keeps finished tasks until they are joined.
         while tasks.try_join_next().is_some() {}
         tasks.spawn_on(caller.run(), &self.runtime);
         participant

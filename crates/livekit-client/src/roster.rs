@@ -1,7 +1,7 @@
 //! The other participants of a caller's room.
 //!
-//! An audible participant publishes audio, or is a phone. An attendant publishes audio, and is
-//! not a phone that rings or has a wait policy.
+//! An audible participant publishes audio, or is a phone. An attendant publishes audio, and is not a phone that rings
+//! or has a wait policy.
 
 use std::collections::BTreeMap;
 
@@ -168,6 +168,7 @@ impl Roster {
         packet: &TrackPacket,
     ) -> Option<&ParticipantSid> {
         let track = self.tracks.get_mut(track)?;
+        // A new SSRC has its own sequence numbers and timestamps, so it needs a new leg.
         track.input.take_if(|(known, _)| *known != ssrc);
         let (_, input) = track.input.get_or_insert_with(|| {
             let input = self.media.open_track();

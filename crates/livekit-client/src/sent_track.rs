@@ -1,3 +1,5 @@
+//! The sequence numbers and timestamps of the audio that a caller publishes.
+
 use std::time::{Duration, Instant};
 
 use tandem_rtp_io::TrackPacket;

@@ -1,3 +1,5 @@
+//! HTTP requests to the LiveKit server: Twirp calls, and the upgrade to a WebSocket.
+
 use std::io;
 use std::time::Duration;
 
@@ -63,6 +65,7 @@ impl Server {
             HttpsConnectorBuilder::new().with_provider_and_native_roots(provider)?
         };
         let mut tcp = HttpConnector::new();
+        // The TLS connector passes `https` URLs on to this one, which would otherwise refuse them.
         tcp.enforce_http(false);
         tcp.set_nodelay(true);
         let connector = tls.https_or_http().enable_http1().wrap_connector(tcp);

@@ -1,3 +1,5 @@
+//! The WebSocket of a session, with its pings and its resumption after an interruption.
+
 use std::convert::Infallible;
 use std::ops::Range;
 use std::sync::Arc;
@@ -113,6 +115,7 @@ impl SignalTask {
     async fn run(mut self, mut socket: WebSocket) {
         loop {
             let Err(error) = self.exchange(socket).await;
+            // A resume names the participant, so it is impossible before the server's `Join`.
             if self.sid.is_empty() {
                 return self.report(SignalEvent::Failed(error)).await;
             }

@@ -58,6 +58,7 @@ impl Reloader {
         let now = stamps(&self.tls);
         let is_settled = std::mem::replace(&mut self.seen, now.clone()) == now;
         if is_settled && now != self.read {
+            // Also if the reload fails, so that broken files are reported once and not every second.
             self.read = now;
             reload(&self.tls);
         }

@@ -19,7 +19,7 @@ use crate::run::Mode;
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 fn main() -> ExitCode {
-    // Huge pages would double the memory of an idle node. A refusal costs only that.
+    // Huge pages would double the memory of an idle node. If the kernel refuses, the node only uses more memory.
     let _ = nix::sys::prctl::set_thp_disable(true);
     let exit = cli::invoke(|command| match command {
         Command::Client(command) => cli::run(command),

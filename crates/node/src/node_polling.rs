@@ -11,7 +11,7 @@ use tokio::time::sleep;
 /// How often rooms are reported to their owner nodes while no node fails or returns.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A name that no room has.
+/// A name that no room has. Listing it reaches every node, and returns nothing.
 const NO_ROOM: &str = "";
 
 /// Runs the failure detector and passes its verdicts to the rooms, until aborted.
@@ -30,6 +30,7 @@ async fn update_room_nodes(coordination: &Coordination, rooms: &Cluster, changed
     loop {
         let has_changed = tokio::select! {
             Ok(()) = liveness.changed() => true,
+            // Members and their draining flags can change while liveness stays the same, so they are polled.
             () = sleep(PULSE_INTERVAL) => false,
         };
         rooms.set_nodes(room_nodes(coordination));
@@ -44,6 +45,7 @@ fn room_nodes(coordination: &Coordination) -> Vec<RoomNode> {
     let members = coordination.plane().status().members.into_iter();
     let with_rooms = members.filter(|(_, status)| status.member.roles.rooms);
     let nodes = with_rooms.map(|(id, status)| {
+        // A node counts as reachable until the failure detector has a verdict on it.
         let is_reachable = liveness
             .get(&id)
             .is_none_or(|other| other.state == NodeState::Alive);
@@ -63,7 +65,7 @@ fn room_nodes(coordination: &Coordination) -> Vec<RoomNode> {
 
 async fn report_rooms(rooms: &Cluster, changed: &Notify) {
     loop {
-        // The list keeps the connections between nodes open, so that no caller waits for one.
+        // Listing rooms keeps the connections between nodes open, so that no caller waits for one to be set up.
         let round = async {
             tokio::join!(
                 rooms.list_rooms(&[NO_ROOM]),
@@ -73,6 +75,7 @@ async fn report_rooms(rooms: &Cluster, changed: &Notify) {
         };
         tokio::select! {
             _ = round => {}
+            // When a node fails or returns, the rooms are reported again at once.
             () = changed.notified() => {}
         }
     }

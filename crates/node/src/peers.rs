@@ -36,7 +36,8 @@ const NODE_NAME: &str = "tandem-node";
 /// clients and agent workers.
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// The unread octets of all streams of a connection. A stream has 1 MiB, so a slow one does not stop the others.
+/// The HTTP/2 flow-control window of a connection, in octets. It is larger than the 1 MiB of a stream, so that one slow
+/// stream does not stop the others.
 const CONNECTION_WINDOW: u32 = 16 << 20;
 
 /// How long a client may hold a connection without showing a certificate.
@@ -90,6 +91,7 @@ fn services(
     let calls = InterceptedService::new(coordination.gateway().server(), require_cluster.clone());
     let standby =
         InterceptedService::new(coordination.replication().server(), require_cluster.clone());
+    // Raft and forwarding need no interceptor, because they check the cluster's name themselves.
     let mut services = Routes::new(coordination.plane().raft_server())
         .add_service(api.forward.clone())
         .add_service(phones)
@@ -183,7 +185,7 @@ impl Dial for RoomDial {
     }
 
     fn introduce(&self, _: NodeId, metadata: &mut MetadataMap) {
-        // Without the name, which may not fit in a header, the other node refuses the request.
+        // A name that is not a valid header value is left out, and the other node then refuses the request.
         if let Ok(name) = self.cluster.parse() {
             metadata.insert(CLUSTER, name);
         }
@@ -242,6 +244,7 @@ impl PeerListener {
             .await
             .with_context(|| format!("cluster.listen {listen}"))?;
         listener
+            // Pings queue behind unsent data, and would time out on a link that is only slow.
             .limit_unsent(MAX_UNSENT_BYTES)
             .context("cluster.listen")?;
         let address = listener.address();
@@ -249,6 +252,7 @@ impl PeerListener {
             .http2_keepalive_interval(Some(KEEP_ALIVE_INTERVAL))
             .http2_keepalive_timeout(Some(KEEP_ALIVE_TIMEOUT))
             .initial_connection_window_size(CONNECTION_WINDOW)
+            // Each relayed participant holds one stream for as long as it is in its room.
             .max_concurrent_streams(STREAM_BOUND);
         if let Some(tls) = &credentials.server {
             server = server.tls_config(tls.clone()).context("cluster.tls")?;
@@ -282,6 +286,7 @@ impl PeerListener {
 /// Protects the connections of nodes from eviction. With TLS, only a node gets as far as a request.
 fn verify_connection(request: Request<()>) -> Result<Request<()>, Status> {
     let extensions = request.extensions();
+    // With TLS, tonic wraps the connection's information in a type of its own.
     let secure = extensions
         .get::<TlsConnectInfo<Connection>>()
         .map(TlsConnectInfo::get_ref);

@@ -57,6 +57,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
     let mut cpu = CpuMeter::new();
     loop {
         ticks.tick().await;
+        // Observations take memory until they are sorted into buckets, and `/metrics` may never be requested.
         metrics.upkeep();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
         coordination.nodes().set_cpu(cpu.permille());

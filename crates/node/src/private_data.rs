@@ -28,6 +28,7 @@ pub fn protect(config: &Config) -> io::Result<()> {
     let dir = &config.storage.dir;
     fs::create_dir_all(dir)?;
     let mode = fs::metadata(dir)?.permissions().mode();
+    // A shared directory such as `/tmp` keeps its permissions, because other users depend on them.
     if mode & STICKY == 0
         && let Err(error) = restrict(dir, mode)
     {
@@ -38,6 +39,7 @@ pub fn protect(config: &Config) -> io::Result<()> {
         config.log_dir(),
         config.webhook_journal(),
         config.call_journal(),
+        // A crash while the journal is being replaced leaves this temporary file behind.
         config.call_journal().with_extension("new"),
     ] {
         match fs::symlink_metadata(&path) {

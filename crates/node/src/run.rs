@@ -43,9 +43,9 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mode {
-    /// Ends with its terminal, unless it has certificates to reload.
+    /// `tandem dev` ends with its terminal, unless it has certificates to reload.
     Dev,
-    /// Never ends by SIGHUP, which service managers and logrotate send.
+    /// `tandem serve` never ends by SIGHUP, which service managers and logrotate send.
     Serve,
 }
 
@@ -62,16 +62,19 @@ pub(crate) fn run(config: &Config, mode: Mode) -> Result<()> {
     };
     raise_descriptor_limit();
     let outcome = runtime.block_on(serve(config, mode));
+    // Also after a failure: the last spans may show its cause.
     logs.flush();
     outcome
 }
 
 async fn serve(config: &Config, mode: Mode) -> Result<()> {
+    // `tandem dev` must end with its terminal, unless it needs SIGHUP to reload certificates.
     let handles_hangup = mode == Mode::Serve || config.sip.tls.is_some();
     let signals = StartSignals::install(handles_hangup)?;
     let node = Node::start(config).await?;
     // A script may stop the node as soon as it has read the banner.
     let mut signals = signals.handle_stop()?;
+    // With port 0 in the configuration, the SIP ports are known only now.
     sip_servers::publish(&config.sip, &node);
     banner::print(config, &node);
 
@@ -92,7 +95,7 @@ struct Node {
     tls: Option<Tls>,
     capture: SipCapture,
     media: MediaEngine,
-    /// Only with the key of `tandem dev`.
+    /// The phone behind the page for test calls; `None` unless the node has the API key of `tandem dev`.
     test_phone: Option<SipIo<Infallible>>,
     state: State,
     rooms: RoomHost,
@@ -105,7 +108,7 @@ impl Node {
     /// Starts each part after those that it uses. SIP comes last, so that no call meets half a node.
     async fn start(config: &Config) -> Result<Self> {
         let metrics = instruments::install().context("metrics")?;
-        // A mistake in the files of sounds or of the cluster's certificates shows before anything is written.
+        // Sounds and the cluster's certificates are read first, so that a bad file is reported before any write.
         let gateway = signalling::gateway_config(config)?;
         let credentials = Credentials::read(config)?;
 
@@ -187,6 +190,7 @@ impl Node {
     /// Follows signals and the operator's Drain and Undrain, until the node must stop.
     async fn wait_for_stop(&self, signals: &mut Signals) -> Stop {
         let gateway = self.signalling.io().command_sender();
+        // Created outside the loop, so that a SIGHUP does not cancel a transfer of leadership that is under way.
         let drains = drain::follow_admission(self.state.coordination(), self.rooms.all(), gateway);
         tokio::pin!(drains);
         let mut log_failure = None;
@@ -216,7 +220,7 @@ impl Node {
         }
     }
 
-    /// Waits until a SIP or media thread has ended, and returns its name.
+    /// Waits until a SIP, media or WebRTC thread has ended, and returns its name.
     async fn lost_thread(&self) -> &'static str {
         let mut ticks = tokio::time::interval(PERIOD);
         loop {
@@ -244,8 +248,10 @@ impl Node {
         self.api.drain();
         self.rooms.all().set_draining(true);
         coordination.nodes().drain();
+        // Otherwise the leadership could come back to this node because of its region.
         self.state.plane().decline_lead(true);
         drain::transfer_leadership(coordination).await;
+        // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
         self.signalling.end_calls(coordination, grace).await;
 
         tracing::debug!("stopping the servers");
@@ -276,7 +282,7 @@ impl Node {
     }
 }
 
-/// How the service of a node has ended.
+/// Why a node stops, and whether its log had failed before.
 struct Stop {
     reason: StopReason,
     /// Why the log had stopped earlier, if it had.
@@ -289,7 +295,7 @@ enum StopReason {
     Drain,
     /// SIGINT: calls end at once.
     Now,
-    /// A SIP or media thread has panicked and its calls are lost. The node stops, as only a new process can recover.
+    /// A SIP, media or WebRTC thread has panicked, and its calls are lost. Only a new process can recover.
     ThreadLost(&'static str),
 }
 

@@ -7,7 +7,7 @@ use tandem_control_plane::{ControlPlane, Vault};
 
 use crate::config::Config;
 
-/// The file in the log's directory that tells with which key the node has run.
+/// The *note*: a file in the log's directory with the check value of the key that the node last ran with.
 const KEY_CHECK: &str = "vault-key-check";
 
 const IF_LOST: &str = "If the key is lost for good, start once with secrets.accept_new_key = true, and set all \
@@ -26,6 +26,7 @@ pub fn vault(config: &Config) -> Result<Vault> {
         return Vault::from_hex(&text).with_context(|| format!("the key in {name}"));
     }
     let file = config.key_file();
+    // The log writes `identity` when it is first opened.
     let has_data = config.log_dir().join("identity").exists();
     ensure!(
         file.exists() || !has_data || config.secrets.accept_new_key,
@@ -48,6 +49,7 @@ pub fn check_key(config: &Config, plane: &ControlPlane) -> Result<()> {
     }
     // Restored backups and earlier releases have no note. A node that has not joined yet may still change its key.
     let is_unbound = noted.len() != own.len() || plane.status().last_log_index.is_none();
+    // Stored secrets decide. A catalog without any cannot show a changed key, so the note decides then.
     let fits = plane
         .vault()
         .opens_any(&plane.catalog())

@@ -37,6 +37,7 @@ pub fn load_recording_announcement(config: &Config) -> Result<Option<Sound>> {
     let name = config.recordings.announcement.as_str();
     match (name, config.sounds.get(name)) {
         ("", _) => Ok(None),
+        // An operator's sound named `recording` takes precedence over the built-in one.
         (_, Some(file)) => load_sound(&format!("sounds.{name}"), file).map(Some),
         ("recording", None) => Ok(Some(Sound::recording())),
         (_, None) => {

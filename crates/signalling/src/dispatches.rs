@@ -54,6 +54,7 @@ impl DispatchService {
             .create_room(&name, &RoomConfig::default(), now)
             .await
             .map_err(room_unreachable)?;
+        // The room may have been created on another node, or may exist there already.
         if !self.rooms.here().has(&name) {
             return self
                 .forwarder
@@ -141,6 +142,7 @@ impl DispatchService {
         });
         let method = (ADMIN_SERVICE, "ListAgents");
         let call = Call::protobuf(context, &request);
+        // Every node knows all workers, but only the jobs of its own rooms.
         for reply in self.forwarder.ask_other_nodes(method, &call).await {
             all.jobs
                 .extend(reply.read::<admin::ListAgentsResponse>()?.jobs);

@@ -170,6 +170,7 @@ pub(crate) async fn connect(
             nodes: BTreeMap::new(),
             streams: JoinSet::new(),
         };
+        // Axum's task for the upgrade has no owner. This one ends, and is joined, at shutdown.
         workers.signal.spawn(socket.serve(key)).await;
     })
 }
@@ -278,6 +279,7 @@ impl WorkerSocket {
                 .await;
             return None;
         }
+        // This node does not track where a job is. Each node ignores the messages about jobs of others.
         let frame = SignalFrame {
             frame: Some(NodeFrame::Message(octets)),
         };
@@ -296,6 +298,7 @@ impl WorkerSocket {
 
     /// Registers the worker at the nodes that do not have it.
     fn connect_nodes(&mut self, registration: &Registration, worker: &mpsc::Sender<Bytes>) {
+        // A `JoinSet` keeps finished tasks, and a node that is down adds one with every ping.
         while self.streams.try_join_next().is_some() {}
         let addresses = self.workers.forwarder.other_addresses();
         self.nodes

@@ -108,6 +108,7 @@ impl AccountService {
     ) -> Outcome<wire::ListSipAccountResponse> {
         context.caller.check(Grant::SipRead)?;
         let context = context.clone();
+        // A search may read every account, which is too long for a thread of the runtime.
         on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
             let writer = this.secrets.writer_for(&context);
@@ -181,6 +182,7 @@ impl AccountService {
             receipt.revision,
             self.secrets.writer_for(context).account(&account),
         );
+        // Rules name accounts by id, user or number, so a change or a deletion can leave a rule without its account.
         if let Some(former) = stored {
             let search = move |this: &Self| about_former_account(&former, &this.plane.catalog());
             answer.warnings = on_blocking_thread(self, search).await?;

@@ -25,6 +25,7 @@ impl AccountService {
     ) -> Outcome<wire::ListSipPresenceResponse> {
         context.caller.check(Grant::SipRead)?;
         let has_state = state_filter(request.state)?;
+        // A filter may read every account, which is too long for a thread of the runtime.
         on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
             let accounts = catalog.accounts();

@@ -19,6 +19,7 @@ impl CallLogService {
     ) -> Outcome<HangUpCallResponse> {
         context.caller.check(Grant::SipAdmin)?;
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
+        // The id does not say which node has the call, so the other nodes are asked in turn.
         let Some(record) = self.plane.calls().get(&id) else {
             let asked = Call::protobuf(context, &request);
             let reply =

@@ -41,10 +41,12 @@ impl CallLogService {
             ..Default::default()
         };
         let is_only_here = request.node_id == self.plane.node_id();
+        // Node 0 stands for all nodes. A request for one other node is sent to all, and only that one lists calls.
         if is_only_here || request.node_id == 0 {
             // One more shows whether a further page exists.
             answer.calls = self.own_calls(&query, &cursor, limit + 1);
         }
+        // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
             return Ok(answer.into());
         }
@@ -114,6 +116,7 @@ struct Position(u64, String);
 
 impl Position {
     fn of(call: &wire::Call) -> Self {
+        // The message has the time as RFC 3339 text, which is also the JSON form of a protobuf timestamp.
         let started = serde_json::from_value(call.started_at.as_str().into());
         Self(
             time(started.unwrap_or_default()).unix_nanos,
@@ -143,6 +146,8 @@ impl Cursor {
             return String::new();
         }
         let admitted = calls.iter().filter(|call| !call.refused_at_once).count();
+        // Anybody can cause refused calls. They get half of the page, or the places that the others leave free, so that
+        // a network scan does not hide real calls.
         let most_refused = (limit / 2).max(limit.saturating_sub(admitted));
         let mut refused = 0;
         calls.retain(|call| {
@@ -156,6 +161,7 @@ impl Cursor {
                 .rfind(|call| call.refused_at_once == is_refused)
                 .map(Position::of)
         };
+        // If this page has no call of one kind, that kind keeps its position.
         self.admitted = last(false).or(self.admitted);
         self.refused = last(true).or(self.refused);
         URL_SAFE_NO_PAD.encode(serde_json::to_string(&self).expect("a cursor has a JSON form"))

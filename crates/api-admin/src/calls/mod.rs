@@ -57,6 +57,7 @@ impl CallLogService {
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "GetCall"), &asked)
             .await;
+        // Nodes without the call answer with an error, and those answers are not among the replies.
         let reply = replies.pop().ok_or_else(unknown)?;
         Ok(reply.read::<wire::Call>()?.into())
     }

@@ -57,6 +57,7 @@ impl CallLogService {
                 let all = record.sip_call_ids().filter_map(read);
                 (&*record.sip_call_id, joined(all))
             }
+            // A trace can exist without a record, for example if the peer gave up after a 407.
             None => (request.call.as_str(), read(&request.call)?),
         };
         let call = match record.clone() {

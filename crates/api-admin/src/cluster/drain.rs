@@ -20,6 +20,7 @@ impl ClusterService {
 
     async fn set_drained(&self, context: &Context, node: u64, is_drained: bool) -> Outcome {
         self.commands.check_operator(&context.caller)?;
+        // Node 0 stands for the node that has received the request.
         if node != 0 && node != self.plane.node_id() {
             let method = if is_drained { "Drain" } else { "Undrain" };
             self.forward_drain(context, node, method).await?;
@@ -55,6 +56,7 @@ impl ClusterService {
             .to_node(&address, (ADMIN_SERVICE, method), &call)
             .await
             .map_err(unconfirmed)?;
+        // The response shows the members' states, which would otherwise be those from before the change.
         self.nodes.fetch_heartbeats().await;
         Ok(())
     }

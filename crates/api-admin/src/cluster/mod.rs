@@ -20,7 +20,7 @@ use crate::regions::RegionService;
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
 
-/// How long to wait for the leader's view of the members, beside two round trips.
+/// How long to wait for the leader's view of the members, in addition to two round trips.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The methods that show and change the cluster's members.
@@ -51,6 +51,7 @@ impl ClusterService {
     ) -> Outcome {
         context.caller.check(Grant::SipRead)?;
         let mut here = self.status();
+        // Without the leader's answer the status is still returned: it is needed most when the cluster has no leader.
         if let Some(leader) = self.status_of_leader(context).await {
             for member in &mut here.members {
                 let known = leader.members.iter();
@@ -69,6 +70,7 @@ impl ClusterService {
         let Leader::At { node, address } = self.plane.leader() else {
             return None;
         };
+        // A forwarded request is never forwarded again, or two nodes that take each other for the leader would loop.
         if context.is_forwarded {
             return None;
         }
@@ -188,6 +190,7 @@ impl ClusterService {
                 .pulse_of(id)
                 .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
         };
+        // The last measurements of a silent member are outdated, so they are left out.
         let link = |id: &u64| self.nodes.links().to(*id).filter(|_| is_heard(*id));
         let members = members.map(|(id, member)| wire::ClusterMember {
             round_trip_ms: link(id).map(|link| link.round_trip.as_secs_f32() * 1e3),

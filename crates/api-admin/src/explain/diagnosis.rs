@@ -64,6 +64,7 @@ impl<'a> Diagnosis<'a> {
 
     fn of_reason(&self) -> Option<Finding> {
         use ReasonCode as Reason;
+        // A call without a reason is still live, but its record may already note that no media arrives.
         let Some(reason) = self.record.reason else {
             return self
                 .record
@@ -112,9 +113,11 @@ impl<'a> Diagnosis<'a> {
             (ReasonCode::CallsPerSecond, quota.calls_per_second),
         ];
         let cause = match quotas.iter().find(|one| one.0 == reason) {
+            // A quota of 0 means that the trunk has no such limit, so it was not the trunk that refused.
             Some((_, 0)) => "The limit is that of the API key, in [api.key_limits].".to_owned(),
             Some((_, limit)) => format!("The limit of {trunk} is {limit}."),
             None => {
+                // The reason is not a quota, so it is one of the two about destinations.
                 let parties = &self.record.parties;
                 let home = self.outbound.and_then(|trunk| trunk.spec.home_country());
                 let dialled =
@@ -210,6 +213,7 @@ impl<'a> Diagnosis<'a> {
             "The peer offered {}, and {owner} allows {allowed}.",
             list(&offer.codecs)
         );
+        // Changing the settings only helps if the peer has offered a codec that Tandem implements.
         let remedy = match offer.supported().find(|codec| !allows(&media, *codec)) {
             Some(codec) => format!(
                 "Add {:?} to media.codecs of {owner}. Or enable one of {allowed} at the peer.",
@@ -309,6 +313,7 @@ impl<'a> Diagnosis<'a> {
         if let Some(trunk) = self.outbound {
             cause += &format!(" with the address {:?}", trunk.spec.address);
         }
+        // The address is unspecified if the call failed before it had a target.
         if !parties.source.ip().is_unspecified() {
             cause += &format!(
                 ", and went to {} over {}",

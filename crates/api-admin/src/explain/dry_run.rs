@@ -88,6 +88,7 @@ fn add_participant(
     request: &wire::ExplainRequest,
     key: &PseudonymKey,
 ) {
+    // A dry run has no call, so the id and the random part of names are only examples.
     let id = CallId::from_random(rand::random());
     let suffix = IdSuffix::from_random(rand::random());
     let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
@@ -101,6 +102,7 @@ fn add_participant(
     }
     let rules = header_rules(routed.trunk(), rule);
     let is_hidden = call.is_private || rule.spec.hide_phone_number;
+    // Headers that reveal a hidden number must not become attributes, as in a live call.
     let hidden = is_hidden.then(|| HiddenParty::new(call.caller, fields(request)));
     let shown = || {
         fields(request).filter(|(name, value)| {

@@ -1,3 +1,5 @@
+//! Extracts from a call's SIP trace the messages and addresses that a diagnosis quotes.
+
 use std::net::SocketAddr;
 
 use tandem_sip_proto::digest::Credentials;
@@ -49,11 +51,14 @@ impl Evidence {
         {
             return;
         }
+        // An INVITE without a To tag is outside the dialog (RFC 3261 §8.1.1.2). After a challenge the caller sends
+        // another one, which replaces the first.
         if message.is_request() && message.to().is_ok_and(|to| to.tag().is_none()) {
             self.invite = Some(message);
             self.source = source;
             self.response = None;
         } else if !message.is_request() && message.status() >= 200 {
+            // Only the first final response counts: later ones answer re-INVITEs.
             self.response.get_or_insert(message);
         }
     }

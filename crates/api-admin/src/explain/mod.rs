@@ -60,6 +60,7 @@ impl ExplainService {
             return Err(ApiError::invalid(text).with("field", "revision"));
         }
         let catalog = self.plane.catalog_at(past).await?;
+        // Derived from the latest routing, so that only the differences between the two catalogs are indexed.
         on_blocking_thread(self, move |_| latest.with_catalog(catalog)).await
     }
 

@@ -1,3 +1,5 @@
+//! Summarises the SDP offer of a past call, to tell whether other media settings would have accepted it.
+
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{MediaConfig, MediaEncryption, ReasonCode};
 use tandem_rtp_proto::Codec;
@@ -20,7 +22,7 @@ pub(super) struct Offer {
     pub(super) codecs: Vec<String>,
     pub(super) has_plain_profile: bool,
     pub(super) has_keys: bool,
-    /// Such media is accepted with every setting of encryption, and Opus need not be listed for it.
+    /// A WebRTC offer is accepted with every setting of encryption, and may use Opus even if `media.codecs` omits it.
     pub(super) is_webrtc: bool,
 }
 
@@ -31,6 +33,7 @@ impl Offer {
             .split("\nm=")
             .filter(|section| section.starts_with("audio "))
         {
+            // The line reads `audio port profile formats...` (RFC 8866 §5.14), so the profile is the third word.
             let mut words = section
                 .lines()
                 .next()
@@ -44,10 +47,12 @@ impl Offer {
             let rtpmaps = section
                 .lines()
                 .filter_map(|line| line.strip_prefix("a=rtpmap:")?.split_once(' '));
+            // The `rtpmap` lines come last, so that they override the static names.
             let names: std::collections::HashMap<_, _> =
                 STATIC_TYPES.into_iter().chain(rtpmaps).collect();
             let codecs =
                 words.filter_map(|payload_type| names.get(payload_type)?.split('/').next());
+            // Telephone events (RFC 4733) are listed like a codec, but carry no audio.
             let codecs = codecs.filter(|name| !name.eq_ignore_ascii_case("telephone-event"));
             offer.codecs.extend(codecs.map(str::to_owned));
         }

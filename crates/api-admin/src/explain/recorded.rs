@@ -95,6 +95,7 @@ impl ExplainService {
         let (Direction::Inbound, Some(verdict)) = (record.direction, &record.verdict) else {
             return;
         };
+        // Credentials are not recorded, but a call that got past the challenge has authenticated for its trunk.
         let authenticated = verdict
             .trunk
             .as_ref()
@@ -107,6 +108,8 @@ impl ExplainService {
         let explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.considered = explained.considered;
         answer.candidates_left_out = explained.candidates_left_out;
+        // For a live call, or one that the matcher refused, routing is the whole explanation. A call that ended for
+        // another reason keeps its own cause and remedy.
         if record.reason.is_none() || routed.reason().is_some() {
             answer.cause = explained.cause;
             answer.remedy = explained.remedy;

@@ -65,6 +65,7 @@ impl ExplainService {
         let outcome = |routed: &Routed| {
             let mut routing = to_wire::routing(routed);
             let rejection = if routed.decision.verdict == Verdict::Challenge {
+                // A peer with credentials would answer the challenge, and fail. One without stops at the challenge.
                 known.map(|_| ReasonCode::AuthFailed)
             } else {
                 offer

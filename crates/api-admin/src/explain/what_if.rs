@@ -26,6 +26,7 @@ impl ExplainService {
         context: &Context,
         mut request: wire::WhatIfRequest,
     ) -> Outcome<wire::WhatIfResponse> {
+        // Nothing is changed, but with a draft a reader could test guesses of secrets.
         context.caller.check(Grant::SipAdmin)?;
         if request.draft.is_none() {
             let text = "draft is missing: send the objects to try, as for Apply";
@@ -108,6 +109,7 @@ impl ExplainService {
                 before: Some(before),
                 after: Some(after),
             });
+            // The records come in no order. Trimming at twice the limit bounds the memory without a sort for each call.
             if report.calls.len() >= 2 * limit {
                 keep_latest(&mut report.calls, limit);
             }

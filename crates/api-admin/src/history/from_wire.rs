@@ -81,6 +81,7 @@ pub(super) fn point(
     }
     let remedy = "write a revision such as 42, or a time such as 2026-03-01T14:00:00Z";
     let time = DateTime::parse_from_rfc3339(text).map_err(|_| invalid(field, text, remedy))?;
+    // Times outside the range of a timestamp are clamped: they lie before or after all revisions.
     let nanos = time
         .to_utc()
         .max(DateTime::UNIX_EPOCH)

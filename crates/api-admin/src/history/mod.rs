@@ -103,6 +103,7 @@ fn entries(
         token => Some(token.parse().map_err(|_| invalid_token(token))?),
     };
     let (order, (after, until)) = if request.oldest_first {
+        // The token is the first revision of this page, and `after` is exclusive.
         let listed = Revision(start.unwrap_or(0).saturating_sub(1));
         (Order::OldestFirst, (after.max(listed), until))
     } else {
@@ -114,6 +115,7 @@ fn entries(
     } else {
         LISTED_CHANGES
     };
+    // One more than the limit, because the next revision becomes the page token.
     let revisions = history.revisions(&filter, after, until, order, limit(request.limit) + 1)?;
     let found = revisions.into_iter().map(|one| Ok((one, one)));
     let (entries, next_page_token) = page(found, request.limit, |revision| {

@@ -1,4 +1,5 @@
-//! Finds the earlier states in the history, and has the log decide whether they still fit.
+//! Rollbacks: reads the earlier states of objects from the history, and submits them as a new change. The log refuses
+//! it if those states conflict with the present catalog.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
@@ -93,6 +94,7 @@ impl HistoryService {
                 Ok(to_wire::entry(vault, revision, &entry).changes)
             };
             let read = self.query(context, read).await;
+            // The rollback is recorded even if this read fails, and the client must not take it for refused.
             response.changes = read.map_err(|error| error.with("applied", "yes"))?.message;
         }
         Ok(response)
@@ -134,6 +136,7 @@ fn resolve(
     request: &wire::RollbackRequest,
 ) -> Result<(Rollback, String), ApiError> {
     let filter = filter(history, &request.kind, &request.id)?;
+    // With only an id, the object's last change is undone. With `to`, no single revision is.
     let undone = match (&*request.to, request.undo) {
         ("", 0) if filter.id.is_some() => last_change(history, &filter)?,
         ("", undo @ 1..) => Some(revision(history, "undo", undo)?),
@@ -152,6 +155,7 @@ fn resolve(
         ),
         None => {
             let to = point(history, "to", &request.to)?;
+            // Revision 0 is the empty catalog. A mistyped date must not delete the objects.
             if to == Revision::ZERO && request.to != "0" {
                 let text = format!(
                     "{} is before the first revision: write a later time, or 0 to delete the objects",

@@ -44,6 +44,7 @@ pub(crate) fn change(
         })
         .collect();
     let id = object.id();
+    // Objects can differ in their sealed bytes alone, and then no field has changed.
     (!fields.is_empty()).then(|| wire::ObjectChange {
         action: action.to_owned(),
         kind: id.kind().to_owned(),
@@ -66,7 +67,9 @@ fn values(vault: &Vault, object: Option<&Object>) -> Values {
     for (name, value) in fields.into_iter().flat_map(|(_, fields)| fields) {
         flatten(name, value, &mut values);
     }
+    // The id is reported with the change itself, and not as one of its fields.
     values.remove("id");
+    // The message hides the URL's tokens, so a change of only a token would otherwise go unnoticed.
     if let Some(Object::Webhook(webhook)) = object
         && let Some(sealed) = &webhook.spec.sealed_url
     {

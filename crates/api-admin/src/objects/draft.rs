@@ -66,6 +66,7 @@ impl DraftPlanner {
 /// The problems that an empty cluster would find in these objects, at most one for each.
 #[must_use]
 pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
+    // Any key will do, because nothing that is sealed here is stored.
     let vault = Vault::from_key(rand::random());
     let refused = RefusedNetworks::default();
     let catalog = Catalog::default();
@@ -101,6 +102,7 @@ impl<'a> DraftReader<'a> {
 
     fn plan(mut self, message: wire::Draft) -> Result<(Draft, Plan), Vec<wire::Problem>> {
         let draft = self.read(message);
+        // Planned even if some objects could not be read, so that one response also has the problems of the others.
         match plan(self.catalog, &draft, now()) {
             Ok(plan) if self.problems.is_empty() => return Ok((draft, plan)),
             Ok(_) => {}
@@ -124,11 +126,13 @@ impl<'a> DraftReader<'a> {
         let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
         let mut draft = Draft::default();
         let mut names = Names::default();
+        // Pruning deletes the other objects, so the draft must not refer to them.
         if message.prune {
             draft.delete = others.map(|stored| stored.id()).collect();
         } else {
             names = Names::of(others);
         }
+        // All trunks are named before any object is read, so that a reference may precede its trunk in the draft.
         for (id, object) in &objects {
             match &object.kind {
                 Some(Kind::InboundTrunk(trunk)) => names.insert(id, &trunk.name),
@@ -237,6 +241,7 @@ impl<'a> DraftReader<'a> {
                 AccountId::try_new(other).ok().map(ObjectId::Account)
             }
             (Refusal::Conflict { other, .. }, _) => {
+                // Trunks conflict over called numbers, which only inbound trunks claim.
                 TrunkId::try_new(other).ok().map(ObjectId::InboundTrunk)
             }
             _ => None,
@@ -270,6 +275,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
                 Section::INBOUND_TRUNKS
             };
             let ids = rule.trunk_ids.iter_mut().enumerate();
+            // This id stands for the calls of accounts. No trunk has it, so it cannot be resolved.
             let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
             for (key, id) in &mut rule.attributes {

@@ -118,6 +118,7 @@ fn add_trunk_options(
 }
 
 fn add_rule_options(spec: &mut DispatchRuleSpec, options: wire::RuleTerms) -> Result<(), ApiError> {
+    // LiveKit's message has no random kind, so it travels as an individual rule with this option.
     if options.random_room {
         let RuleKind::Individual {
             room_prefix,
@@ -193,6 +194,7 @@ fn webhook(
         })
     })?;
     let spec = webhook_spec(vault, &url, events);
+    // An export hides the URL's tokens. Applying that export must keep the stored ones.
     if let Some(Object::Webhook(stored)) = stored
         && spec.repeats(&stored.spec.url)
     {

@@ -13,11 +13,11 @@ use tandem_wire::document::Section;
 use super::problems::wrong;
 use crate::regions::destination;
 
-/// Unknown names that get a suggestion. Each is compared with all names, which takes too long for thousands.
+/// How many unknown names get a suggestion. Each is compared with all names, which takes too long for thousands.
 const MAX_SUGGESTIONS: usize = 20;
 /// The least Jaro-Winkler similarity of a suggestion.
 const SIMILAR: f64 = 0.8;
-/// Longer names are not compared, in bytes.
+/// The longest name that is compared for a suggestion, in bytes.
 const MAX_COMPARED_LEN: usize = 256;
 
 /// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
@@ -38,6 +38,7 @@ impl Names {
         let mut names = Self::default();
         // Accounts sort last.
         for object in objects.take_while(|object| object.as_account().is_none()) {
+            // A webhook has no name, so its URL serves as one: without tokens, as an export shows it.
             if let Object::Webhook(webhook) = &object {
                 names.insert(&object.id(), webhook.spec.url.without_tokens().as_str());
             } else {
@@ -178,7 +179,7 @@ fn derived_id(
         let hash = digest(&SHA256, seed.as_bytes());
         let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));
         let id = [prefix, IdSuffix::from_random(bits).as_str()].concat();
-        // A renamed object keeps the id of its former name.
+        // A renamed object keeps the id of its former name, so this id may be taken. The next try hashes the id again.
         if !is_taken(&id) {
             return id;
         }

@@ -44,6 +44,7 @@ pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
 fn missing_remedy(field: &str, text: &str) -> Option<&'static str> {
     Some(match field {
         "trunk" => "add numbers, allowed_addresses, or auth_username with auth_password",
+        // A text with a colon already has a remedy.
         "numbers" if !text.contains(": ") => "list the numbers that calls may come from",
         "address" | "from_host" | "registration.registrar" => {
             "write a host such as sip.example.com or 192.0.2.7:5060"

@@ -25,7 +25,7 @@ use crate::{ApiError, Code};
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The way into the catalog for all protocols: checks commands, and has the log decide them.
+/// Checks the commands of all protocols, and submits them to the replicated log.
 #[derive(Clone)]
 pub struct Commands {
     plane: ControlPlane,
@@ -104,6 +104,7 @@ impl Commands {
             Err(ExecuteError::Unknown(_)) => "unknown",
         };
         instruments::command_answered(outcome, begun.elapsed());
+        // Tells `decide_here` that the answer comes from the log, and needs no confirmation.
         if !matches!(
             receipt,
             Err(ExecuteError::NotApplied(_) | ExecuteError::Unknown(_))
@@ -126,12 +127,15 @@ impl Commands {
         write: impl Future<Output = Result<Reply, ApiError>>,
     ) -> Result<Reply, ApiError> {
         self.check_can_decide(context).await?;
+        // Taken before the method reads the catalog, so that the confirmation covers that read. Its error counts only
+        // if a confirmation is needed.
         let lead = self.plane.lead().await;
         let served = write.await;
         let is_from_catalog = match &served {
             Ok(reply) => reply.revision.is_some(),
             Err(error) => error.may_depend_on_catalog(),
         };
+        // A decision of the log needs no confirmation. Confirming every write would double its time between regions.
         if is_from_catalog && !context.is_trial && !context.is_decided.load(Ordering::Relaxed) {
             let confirmed = async { lead?.confirm().await };
             confirmed.await.map_err(ExecuteError::NotApplied)?;
@@ -139,7 +143,8 @@ impl Commands {
         served
     }
 
-    /// Checks before the body of a write is parsed that another node need not decide it. Then only the leader parses it.
+    /// Fails if another node must decide a write. This runs before the body is parsed, so that only the leader parses
+    /// it.
     ///
     /// # Errors
     /// `unauthenticated` without the grant that all writes need, so that such requests do not reach the leader. Otherwise
@@ -147,6 +152,7 @@ impl Commands {
     async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
         let event_id = context.event_id.as_ref();
         let is_repeat = event_id.is_some_and(|id| self.plane.has_recorded(id));
+        // A repeat of an applied write is answered without a leader, and a trial is meant to run on a follower.
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());
         }

@@ -33,6 +33,7 @@ pub(crate) fn check(
     if let Command::UpdateOutboundTrunk(id, update) = command
         && (update.address.is_some() || update.transport.is_some())
     {
+        // An update may change only one of address and transport, and the check needs both.
         let stored = catalog.outbound_trunk(id).map(|trunk| &trunk.spec);
         let address = update.address.as_ref().or(stored.map(|spec| &spec.address));
         let transport = update.transport.or(stored.map(|spec| spec.transport));
@@ -94,6 +95,7 @@ fn literal(address: &str, transport: Transport) -> Option<SocketAddr> {
     if let Ok(ip) = address.parse::<IpAddr>() {
         return Some(SocketAddr::new(ip, usual));
     }
+    // The parser of SIP URIs knows ports and IPv6 addresses in brackets.
     let uri = format!("sip:{address}");
     let uri = Uri::parse(uri.as_bytes()).ok()?;
     Some(SocketAddr::new(uri.ip()?, uri.port().unwrap_or(usual)))

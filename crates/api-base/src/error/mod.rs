@@ -171,6 +171,8 @@ impl From<Refusal> for ApiError {
         match refusal {
             Refusal::Invalid { field, .. } => Self::invalid(text).with("field", field),
             Refusal::NotFound { .. } => Self::new(Code::NotFound, text),
+            // `invalid_argument` as in LiveKit. The metadata lets programs recognise a conflict without parsing the
+            // text.
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),

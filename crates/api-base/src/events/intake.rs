@@ -15,7 +15,8 @@ const MAX_OCTETS: usize = 256 << 20;
 /// The octets of an input, apart from the texts that clients choose.
 const FIXED_OCTETS: usize = 1 << 10;
 
-/// The inputs that the notifier has received and not converted yet. Rooms take turns, and the largest gives way.
+/// The inputs that the notifier has received and not converted yet. Rooms take turns. When it is full, the room with
+/// the largest backlog loses inputs.
 pub struct Intake {
     backlog: Backlog<(Input, Timestamp)>,
     /// With the backlog's mark at the time of each request.

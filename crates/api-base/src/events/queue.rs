@@ -73,6 +73,7 @@ impl EventQueue {
     }
 
     fn enqueue(&self, queued: Queued) {
+        // Senders are SIP threads or hold the lock of a room, so they must never wait.
         if self.inputs.try_send(queued).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);
         }
@@ -144,6 +145,6 @@ fn is_scan(call: &CallRecord) -> bool {
     let verdict = call.verdict.as_ref();
     let is_matched =
         verdict.is_some_and(|verdict| verdict.trunk.is_some() || verdict.rule.is_some());
-    // An answered call loses its rule by a wrong PIN.
+    // A call that was answered is no scan, even if a wrong PIN has left it without a rule.
     call.direction == Direction::Inbound && !is_matched && call.times.answered.is_none()
 }

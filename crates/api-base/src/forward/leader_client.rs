@@ -55,6 +55,7 @@ impl LeaderClient {
             .send(request)
             .await
             .map_err(|_| ApiError::not_applied("this node is shutting down"))?;
+        // The task drops the waiting requests when it changes to another leader. The former one may have recorded them.
         let lost = |_| Err(ApiError::unknown("another node has become the leader"));
         answered.await.unwrap_or_else(lost)
     }
@@ -164,6 +165,7 @@ impl LeaderStream {
             .map_err(|error| ApiError::not_applied(error.to_string()))?;
         let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
         let (batches, outgoing) = mpsc::channel(MAX_BATCHES);
+        // Not awaited here: batches queue up while the stream opens, and a dead node must not block this task.
         let opening = async move {
             let opened = client.calls(ReceiverStream::new(outgoing)).await;
             opened.map(tonic::Response::into_inner)
@@ -179,10 +181,12 @@ impl LeaderStream {
 
     fn send(&mut self, requests: &mut Vec<PendingRequest>) {
         if self.waiting.len() >= MAX_WAITING {
+            // Requesters that have given up are removed only now, because that reads the whole map.
             self.waiting.retain(|_, waiting| !waiting.is_closed());
         }
         let mut calls = Vec::with_capacity(requests.len());
         for request in requests.drain(..) {
+            // The requester has given up while the request was in the queue.
             if request.answer.is_closed() {
                 continue;
             }
@@ -206,6 +210,7 @@ impl LeaderStream {
         if calls.is_empty() {
             return;
         }
+        // Waiting here would stop this task from reading answers. The batch was not sent, so a retry is safe.
         if let Err(refused) = self.batches.try_send(wire::CallBatch { calls }) {
             for call in refused.into_inner().calls {
                 if let Some(waiting) = self.waiting.remove(&call.number) {

@@ -86,6 +86,7 @@ pub(super) fn read_request(
             .map(Revision),
         origin: header(ORIGIN).and_then(|text| Origin::decode(text)),
         comment: header(COMMENT).map_or("", String::as_str).into(),
+        // The node that the client has asked has waited for the revision already.
         wait_revision: None,
         event_id: event_id.map_err(|_| unreadable("name"))?,
         is_forwarded: true,
@@ -163,6 +164,7 @@ fn error_to_wire(error: ApiError) -> wire::Error {
 }
 
 fn error_from_wire(error: wire::Error) -> ApiError {
+    // A later release may send a code that this one does not know.
     let code = Code::of_name(&error.code).unwrap_or(Code::Internal);
     let meta = error.meta.into_iter();
     meta.fold(ApiError::new(code, error.message), |error, (key, value)| {

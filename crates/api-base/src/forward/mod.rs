@@ -74,6 +74,7 @@ impl Forwarder {
         call: Call,
         here: impl Fn(Call) -> F,
     ) -> Result<Reply, ApiError> {
+        // Reads, and writes on the leader, end with this attempt. On a follower a write fails as undecided.
         let served = here(call.clone()).await;
         if call.context.is_forwarded {
             return served;
@@ -189,7 +190,7 @@ async fn check_readable<F: Future<Output = Result<Reply, ApiError>>>(
     }
 }
 
-/// Tells the leader's answers, refusals included, from the errors after which a write is tried again.
+/// Separates the leader's answers, which include refusals, from the errors after which a write is tried again.
 fn decided(served: Result<Reply, ApiError>) -> Result<Decided<Result<Reply, ApiError>>, Undecided> {
     let undecided = served.as_ref().err().and_then(ApiError::undecided);
     match (served, undecided) {

@@ -27,7 +27,7 @@ pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
 pub const NO_ROOM: &str = "requested room does not exist";
 
 impl Forwarder {
-    /// The addresses of the other nodes. None for a forwarded request, which is not forwarded again.
+    /// The addresses of the other nodes. Empty for a forwarded request, which is not forwarded again.
     pub fn other_nodes(&self, context: &Context) -> Vec<String> {
         if context.is_forwarded {
             return Vec::new();
@@ -55,7 +55,7 @@ impl Forwarder {
     /// Returns the answer of the node that has the call.
     ///
     /// # Errors
-    /// The error of that node; `unknown` if no node has the call.
+    /// The error of that node, or the argument `unknown` if no node has the call.
     pub async fn to_call_node(
         &self,
         method: MethodName<'_>,

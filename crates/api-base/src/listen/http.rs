@@ -44,6 +44,7 @@ async fn serve(
     let server = server();
     let mut connections = JoinSet::new();
     loop {
+        // A `JoinSet` keeps finished tasks until they are joined.
         while connections.try_join_next().is_some() {}
         let stream = tokio::select! {
             accepted = listener.accept() => accepted,
@@ -55,6 +56,7 @@ async fn serve(
         let server = server.clone();
         let watcher = graceful.watcher();
         let tls = tls.clone();
+        // The TLS handshake is part of this task, so that a slow client delays no other.
         connections.spawn(async move {
             let stream = match Stream::accept(stream, tls.as_ref()).await {
                 Ok(stream) => TokioIo::new(stream),
@@ -66,6 +68,7 @@ async fn serve(
             }
         });
     }
+    // Closed first, so that new clients are refused at once instead of waiting in the backlog.
     drop(listener);
     graceful.shutdown().await;
     while connections.join_next().await.is_some() {}

@@ -48,6 +48,7 @@ pub(crate) async fn accept_all(
 ) {
     let mut handshakes = JoinSet::new();
     loop {
+        // A `JoinSet` keeps finished tasks until they are joined.
         while handshakes.try_join_next().is_some() {}
         let when_server_is_ready = async {
             // Connections that queued up here would be evicted before the server has read from them.

@@ -83,7 +83,7 @@ impl Dispatcher {
     async fn serve_here(&self, row: Row<'_>, call: Call) -> Result<Reply, ApiError> {
         let (service, method) = row.method.name;
         spans::method(service, method);
-        // Anonymous requests are refused later, and do not learn the URL.
+        // Anonymous requests are refused later, and must not learn the external server's URL from this error.
         if needs_own_rooms(service, method) && call.context.caller.is_known() {
             check_own_rooms(&self.rooms)?;
         }
@@ -111,7 +111,8 @@ impl Dispatcher {
     }
 }
 
-/// Whether a method belongs to the server that has the rooms. Callers are moved by their gateway.
+/// Whether a method belongs to the server that has the rooms. `MoveParticipant` does not, because a SIP caller is moved
+/// by its gateway.
 fn needs_own_rooms(service: &str, method: &str) -> bool {
     let is_of_rooms = matches!(
         service,

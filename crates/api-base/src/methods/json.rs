@@ -9,6 +9,8 @@ const TRUNK_FIELDS: [&str; 3] = ["name", "numbers", "address"];
 
 /// Parses a body. `null` counts as unset. Trailing commas are accepted, as published examples have them.
 pub(crate) fn read(body: &[u8]) -> Result<Value, serde_json::Error> {
+    // Valid JSON is parsed only once. If the second attempt fails too, the first error is kept, because its position is
+    // that in the client's text.
     let mut value =
         serde_json::from_slice(body).or_else(|error| match without_last_commas(body) {
             Cow::Borrowed(_) => Err(error),

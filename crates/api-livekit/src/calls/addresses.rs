@@ -72,6 +72,7 @@ pub(crate) fn own_addresses(
     let from = from.map(|dest| name_addr(uri_field, dest, trunk, None));
     Ok(OwnAddresses {
         request_uri: request_uri.map(Into::into),
+        // If the request has its own To, the user is already part of that.
         to_user: to_user.filter(|_| to.is_none()).map(Into::into),
         to: to.map(Into::into),
         from: from.transpose()?.map(Into::into),
@@ -95,6 +96,7 @@ fn name_addr(
     check_display_name(&dest.display_name).map_err(|text| uri_field.refused(text))?;
     Ok(match dest.display_name.as_str() {
         "" => format!("<{uri}>"),
+        // Backslashes are escaped in a quoted string (RFC 3261 §25.1). Quotes were refused above.
         name => format!("\"{}\" <{uri}>", name.replace('\\', "\\\\")),
     })
 }
@@ -113,6 +115,8 @@ fn uri(
         Given::Nothing => return Err(uri_field.refused("invalid URI type")),
     };
     check_uri(&text).map_err(|text| uri_field.refused(text))?;
+    // The host follows the user, or the scheme if there is no user. Parameters are searched only after that, because a
+    // user may contain `;` (RFC 3261 §25.1).
     let host_at = text.find('@').or_else(|| text.find(':'));
     let (head, tail) = text.split_at(host_at.map_or(0, |at| at + 1));
     let scheme = head.split(':').next().unwrap_or_default();

@@ -31,6 +31,8 @@ impl CallService {
                 format!("sip.destinations of the token: {error}"),
             )
         })?;
+        // A token can only narrow the trunks of its key. An empty list means all trunks, so an empty intersection must
+        // be refused.
         let mut trunks = key.trunks;
         if trunks.is_empty() {
             trunks = caller.trunks().to_vec();
@@ -41,6 +43,7 @@ impl CallService {
                 return Err(denied(ReasonCode::TrunkNotAllowed, text.to_owned()));
             }
         }
+        // A Route header would send the INVITE to another host than the trunk's (RFC 3261 §8.1.2).
         if !trunks.is_empty() && headers.any(|name| name.eq_ignore_ascii_case("Route")) {
             let text = "the API key or token is limited to trunks: remove the header Route";
             return Err(denied(ReasonCode::TrunkNotAllowed, text.to_owned()));

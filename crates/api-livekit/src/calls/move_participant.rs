@@ -60,6 +60,7 @@ impl CallService {
         });
         match moved.await {
             Ok(()) => Ok(Response {}.into()),
+            // The call is at another gateway, which need not be the node of its room.
             Err(MoveError::UnknownCall) => {
                 let unknown = failed(MoveError::UnknownCall);
                 let call = Call::protobuf(context, &request);
@@ -96,6 +97,7 @@ impl CallService {
             },
             info,
         );
+        // Polled, because the client joins by itself, perhaps at another node.
         let arrival = async {
             while participant_of(&self.rooms, destination, &client.identity)
                 .await

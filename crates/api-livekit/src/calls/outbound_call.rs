@@ -74,7 +74,8 @@ impl CallService {
         Ok(Answer::at(revision, message))
     }
 
-    /// Own rooms refuse a call that would replace somebody when it enters. An external server would replace that participant.
+    /// Refuses a call whose identity is taken at an external server, which would replace that participant. Tandem's own
+    /// rooms make this check when the call enters.
     async fn check_identity_at_backend(&self, placed: &OutboundRequest) -> Result<(), ApiError> {
         let wanted = &placed.participant;
         let Some(backend) = self.rooms.backend().filter(|_| !wanted.may_replace) else {
@@ -121,9 +122,10 @@ impl CallService {
         account: &Account,
     ) -> Outcome<wire::SipParticipantInfo> {
         ACCOUNTS_TRUNK.clone_into(&mut request.sip_trunk_id);
-        // The id stands in, because a user need not pass the checks of a number.
+        // The account's id replaces the called name, because its user might not pass the checks of a number.
         request.sip_call_to = account.id.to_string();
         check(&request)?;
+        // An account has no trunk. This placeholder lets the call take the same path as any other.
         let mut trunk = OutboundTrunkSpec {
             address: ACCOUNTS_TRUNK.into(),
             numbers: vec![PhoneNumber::new(DEFAULT_CALLER)],
@@ -166,6 +168,7 @@ impl CallService {
             request.hide_phone_number,
         ) {
             ("", true) => {
+                // The default identity would show the hidden number to the room.
                 let key = self.plane.vault().pseudonym_key();
                 format!("sip_{}", key.pseudonym(called.as_str()))
             }
@@ -203,12 +206,15 @@ impl CallService {
                 hide_phone_number: request.hide_phone_number,
                 dialtone,
                 krisp_enabled: request.krisp_enabled,
+                // Replacing removes a participant, which needs `roomAdmin`. The room itself checks the identity: asking
+                // it first would cost a round trip, and leave a gap until the call enters.
                 may_replace: context
                     .caller
                     .check(Grant::RoomAdmin(&request.room_name))
                     .is_ok(),
             },
             wait_until_answered: request.wait_until_answered,
+            // A client with an idempotency key may come back for its call, so a lost connection does not end it.
             ends_with_asker: !context.has_idempotency_key,
             may_be_repeat: context.has_idempotency_key,
             role: None,
@@ -282,6 +288,7 @@ fn merge(
     }
     let stored = MediaConfig::with_legacy(spec.media.as_ref(), spec.media_encryption);
     let own = MediaConfig::with_legacy(own.as_ref(), encryption(request.media_encryption));
+    // The deprecated field has been merged into `media`. `Disable` is its unset value.
     spec.media_encryption = MediaEncryption::Disable;
     spec.media = Some(stored.overlaid(own));
     Ok(())
@@ -413,6 +420,7 @@ fn limits(
     request: &wire::CreateSipParticipantRequest,
 ) -> Result<OutboundLimits, ApiError> {
     let ringing = duration("ringing_timeout", request.ringing_timeout)?;
+    // Zero means unset.
     let ringing = ringing.filter(|time| !time.is_zero());
     let max_call_duration = duration("max_call_duration", request.max_call_duration)?;
     let left = context.time_left().filter(|_| request.wait_until_answered);

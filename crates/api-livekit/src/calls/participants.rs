@@ -23,6 +23,7 @@ pub(crate) fn call_of(
             "{PREFIX}no SIP session associated with participant"
         ))
     };
+    // Only the gateway's attribute counts: an API client can set `sip.callID` on any other participant.
     let id = participant
         .attributes
         .get("sip.callID")

@@ -13,6 +13,7 @@ pub(crate) const PREFIX: &str = "twirp error unknown: ";
 pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
     let reason = unplaced.reason;
     let is = |reasons: &[ReasonCode]| reasons.contains(&reason);
+    // SDKs retry after `unavailable`. That is safe here, because no INVITE has been sent.
     let code = if is(&[
         ReasonCode::GatewaysAway,
         ReasonCode::GatewaysDraining,

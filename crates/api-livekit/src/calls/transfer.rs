@@ -79,6 +79,7 @@ impl CallService {
         };
         match self.gateway.transfer_call(transfer).await {
             Ok(done) => Ok(response(done).into()),
+            // The call is at another gateway, which need not be the node of its room.
             Err(TransferError::UnknownCall) => {
                 let unknown = failed(&TransferError::UnknownCall);
                 let call = Call::protobuf(context, &request);
@@ -95,6 +96,7 @@ impl CallService {
 fn transfer_timeout(context: &Context, wanted: Option<Duration>) -> Duration {
     let wanted = wanted.filter(|time| !time.is_zero());
     let wanted = wanted.unwrap_or(DEFAULT_TIMEOUT);
+    // The transfer ends before the request does, so that the client learns its result.
     context.time_left().map_or(wanted, |left| left.min(wanted))
 }
 
@@ -111,6 +113,7 @@ fn target(given: &str) -> Result<String, ApiError> {
     if given.is_empty() {
         return refused("missing transfer to");
     }
+    // A line break would inject headers into the REFER.
     if given.len() > MAX_TARGET || given.contains(|letter: char| letter.is_control()) {
         return refused(
             "transfer_to must not have line breaks, control characters or more than 1024 bytes",
@@ -128,6 +131,7 @@ fn target(given: &str) -> Result<String, ApiError> {
         return refused("transfer_to must be one URI without spaces and brackets inside");
     }
     if has_scheme("sip:") || has_scheme("sips:") {
+        // Without brackets, the URI's parameters would count as parameters of the header (RFC 3261 §20).
         return Ok(format!("<{bare}>"));
     }
     if has_scheme("tel:") {

@@ -50,6 +50,7 @@ impl Automatic {
             let mut request = plan.lenient();
             self.endpoints.replace_forbidden(&mut request);
             match self.recorder.start(request) {
+                // The room may have ended since it reported the subject.
                 Ok(_) | Err(RecordingError::NoRoom) => {}
                 Err(error) => report(&new.room.info, &error),
             }

@@ -1,3 +1,5 @@
+//! The webhook events `egress_started`, `egress_updated` and `egress_ended`.
+
 use std::sync::Arc;
 
 use futures::future::BoxFuture;

@@ -256,6 +256,7 @@ impl Plan {
             path
         };
         if stem.is_empty() || stem.ends_with('/') {
+            // The path is only a folder, and goes before the default name.
             self.request.stem.insert_str(0, stem);
         } else {
             stem.clone_into(&mut self.request.stem);

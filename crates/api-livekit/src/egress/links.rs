@@ -1,3 +1,5 @@
+//! Signed links for the download of recordings.
+
 use std::time::Duration;
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
@@ -14,6 +16,7 @@ pub(crate) struct Links {
 
 impl Links {
     pub(super) fn new(base: &str, recording_key: &[u8; 32]) -> Self {
+        // Links get a derived key, because `recording_key` also encrypts the files.
         let key = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, recording_key), b"links");
         Self {
             base: base.trim_end_matches('/').to_owned(),
@@ -30,6 +33,7 @@ impl Links {
     }
 
     pub(crate) fn allows(&self, id: &str, signature: &str, now: u64) -> bool {
+        // Malformed parts become empty, and then fail the checks below.
         let (expires, tag) = signature.split_once('.').unwrap_or_default();
         let tag = BASE64_URL_SAFE_NO_PAD.decode(tag).unwrap_or_default();
         expires.parse().is_ok_and(|expires: u64| now < expires)

@@ -249,6 +249,7 @@ impl EgressService {
                 .recorder
                 .get(permitted_id(context, &request.egress_id)?)
                 .await;
+            // An id that this node does not have is looked for at the others.
             let page = found.map(|one| page(vec![self.shown(&one)]));
             return self
                 .or_other_node(context, "ListEgress", &request, page)
@@ -360,6 +361,7 @@ fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
 fn page(mut items: Vec<wire::EgressInfo>) -> wire::ListEgressResponse {
     items.sort_by(|one, other| other.egress_id.cmp(&one.egress_id));
     items.truncate(PAGE_LENGTH);
+    // Every full page gets a token, so the last page may be empty.
     let next_page_token = items
         .get(PAGE_LENGTH - 1)
         .map(|last| wire::TokenPagination {

@@ -161,7 +161,7 @@ fn route(room: &RoomSnapshot, route: &wire::AudioRoute) -> Result<Route, ApiErro
     }
     let voices = match &route.r#match {
         Some(Match::TrackId(id)) => Voices::Track(find_audio_track(room, id)?.id.clone()),
-        // The recorder knows participants by their sid, so it would record one who joins again.
+        // The recorder knows participants by their sid, so it would record an excluded participant that joins again.
         Some(Match::ParticipantIdentity(identity)) if route.exclude => {
             let text = format!(
                 "{identity:?} cannot be excluded by identity: add routes for the other participants"

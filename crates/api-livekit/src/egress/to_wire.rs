@@ -1,3 +1,5 @@
+//! Converts recordings to LiveKit's `EgressInfo`, and the recorder's errors to those of the API.
+
 use jsonwebtoken::get_current_timestamp;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::{ApiError, Code};
@@ -22,6 +24,7 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
     };
     let status = match recording.status {
         Status::Starting => wire::EgressStatus::EgressStarting,
+        // LiveKit has no status for a pause. The field `paused` shows it.
         Status::Active | Status::Paused => wire::EgressStatus::EgressActive,
         Status::Uploading => wire::EgressStatus::EgressEnding,
         Status::Complete => wire::EgressStatus::EgressComplete,
@@ -48,6 +51,7 @@ pub(super) fn egress_info(recording: &Recording, links: &Links) -> wire::EgressI
 }
 
 fn request(recording: &Recording) -> Request {
+    // The original request is not stored, so its kind is derived from the labels.
     let room_name = recording.room.clone();
     let labels = &recording.labels;
     if !labels.track.is_empty() {

@@ -92,6 +92,7 @@ impl RoomService {
         if let Some(permission) = &request.permission {
             rooms.set_permissions(&handle, permissions(permission));
         }
+        // Read again, so that the response shows the changes.
         let (info, _) = self.participant_here(&name, &request.identity)?;
         Ok(participant(&info).into())
     }
@@ -237,7 +238,7 @@ impl RoomService {
         let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
         two_rooms(from, to)?;
-        // As LiveKit's open server.
+        // LiveKit's open-source server does not implement this method either.
         let text = "twirp error unknown: not implemented: move the participant instead";
         Err(ApiError::new(Code::Unimplemented, text))
     }

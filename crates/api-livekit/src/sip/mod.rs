@@ -133,6 +133,8 @@ impl SipService {
         {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                // A replace keeps Tandem's own options, which LiveKit's clients do not know. Those that the request
+                // names are set by an update in the same transaction.
                 let named = InboundTrunkUpdate {
                     options: trunk.own_fields()?,
                     ..InboundTrunkUpdate::default()
@@ -166,6 +168,7 @@ impl SipService {
         {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                // As for inbound trunks: a replace keeps the options that the request does not name.
                 let named = OutboundTrunkUpdate {
                     options: trunk.outbound_fields()?,
                     ..OutboundTrunkUpdate::default()
@@ -292,6 +295,7 @@ impl SipService {
     ) -> Outcome<wire::SipTrunkInfo> {
         context.caller.check(Grant::SipAdmin)?;
         let id = required(&request.sip_trunk_id, texts::TRUNK_ID_REQUIRED)?;
+        // Deleting a missing trunk succeeds, as in LiveKit.
         let receipt = self
             .commands
             .execute(context, Command::DeleteTrunk(id))
@@ -392,6 +396,7 @@ impl SipService {
     ) -> Outcome<wire::SipDispatchRuleInfo> {
         context.caller.check(Grant::SipAdmin)?;
         let id = required_rule(&request.sip_dispatch_rule_id, texts::RULE_ID_REQUIRED)?;
+        // Read before the deletion, because the response is the deleted rule.
         let former = self.plane.catalog().dispatch_rule(&id).cloned();
         let receipt = self
             .commands

@@ -1,6 +1,6 @@
 //! A serde `Deserializer` over parsed JSON, with this API's error texts.
 //!
-//! That of `serde_json` neither names the wrong field nor tells `null` from an absent field.
+//! The deserializer of `serde_json` neither names the wrong field nor tells `null` from an absent field.
 
 use std::fmt::Display;
 
@@ -159,6 +159,7 @@ impl<'de> Deserializer<'de> for Field<'de> {
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, FieldError> {
         match self.value {
             None => visitor.visit_none(),
+            // Only an inner `Option` accepts `null`. In an `Option<T>` it is passed on to `T`, which refuses it.
             Some(Value::Null) if self.is_optional => visitor.visit_none(),
             Some(_) => visitor.visit_some(Self {
                 is_optional: true,
@@ -194,7 +195,7 @@ impl<'de> Deserializer<'de> for Field<'de> {
         }
     }
 
-    /// All lists of this API contain strings.
+    /// All lists of this API contain strings, so one check and one error text serve them all.
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, FieldError> {
         let value = self.present()?;
         let is_valid = value

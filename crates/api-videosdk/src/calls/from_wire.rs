@@ -316,6 +316,7 @@ fn apply_own_settings(
     request.include_headers = included(settings.include_headers.unwrap_or(IncludeHeaders::None));
     request.hide_phone_number = settings.hide_phone_number.unwrap_or_default();
     request.dtmf = settings.dtmf.unwrap_or_default().0;
+    // `enable` means that encryption is required, as it does for a gateway.
     if settings.media_encryption.check("mediaEncryption")? == Some(Encryption::Enable) {
         request.media_encryption = wire::SipMediaEncryption::SipMediaEncryptRequire.into();
     }

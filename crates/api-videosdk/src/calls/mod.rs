@@ -106,6 +106,7 @@ impl Calls {
             .filter(|record| filter.matches(record))
             .map(|record| self.show(record))
             .collect();
+        // Only the asking node can select the page, after it has merged the calls of all nodes.
         if request.context.is_forwarded {
             return Ok(Page::whole(found).into());
         }
@@ -189,6 +190,7 @@ impl Calls {
         let record = self.record(&object.read::<CallName>()?.call_id)?;
         let to = room_name("roomId", &object.read::<RoomSwitch>()?.room_id)?;
         let (room, identity) = room_and_identity(&record)?;
+        // Checked here, because this API only moves a caller to a room that is already active.
         if !has_room(&self.rooms, &to).await? {
             return Err(wrong("roomId", "must be the name of an active room"));
         }
@@ -197,6 +199,7 @@ impl Calls {
             identity: identity.to_owned(),
             destination_room: to.as_str().to_owned(),
         };
+        // As for a transfer, LiveKit's method needs grants for rooms, which VideoSDK's tokens cannot name.
         let mut context = request.context.clone();
         context.caller = context.caller.with_move_grant(room.as_str(), to.as_str());
         self.calls.move_participant(&context, move_request).await?;
@@ -209,6 +212,7 @@ impl Calls {
     fn record(&self, id: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(id).ok();
         let record = id.and_then(|id| self.plane.calls().get(&id));
+        // This kind of error makes `serve.rs` pass the request on to the other nodes.
         record.ok_or_else(|| unknown_call("Call not found"))
     }
 

@@ -182,6 +182,7 @@ impl Status {
     /// The status of a call that ended without an answer.
     fn unanswered(direction: Direction, status: Option<u16>) -> Self {
         match (status, direction) {
+            // 487 answers a CANCEL (RFC 3261 §9.2): the caller hung up before the call was answered.
             (Some(487), Direction::Inbound) => Self::Missed,
             (Some(408 | 480 | 487), _) => Self::NotAnswered,
             (Some(401 | 403 | 404 | 407 | 486 | 600..=699), _) => Self::Rejected,

@@ -123,6 +123,7 @@ fn named(endpoint: &Endpoint) -> OperationBuilder {
         return OperationBuilder::new().operation_id(Some(format!("{operation:?}")));
     }
     OperationBuilder::new()
+        // The path's length tells apart two endpoints that have the same operation and method.
         .operation_id(Some(format!("{operation:?}By{method}{}", path.len())))
         .deprecated(Some(Deprecated::True))
 }

@@ -1,3 +1,5 @@
+//! The operations of the API, and how each is served: its status, its node and its timeout.
+
 use http::StatusCode;
 
 /// What an endpoint does. Its name appears in traces and in the description; aliases share it.

@@ -20,7 +20,7 @@ use super::Transport;
 use crate::body::wrong;
 use crate::values::{Addresses, Callers, Encryption, NonEmpty, Numbers, metadata_text};
 
-/// In bytes.
+/// The longest name of a region, in bytes.
 const MAX_REGION_LEN: usize = 64;
 
 #[derive(Deserialize, ToSchema)]
@@ -104,6 +104,7 @@ impl InboundGatewayChange {
             allowed_numbers: exact.map(replace_list),
             auth_password: password_change(auth.as_ref(), &stored.auth),
             auth_username: auth.map(|auth| auth.username),
+            // Always set: VideoSDK's reference resets this switch if a change leaves it out.
             krisp_enabled: Some(settings.noise_cancellation.unwrap_or_default()),
             media_encryption: encryption,
             media: encryption.map(|wanted| encrypted(stored.media.as_ref(), wanted)),
@@ -133,6 +134,7 @@ impl NewOutboundGateway {
         vault: &Vault,
     ) -> Result<OutboundTrunkSpec, ApiError> {
         let mut options = settings.options();
+        // LiveKit's outbound trunk has no field for noise suppression or allowed callers, so both are options.
         options.noise_suppression = settings.noise_cancellation.unwrap_or_default();
         options.allowed_callers = settings
             .allowed_numbers
@@ -177,6 +179,7 @@ impl OutboundGatewayChange {
         vault: &Vault,
     ) -> OutboundTrunkUpdate {
         let mut options = settings.options_update();
+        // Always set: VideoSDK's reference resets this switch if a change leaves it out.
         options.noise_suppression = Some(settings.noise_cancellation.unwrap_or_default());
         options.allowed_callers = settings.allowed_numbers.map(|callers| callers.0);
         let auth = settings.auth.map(|auth| auth.seal(vault));
@@ -352,6 +355,7 @@ fn split_callers(callers: Vec<CallerPattern>) -> (Vec<PhoneNumber>, Vec<CallerPa
 
 fn replace_list<T>(values: Vec<T>) -> ListChange<T> {
     ListChange {
+        // An empty `set` counts as absent, so `[]` must become `clear`.
         clear: values.is_empty(),
         set: values,
         add: Vec::new(),

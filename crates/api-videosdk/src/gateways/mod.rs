@@ -87,6 +87,7 @@ impl Gateways {
         let stored = base.inbound_trunk(&id).ok_or_else(no_gateway)?;
         let With(change, settings) = body.parse()?;
         let update = change.into_update(settings, &stored.spec, self.plane.vault());
+        // The gateway's own name would count as taken, so only a new name is checked.
         if let Some(name) = &update.name
             && *name != stored.spec.name
         {

@@ -136,7 +136,7 @@ impl<'a> GatewayWriter<'a> {
 
 fn transport(transport: SipTransport) -> Transport {
     match transport {
-        // `Auto` leaves the transport to DNS, and is shown as the fallback of DNS.
+        // `Auto` leaves the transport to DNS. VideoSDK has no such value, so it is shown as UDP, the fallback.
         SipTransport::Auto | SipTransport::Udp => Transport::Udp,
         SipTransport::Tcp => Transport::Tcp,
         SipTransport::Tls => Transport::Tls,
@@ -147,6 +147,7 @@ fn encryption(media: Option<&MediaConfig>, legacy: MediaEncryption) -> Encryptio
     let wanted = media.and_then(|media| media.encryption).unwrap_or(legacy);
     match wanted {
         MediaEncryption::Disable => Encryption::Disable,
+        // VideoSDK has only two values. `Allow` can only have been set through another API.
         MediaEncryption::Allow | MediaEncryption::Require => Encryption::Enable,
     }
 }

@@ -129,6 +129,7 @@ fn outbound_side(
     let region = object.remove("sipRegion");
     object.override_with("geoRegion", region);
     if encryption.is_some() {
+        // Removed before reading, so that a wrong value in the overridden field is not an error.
         object.remove("mediaEncryption");
     }
     let With::<OutboundSide, GatewaySettings>(side, mut settings) = object.read()?;

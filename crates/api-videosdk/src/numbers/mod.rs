@@ -102,6 +102,7 @@ impl PhoneNumbers {
         let rules = catalog
             .dispatch_rules()
             .flat_map(|rule| &rule.spec.scope.numbers);
+        // Several objects can name one number, each in its own spelling. It is listed once.
         for number in inbound.chain(outbound).chain(rules) {
             numbers
                 .entry(number.normalized().into_owned())
@@ -149,6 +150,7 @@ impl PhoneNumbers {
                 format!("{text} is not attached to a gateway"),
             ));
         }
+        // Built before the command, because afterwards no gateway has the number.
         let detached = DetachedNumber {
             message: "Phone number detached successfully",
             phone_number: NumberInfo::new(&number, &base),

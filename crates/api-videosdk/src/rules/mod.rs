@@ -1,4 +1,4 @@
-//! Routing rules.
+//! Routing rules: VideoSDK's view of dispatch rules. The handlers serve both the newer form and that of `legacy.rs`.
 
 pub(crate) mod from_wire;
 pub(crate) mod legacy;
@@ -77,7 +77,7 @@ impl Rules {
         request.context.caller.check(Grant::SipAdmin)?;
         let command = Command::DeleteDispatchRule(rule_id(request.id)?);
         let receipt = match self.commands.execute(&request.context, command).await {
-            // The command is shared with LiveKit's API, whose text it has.
+            // The command is shared with LiveKit's API, so its error has LiveKit's text, which is replaced here.
             Err(error) if error.code == Code::NotFound => return Err(no_rule()),
             receipt => receipt?,
         };

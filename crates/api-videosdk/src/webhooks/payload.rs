@@ -54,6 +54,7 @@ fn name_and_status(event: CallEvent, status: Status) -> Option<(WebhookEvent, St
             return None;
         }
         CallEvent::Began if status == Status::Incoming => (Event::CallStarted, status),
+        // The record of a new outbound call already says "ringing", although no phone rings yet.
         CallEvent::Began => (Event::CallStarted, Status::Initiated),
         CallEvent::Rings => (Event::CallRinging, Status::Ringing),
         CallEvent::Answered => (Event::CallAnswered, status),

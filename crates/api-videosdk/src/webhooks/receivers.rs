@@ -1,3 +1,5 @@
+//! Tells the sender of webhooks where to deliver an event, and signs each request.
+
 use std::sync::OnceLock;
 
 use http::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
@@ -72,6 +74,7 @@ impl Receivers for CatalogReceivers {
     fn target(&self, delivery: &Delivery) -> Result<Target, String> {
         let catalog = self.plane.catalog();
         let id = WebhookId::try_new(&delivery.receiver).ok();
+        // Looked up for each attempt, so that retries follow a changed URL and fail for a deleted webhook.
         let webhook = id
             .and_then(|id| catalog.webhook(&id))
             .ok_or("it is no longer configured")?;

@@ -70,6 +70,7 @@ impl Verifier {
         match caller {
             Ok(caller) if caller.is_known() => Credentials::Valid(caller.key().to_owned()),
             Err(is_genuine) if !is_genuine => Credentials::Forged,
+            // An expired token is not a guess, so it must not lead to a lock-out.
             Ok(_) | Err(_) => Credentials::Missing,
         }
     }

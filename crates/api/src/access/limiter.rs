@@ -83,6 +83,8 @@ impl Limiter {
     ) -> Result<Duration, Limited> {
         let source = connection.source();
         let delay = match credentials {
+            // A valid token passes even during a lock-out, so that a stranger cannot lock out the other clients of a
+            // proxy.
             Credentials::Valid(key) => {
                 return self.admit_key(key, connection).map(|()| Duration::ZERO);
             }
@@ -121,6 +123,7 @@ impl Limiter {
                 ));
             }
         }
+        // From now on, the connections of strangers cannot evict this one.
         connection.verify();
         Ok(())
     }
@@ -130,6 +133,7 @@ impl Limiter {
         instruments::auth_failed("api");
         let mut lockout = lock(&self.lockout);
         let now = Instant::now();
+        // The user is empty, so all failures of a source share one count.
         let penalty = lockout.penalty(source, b"", now);
         if lockout.record_failure(source, b"", now).is_some() {
             self.report_lockout(source, now);

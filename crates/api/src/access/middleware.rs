@@ -35,6 +35,7 @@ pub(crate) async fn limit(
 ) -> Response {
     let connection = request.extensions().get::<Connection>().cloned();
     let connection = connection.expect("every listener adds the connection to its requests");
+    // A dual-stack socket shows IPv4 peers as IPv4-mapped IPv6 addresses.
     request
         .extensions_mut()
         .insert(ClientAddress(connection.peer().ip().to_canonical()));
@@ -69,6 +70,7 @@ pub(crate) async fn limit(
 }
 
 async fn serve_anonymous(request: Request, next: Next, connection: &Connection) -> Response {
+    // A signed link has no token, and its file may take longer than a stranger is given.
     let is_download =
         request.method() == Method::GET && request.uri().path().starts_with("/v1/recordings/");
     let response = if is_download {
@@ -99,6 +101,7 @@ fn refusal(request: &Request, limited: Limited) -> Response {
     } else {
         error.into_response()
     };
+    // `Retry-After` has whole seconds (RFC 9110 §10.2.3), and 0 would invite an immediate retry.
     response
         .headers_mut()
         .insert(RETRY_AFTER, limited.retry_after.as_secs().max(1).into());

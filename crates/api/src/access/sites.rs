@@ -1,3 +1,5 @@
+//! Refuses requests with a foreign `Host` or `Origin`, so that web pages cannot reach a local node through a browser.
+
 use std::sync::Arc;
 
 use axum::Router;

@@ -1,3 +1,5 @@
+//! A tonic codec that passes the bytes of messages through.
+
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};

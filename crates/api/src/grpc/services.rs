@@ -48,6 +48,7 @@ pub(crate) async fn serve(
 ) -> http::Response<tonic::body::Body> {
     let uri = request.uri().clone();
     let route = uri.path().trim_start_matches('/');
+    // A request without a valid token is refused in any case, so it must not make this node buffer much.
     let longest = match request.extensions().get::<Authenticated>() {
         Some(_) => grpc.max_message,
         None => grpc.max_message.min(MAX_ANONYMOUS_BODY_LEN),
@@ -124,7 +125,7 @@ impl Grpc {
     }
 }
 
-/// The client's `grpc-timeout`, for example `30S` or `500m`. Anything else is no timeout.
+/// The client's `grpc-timeout`, for example `30S` or `500m`. `None` for any other text.
 fn client_timeout(text: &str) -> Option<Duration> {
     let (count, unit) = text.split_at_checked(text.len().checked_sub(1)?)?;
     let count: u32 = count.parse().ok()?;

@@ -66,6 +66,7 @@ impl Stream for Parts {
 
     fn poll_next(mut self: Pin<&mut Self>, waker: &mut Waker<'_>) -> Poll<Option<Self::Item>> {
         let mut reading = match mem::replace(&mut *self, Self::Ended) {
+            // Reading the journal blocks on the disk.
             Self::Ready(mut backup) => spawn_blocking(move || {
                 let part = backup.next_part();
                 (backup, part)
@@ -83,6 +84,7 @@ impl Stream for Parts {
                 Ok(part)
             }
             Ok((_, Ok(None))) => return Poll::Ready(None),
+            // The status 200 has been sent already. An error aborts the body, which then lacks its checksum.
             Ok((_, Err(error))) => Err(error),
             Err(error) => Err(io::Error::other(error)),
         };

@@ -59,6 +59,7 @@ fn first(from: &str, last_seen: &str) -> Result<u64, ApiError> {
     match (from, last_seen) {
         ("", "") => Ok(0),
         (from, "") => number("from", from),
+        // The client has this revision already, and `from` names the first one to send.
         (_, last_seen) => Ok(number("Last-Event-ID", last_seen)?.saturating_add(1)),
     }
 }

@@ -40,6 +40,7 @@ pub(super) async fn download(
     }
     .read()
     .await?;
+    // The id does not tell the format. Every Ogg page begins with `OggS` (RFC 3533 §6).
     let extension = if first.starts_with(b"OggS") {
         "ogg"
     } else {
@@ -109,6 +110,7 @@ impl Download {
         let position = part.next_position;
         Ok((
             part.data,
+            // The position 0 marks the end of the file.
             (position > 0).then_some(Self { position, ..self }),
         ))
     }

@@ -32,6 +32,7 @@ pub(crate) fn router(
     limiter: Arc<Limiter>,
     has_metrics: bool,
 ) -> Router {
+    // Any origin may ask, because requests are authorised by a token and never by a cookie.
     let cors = CorsLayer::new()
         .allow_origin(Any)
         // A `*` would not cover `Authorization`: browsers require its name.
@@ -72,6 +73,7 @@ fn metrics_route() -> Router<Http> {
 
 /// Limits the routes, and adds the health checks, which no limit may refuse.
 fn with_health(routes: Router<Http>, limiter: Arc<Limiter>) -> Router<Http> {
+    // A layer applies only to the routes that were added before it.
     routes
         .layer(from_fn_with_state(limiter, limit))
         .route("/healthz", get(|| async { "ok" }))

@@ -38,6 +38,8 @@ async fn respond(
         .parse::<usize>()
         .unwrap_or(0);
     if declared > http.limits.max_body {
+        // With `Expect: 100-continue` the client has not sent its body, and reading would ask for it (RFC 9110
+        // §10.1.1).
         if !parts.headers.contains_key("expect") {
             discard(&mut body).await;
         }
@@ -48,6 +50,7 @@ async fn respond(
         &access_token(&parts.uri),
     ) {
         Ok(caller) => caller,
+        // Plain text and not a Twirp error, as from LiveKit's server.
         Err(text) => return Ok((StatusCode::UNAUTHORIZED, text).into_response()),
     };
     if parts.method != Method::POST {
@@ -58,6 +61,7 @@ async fn respond(
     }
     let (service, method) = route.split_once('/').unwrap_or((route, ""));
     let content_type = header(&parts.headers, "content-type");
+    // No `?`: an unknown method is reported before an unknown content type.
     let encoding = Encoding::from_content_type(content_type)
         .ok_or_else(|| bad_route(format!("unexpected Content-Type: \"{content_type}\"")));
     let most = if caller.is_known() {
@@ -69,6 +73,7 @@ async fn respond(
     let client = client_address(&parts.extensions);
     let context = Context::read(caller, client, route, |name| header(&parts.headers, name))?;
     let context = context.with_timeout(timeout);
+    // Reading the body counts towards the timeout, so that a slow sender cannot hold the request open.
     let answer = async {
         let body = match collected(&mut body, most).await {
             Ok(body) => body,

@@ -111,6 +111,7 @@ impl Notifier {
         loop {
             // Also checked here, because the queue may never be empty.
             if stop.has_changed().unwrap_or(true) {
+                // A closed queue still yields the inputs that it has, so those are stored before the loop ends.
                 inputs.close();
             }
             let converted = self.convert_batch(&mut inputs, &mut intake);
@@ -136,7 +137,8 @@ impl Notifier {
 
     /// Returns the octets of the converted inputs; 0 if none were waiting.
     fn convert_batch(&self, inputs: &mut mpsc::Receiver<Queued>, intake: &mut Intake) -> usize {
-        // The queue knows no shares, so inputs must not wait there.
+        // The queue is emptied first: only the intake gives each room a fair share, and a full queue drops the events
+        // of all.
         for _ in 0..inputs.len() {
             if let Ok(queued) = inputs.try_recv() {
                 intake.push(queued);
@@ -193,6 +195,7 @@ impl Notifier {
             };
             let report = Report {
                 event: convert(event, call),
+                // Each format has its own final event, and so its own subject. `send_final_events` splits this id.
                 subject: format!("{format:?}/{}", call.id),
                 final_event: lost
                     .as_ref()
@@ -251,6 +254,7 @@ fn report_dropped(dropped: u64) {
 
 /// Sends the webhook `new_destination` from now on.
 fn report_new_destinations(config: &ApiConfig, coordination: &Coordination, events: EventQueue) {
+    // The counters start at 0, so that monitoring sees the first new destination as an increase.
     for key in config.limits_by_key().keys() {
         instruments::new_destination(key, 0);
     }

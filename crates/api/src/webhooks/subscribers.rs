@@ -94,6 +94,7 @@ impl Receivers for Subscribers {
         let Some(url) = self.url_by_name.get(&delivery.receiver) else {
             return self.catalog.target(delivery);
         };
+        // Signed for each attempt, because a retry may come after the first token has expired.
         let token = self
             .token(&delivery.body)
             .ok_or("webhooks.api_key is not in [api.keys]")?;

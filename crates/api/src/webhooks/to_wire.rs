@@ -99,7 +99,8 @@ enum Owner<'a> {
     TrunkId(&'a str),
 }
 
-/// The event for a change in a room. A beginning comes with the end that a stop of the node would cause.
+/// The event for a change in a room. An event that begins something comes with the final event to send if this node
+/// stops first.
 pub(super) fn room_report(LifecycleEvent { room: info, change }: &LifecycleEvent) -> Report {
     let room = canonical_json("livekit.Room", &room(info));
     let event = |name, detail| {

@@ -1,3 +1,5 @@
+//! The form in which the ring stores an ended call: all its texts are joined, so that it rarely needs an allocation.
+
 use std::net::SocketAddr;
 
 use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
@@ -48,6 +50,7 @@ const TEXTS: usize = 7;
 impl CompactRecord {
     pub(super) fn new(record: &CallRecord, kept: &mut Texts) -> Self {
         let room = record.room.as_ref().map_or("", RoomName::as_str);
+        // `Ended` reads these by position, so the order must match its methods.
         let pieces: [&str; TEXTS] = [
             record.id.as_str(),
             &record.sip_call_id,
@@ -179,6 +182,7 @@ impl<'a> Ended<'a> {
             final_status: compact.final_status,
             reason: compact.reason,
             verdict: compact.verdict.clone(),
+            // An absent room was stored as the empty text, which is not a valid name.
             room: RoomName::try_new(room).ok(),
             identity: (!identity.is_empty()).then(|| identity.into()),
             peer_reason: (!peer_reason.is_empty()).then(|| peer_reason.into()),
@@ -186,6 +190,7 @@ impl<'a> Ended<'a> {
             media_encryption: compact.media_encryption,
             media: compact.media,
             notices: compact.notices.to_vec(),
+            // Not stored, because an ended call is never on hold.
             hold: None,
             former_sip_call_ids: compact.former_sip_call_ids.to_vec(),
         }

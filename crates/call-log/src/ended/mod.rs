@@ -42,8 +42,10 @@ impl EndedCalls {
         if self.calls.len() < self.capacity {
             self.calls.push(None);
         }
+        // A ring of capacity 0 has no slot. It returns here, before the division below.
         let slot = self.calls.get_mut(self.next)?;
         let forgotten = slot.take();
+        // Freed first, so that the new record's texts can use the space.
         if let Some(range) = forgotten.as_ref().and_then(CompactRecord::range) {
             self.texts.take(range);
         }
@@ -91,6 +93,7 @@ impl EndedCalls {
     /// Finds a call, and its `Call-ID`.
     fn find_mut(&mut self, id: &str) -> Option<(&mut CompactRecord, Box<str>)> {
         let (before, behind) = self.calls.split_at_mut(self.next);
+        // Latest first, because the wanted call has just ended.
         let latest = before.iter_mut().rev().chain(behind.iter_mut().rev());
         for compact in latest.flatten() {
             let ended = Ended::new(compact, &self.texts);

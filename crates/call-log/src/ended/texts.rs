@@ -1,3 +1,5 @@
+//! The storage for the texts of ended calls.
+
 /// A ring buffer of texts, removed in the order in which they were added. The memory is reserved once.
 pub(super) struct Texts {
     /// Grows up to `size`.
@@ -29,6 +31,7 @@ impl Texts {
     pub(super) fn put(&mut self, pieces: &[&str]) -> Option<TextRange> {
         let size = self.size;
         let length = pieces.iter().map(|piece| piece.len()).sum();
+        // The size is 0 if the node is configured to keep no records.
         let until_edge = size - self.end.checked_rem(size)?;
         // A text must be contiguous, so the rest of the buffer is skipped if it is too short.
         let gap = if length > until_edge { until_edge } else { 0 };
@@ -37,6 +40,7 @@ impl Texts {
             return None;
         }
         let mut at = begin % size;
+        // Filled only as far as needed, so that the kernel need not provide the unused pages.
         self.octets.resize(self.octets.len().max(at + length), 0);
         for piece in pieces {
             self.octets[at..at + piece.len()].copy_from_slice(piece.as_bytes());

@@ -1,3 +1,5 @@
+//! The records of a node's calls: live ones in sharded maps, and ended and refused ones in rings of fixed size.
+
 mod retention;
 mod search;
 
@@ -112,6 +114,7 @@ impl CallLog {
     pub fn update(&self, id: &CallId, change: impl FnOnce(&mut CallRecord)) {
         if let Some(record) = self.shard(id).get_mut(id) {
             let events = &self.inner.events;
+            // The snapshot copies texts, so it is only taken if an event could be sent.
             let before = events.is_enabled().then(|| RecordSnapshot::of(record));
             change(record);
             if let Some(event) = before.and_then(|before| before.event_since(record)) {
@@ -144,7 +147,7 @@ impl CallLog {
         drop((record, forgotten));
     }
 
-    /// Like [`Self::refuse`], but without events.
+    /// Like [`Self::refuse`], but without events, so that a flood does not fill the journal of webhooks.
     pub fn refuse_in_flood(
         &self,
         mut record: CallRecord,
@@ -224,6 +227,7 @@ impl CallLog {
             let found = found.max_by_key(|record| record.times.started);
             found.map(|record| CallRecord::clone(record))
         };
+        // The shards are keyed by the call's id, so any of them may have a match.
         let live = self.inner.live.iter().filter_map(latest);
         live.max_by_key(|record| record.times.started).or_else(|| {
             let ended = self.stores().filter_map(|store| {
@@ -251,6 +255,7 @@ impl CallLog {
             let latest = ended.latest().take(limit);
             records.extend(latest.map(|record| record.to_record()));
             drop(ended);
+            // Refused calls may also fill the places that the other calls leave free.
             let max_refused = (limit / 2).max(limit.saturating_sub(records.len()));
             records.extend(self.latest_refused(max_refused));
         }
@@ -290,7 +295,7 @@ impl CallLog {
 
     fn shard(&self, id: &CallId) -> MutexGuard<'_, HashMap<CallId, Box<CallRecord>>> {
         let hash = self.inner.hasher.hash_one(id);
-        // The low bits, because the map in each shard uses the high ones first.
+        // Each shard's map has a hasher of its own, so choosing the shard by these bits does not skew its buckets.
         lock(&self.inner.live[hash as usize % SHARDS])
     }
 

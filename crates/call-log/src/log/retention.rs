@@ -19,6 +19,7 @@ impl CallLog {
         let batches = self
             .stores()
             .flat_map(|store| (0..).map_while(move |index| lock(store).batch(index, BATCH)));
+        // A call that has ended since the live ones were listed would otherwise appear twice.
         let ended = batches
             .flatten()
             .filter(move |record| !listed.contains(&record.id));
@@ -32,6 +33,7 @@ impl CallLog {
             unix_nanos: now.unix_nanos.saturating_sub(nanos),
         };
         for store in self.stores() {
+            // The lock is released after each record, so that a SIP thread never waits for the whole sweep.
             while lock(store).pop_ended_before(limit).is_some() {}
         }
     }

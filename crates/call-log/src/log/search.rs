@@ -17,6 +17,7 @@ impl CallLog {
         for shard in &self.inner.live {
             let shard = lock(shard);
             let calls = shard.values().map(|call| (CallSummary::of(call), &**call));
+            // Selected before cloning, so that at most `limit` records are copied while the shard is locked.
             live.extend(query.select(calls, before, limit).into_iter().cloned());
         }
         // A call that ends meanwhile is in both lists, and its later record counts.

@@ -52,6 +52,7 @@ impl Connection {
     pub(crate) fn resolve(&self) -> Result<Context, ClientError> {
         let is_complete = self.url.is_some() && self.api_key.is_some() && self.api_secret.is_some();
         let context = match self.context.clone().or_else(|| variable("TANDEM_CONTEXT")) {
+            // The options say everything, so an unknown context or a broken file of contexts must not matter.
             _ if is_complete => None,
             Some(name) => Some(Contexts::load()?.get(&name)?.clone()),
             // A context never mixes with the variables: a token for one cluster must not go to another.

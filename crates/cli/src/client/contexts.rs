@@ -47,7 +47,7 @@ impl Contexts {
         toml::from_str(&text).map_err(|error| unusable(&path, error.message()))
     }
 
-    /// Replaces the file at once. Only its owner can read it.
+    /// Replaces the file atomically. Only its owner can read it.
     pub(crate) fn save(&self) -> Result<(), ContextError> {
         let path = path().ok_or_else(|| unusable(Path::new("~"), "there is no home directory"))?;
         self.write(&path).map_err(|error| unusable(&path, error))
@@ -56,6 +56,7 @@ impl Contexts {
     fn write(&self, path: &Path) -> io::Result<()> {
         private_files::restrict_new_files();
         path.parent().map_or(Ok(()), fs::create_dir_all)?;
+        // The name is random, so that two commands that save at the same time do not write to the same file.
         let partial = path.with_added_extension(format!("{:x}", rand::random::<u32>()));
         let mut file = File::create_new(&partial)?;
         file.write_all(toml::to_string(self).map_err(io::Error::other)?.as_bytes())?;

@@ -61,6 +61,7 @@ pub enum ClientError {
 impl ClientError {
     /// Whether a read may succeed later, as after the restart of a node or its proxy.
     pub(crate) fn is_transient(&self) -> bool {
+        // A proxy answers 502 to 504 while the node behind it is away.
         matches!(
             self,
             Self::Unreachable { .. }
@@ -74,6 +75,7 @@ impl ClientError {
     /// The next step for the user of a command such as `tandem rule get`.
     pub(crate) fn remedy(&self, command: &str) -> Option<String> {
         let text = match self {
+            // The message itself says what to change.
             Self::Connection(_) => return None,
             Self::NoApiKey => {
                 "set both, use --api-key and --api-secret, or run `tandem context add` (`tandem dev` has devkey and secret)"
@@ -130,6 +132,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
             };
             return Some(format!("look up the name or id with `tandem {list}`"));
         }
+        // Tokens carry `nbf` and `exp`, so a wrong clock also makes them invalid.
         "unauthenticated" => {
             "use an API key and secret from the node's configuration, and check this machine's clock"
         }

@@ -32,7 +32,7 @@ pub use self::error::ClientError;
 pub(crate) use self::methods::Method;
 pub(crate) use self::received::{Received, field, set_field, to_json};
 
-/// The history shows it with each change.
+/// The User-Agent of requests. The history shows it with each change.
 const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
 /// Timeout of most requests.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
@@ -91,12 +91,12 @@ impl Client {
         let builder = HttpsConnectorBuilder::new();
         let provider = rustls::crypto::ring::default_provider();
         let builder = if base.starts_with("https:") {
-            // Trusts the authorities of this machine; SSL_CERT_FILE names others.
+            // Trusts this machine's root certificates; SSL_CERT_FILE names others.
             builder
                 .with_provider_and_native_roots(provider)
                 .map_err(|error| unusable(&error))?
         } else {
-            // Plain HTTP must also work on machines without authorities.
+            // Plain HTTP must also work on machines without root certificates, where loading them would fail.
             let config = rustls::ClientConfig::builder_with_provider(provider.into())
                 .with_safe_default_protocol_versions()
                 .map_err(|error| unusable(&error))?;
@@ -226,9 +226,11 @@ impl Client {
                         .transpose()
                         .map_err(|error| root_cause(&error))
                 };
+                // The timeout applies to each chunk, because a large download may take any time as a whole.
                 let Some(frame) = within(next).await.map_err(silent)? else {
                     return Ok(());
                 };
+                // Any other frame has trailers, which are not part of the data.
                 if let Ok(part) = frame.into_data() {
                     to.write_all(&part).map_err(ClientError::Write)?;
                 }

@@ -120,6 +120,7 @@ impl<T: Default> Received<Option<T>> {
 impl<T> Received<Vec<T>> {
     /// The items of a list, each with its JSON.
     pub(crate) fn into_items(self) -> Vec<Received<T>> {
+        // A list that is missing from the JSON is empty.
         let Value::Array(items) = self.json else {
             return Vec::new();
         };

@@ -68,7 +68,7 @@ fn expectation(text: &str) -> Result<Expectation, &'static str> {
 
 pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let client = Client::new(&args.common.connection)?;
-    // Before the files are read, so that of two commands that overlap in time only one succeeds.
+    // The revision is fetched before the files are read, so that only one of two overlapping commands succeeds.
     let expected = expected_revision(args, &client);
     let loaded = files::load(&args.files)?;
     // No objects at all are more likely the output of a failed generator than a wish to delete everything.
@@ -76,8 +76,10 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let mut request = to_json(&ApplyRequest {
         dry_run: args.dry_run,
         comment: args.comment.clone().unwrap_or_default(),
+        // A failure to fetch the revision is reported only here, after the mistakes in the files.
         expected_revision: expected?,
         max_deletions: args.max_deletions.or(confirmed).unwrap_or(0),
+        // The draft and the tests are added below as JSON, which has only the fields that the files set.
         draft: None,
         required_tests: None,
     });
@@ -113,7 +115,7 @@ fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, F
     match args.expect {
         Some(Expectation::Revision(revision)) => Ok(Some(revision)),
         None if !args.dry_run => {
-            // The leader answers a dry run, whereas the node that was asked may lag behind.
+            // An empty dry run returns the leader's revision. A read would return that of a node that may lag behind.
             let request = ApplyRequest {
                 dry_run: true,
                 ..ApplyRequest::default()
@@ -147,6 +149,7 @@ fn explained(error: ClientError, loaded: &Loaded) -> Fault {
         let remedy = "apply the files in parts, or raise http.max_body_bytes of all nodes";
         return Fault::new("the files are too large for one request", remedy);
     }
+    // The change may or may not have been applied. Repeating it is safe in both cases.
     if matches!(error, ClientError::Unreachable { .. }) {
         let remedy =
             "repeat the command at a running node: a change is applied completely or not at all";

@@ -77,9 +77,11 @@ pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), F
             });
         }
         ContextCommand::Add { name, common } => {
+            // An existing context keeps the values that no option replaces.
             let context = common
                 .connection
                 .complete_from(contexts.by_name.remove(name))?;
+            // Only a check: the URL is saved as the user wrote it.
             base_url(&context.url)?;
             if contexts.by_name.is_empty() {
                 contexts.current = Some(name.clone());

@@ -1,4 +1,4 @@
-//! `tandem explain`.
+//! `tandem explain`: why a call was routed or rejected, or how a hypothetical call would be.
 
 use std::collections::BTreeMap;
 use std::io::Write;

@@ -61,6 +61,7 @@ impl ExportTarget {
             "yaml"
         };
         let paths = Section::ALL.map(|section| dir.join(section.list).with_extension(extension));
+        // All paths are checked before the first write, so that a refusal leaves no partial export.
         if let Some(path) = paths.iter().find(|path| !self.force && path.exists()) {
             let problem = format!("{} exists already", path.display());
             return Err(Fault::new(

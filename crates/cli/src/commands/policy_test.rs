@@ -1,4 +1,4 @@
-//! `tandem test`.
+//! `tandem test`: runs policy tests, which state how given calls must be routed, or makes the cluster require them.
 
 use std::io::Write;
 use std::path::PathBuf;

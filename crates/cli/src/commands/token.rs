@@ -104,6 +104,7 @@ pub(crate) fn run(
 impl CreateArgs {
     fn claims(&self) -> Result<Value, Fault> {
         let grants = &self.grants;
+        // A token without any grant would be useless, so joining is the default.
         let joins = grants.join || *grants == Grants::default();
         if joins && (self.room.is_none() || self.identity.is_none()) {
             let remedy = "use --room and --identity, or choose other grants, such as --sip-admin";

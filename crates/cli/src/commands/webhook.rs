@@ -174,7 +174,7 @@ fn create(
     write: &WriteArgs,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
-    // Without an id, it would replace a receiver whose URL differs only in a token.
+    // Without an id of its own, the new receiver would replace one whose URL differs only in a token.
     let id = tandem_model::WebhookId::from_random(rand::random());
     let webhook = Webhook {
         id: id.as_str().to_owned(),
@@ -185,6 +185,7 @@ fn create(
         kind: Some(Kind::Webhook(webhook)),
         ..Object::default()
     };
+    // The admin service has no method that creates a receiver, so this applies a draft with one object.
     let request = ApplyRequest {
         draft: Some(Draft {
             objects: vec![object],

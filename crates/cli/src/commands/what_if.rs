@@ -1,4 +1,4 @@
-//! `tandem what-if`.
+//! `tandem what-if`: replays recorded calls against the objects in some files, and lists those that would change.
 
 use std::io::Write;
 
@@ -69,6 +69,7 @@ pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
     match report.unreachable_nodes {
         0 if report.calls.is_empty() => Ok(()),
         0 => Err(Fault::Difference),
+        // A script must not take a partial result for "no call changes".
         count => Err(Fault::new(
             format!("the result is incomplete: {count} of the nodes did not replay their calls"),
             "find the nodes with `tandem cluster status`, then run the command again",

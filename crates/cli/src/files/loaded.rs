@@ -127,6 +127,7 @@ impl Loaded {
                         self.places.push((self.documents.len(), pointer));
                     }
                 }
+                // YAML reads a section without items as null.
                 (Some(_), Value::Null) => {}
                 (Some(_), _) => {
                     mistakes.push(document.mistake(

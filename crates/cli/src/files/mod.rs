@@ -37,6 +37,7 @@ pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Fault> {
 fn collect(path: &Path, depth: usize, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !path.is_dir() {
         let extension = path.extension().unwrap_or_default();
+        // A path that the user has named is read whatever its extension is. That includes `-`.
         if depth == 0
             || EXTENSIONS
                 .iter()
@@ -87,9 +88,11 @@ pub(crate) fn document_with(
 
 /// Checks the fields of the object at a JSON pointer, and rewrites them as [`schema::conform`] does.
 pub(crate) fn conform(section: Section, fields: &mut Value, pointer: &str) -> Vec<Violation> {
+    // Files keep options under `terms` inside the object. In the API they are a message beside it, checked separately.
     let terms = section
         .terms
         .and_then(|name| Some((name, take(fields, "terms")?)));
+    // Files say `id` for every kind of object, whereas the messages have names such as `sip_trunk_id`.
     if let Some(name) = section.id.filter(|name| fields.get(name).is_none())
         && let Some(id) = take(fields, "id")
     {

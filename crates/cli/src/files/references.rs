@@ -41,7 +41,7 @@ pub(super) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<V
 
 /// Replaces the secrets of an object by references, and escapes all other texts.
 pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> String) {
-    // Shells allow neither character. The ids `a-b`, `a.b` and `a_b` must still have different variables.
+    // Shells allow neither `-` nor `.` in names. The ids `a-b`, `a.b` and `a_b` must still have different variables.
     let id = fields["id"]
         .as_str()
         .unwrap_or_default()
@@ -51,6 +51,7 @@ pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> S
             "___",
         );
     visit_texts(fields, "", &mut |path, text| {
+        // The URL of a webhook is a secret only if it has tokens, or if it cannot be parsed to find out.
         let is_public = |url: WebhookUrl| url == url.without_tokens();
         let is_secret_url = path == "url" && !WebhookUrl::try_new(text).is_ok_and(is_public);
         *text = if is_secret(path) || is_secret_url {
@@ -77,11 +78,13 @@ pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<Strin
     let mut rest = text;
     let mut has_reference = false;
     while let Some((before, after)) = rest.split_once("${") {
+        // `$${` is the escape for a literal `${`.
         if let Some(before) = before.strip_suffix('$') {
             expanded.extend([before, "${"]);
             rest = after;
             continue;
         }
+        // Without a closing brace the reference is empty, and `read` reports it as malformed.
         let (reference, after) = after.split_once('}').unwrap_or_default();
         let source = reference.trim_end_matches(FALLBACK);
         match read(source, folder)? {
@@ -112,6 +115,7 @@ fn read(source: &str, folder: &Path) -> Result<Option<String>, Failure> {
     let value = match source.split_once(':') {
         Some(("env", name)) => env::var(name).ok(),
         Some(("file", path)) => match fs::read_to_string(folder.join(path)) {
+            // Editors and `echo` end a file with a line break, which is not part of the value.
             Ok(text) => Some(text.trim_end_matches(['\r', '\n']).to_owned()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => {

@@ -68,6 +68,7 @@ pub(crate) fn into_fields(value: Value) -> Fields {
 pub(crate) fn to_list_update(value: &mut Value) {
     if let Value::Array(items) = value {
         *value = if items.is_empty() {
+            // Protobuf cannot tell an empty `set` from an absent one.
             json!({ "clear": true })
         } else {
             json!({ "set": items })
@@ -86,6 +87,7 @@ pub(crate) fn list<S: Serializer>(uses: &[String], serializer: S) -> Result<S::O
                 .collect()
         })
     });
+    // An unused option becomes null and leaves the field alone, whereas `""` becomes an empty list.
     (!uses.is_empty())
         .then(|| values.collect::<Value>())
         .serialize(serializer)

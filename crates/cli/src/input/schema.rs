@@ -63,6 +63,7 @@ impl Checker {
                 .or_else(|| message.get_field_by_json_name(&key));
             let Some(field) = field else {
                 let known: Vec<_> = message.fields().collect();
+                // The suggestion follows the user's spelling: snake case or camel case.
                 let spelling = if snake(&key) == key {
                     FieldDescriptor::name
                 } else {
@@ -75,6 +76,7 @@ impl Checker {
             if value.is_null() {
                 continue;
             }
+            // This finds two members of one `oneof`, and also one field that is written in both spellings.
             let alternatives = field
                 .containing_oneof()
                 .map_or_else(|| vec![field.clone()], |oneof| oneof.fields().collect());
@@ -112,6 +114,7 @@ impl Checker {
     }
 
     fn single(&mut self, value: &mut Value, pointer: &str, kind: &Kind) {
+        // Well-known types such as `Duration` have a JSON form of their own, which `scalar` checks.
         let message = kind
             .as_message()
             .filter(|message| message.package_name() != "google.protobuf");
@@ -173,6 +176,7 @@ fn scalar(value: &Value, kind: &Kind) -> Result<Value, &'static str> {
     let text = value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned);
+    // Numbers are checked as text, because protobuf's JSON also allows them in quotes.
     let check = |is_valid: bool, expected| is_valid.then(|| value.clone()).ok_or(expected);
     match kind {
         Kind::String | Kind::Bytes if value.is_array() || value.is_object() || value.is_null() => {

@@ -74,6 +74,7 @@ impl Output {
     /// Writes the fault of a command such as `tandem rule get` to standard error, and returns the exit code.
     pub fn report(&self, fault: &Fault, command: &str) -> Exit {
         let exit = fault.exit();
+        // A closed pipe is not an error, and a difference has been printed already.
         if matches!(exit, Exit::Ok | Exit::Difference) {
             return exit;
         }

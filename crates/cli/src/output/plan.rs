@@ -1,4 +1,4 @@
-//! Shows changes as Terraform does.
+//! Shows the changes of objects as a plan: `+` for created, `~` for updated and `-` for deleted.
 
 use std::collections::HashSet;
 

@@ -97,6 +97,7 @@ impl<Row> Table<Row> {
         let before = self.widths.clone();
         for row in rows.iter().chain([&titles]) {
             for (cell, width) in row.iter().zip(&mut self.widths) {
+                // Widths are terminal columns and not characters: Chinese letters and emoji take two.
                 *width = cell.width().max(*width);
             }
         }
@@ -116,6 +117,7 @@ impl<Row> Table<Row> {
                 Some(style) => line.push_str(&style.paint(cell)),
                 None => line.push_str(cell),
             }
+            // Padded by hand, because `format!` would count the escape sequences of the colour.
             line.extend(std::iter::repeat_n(' ', width - cell.width()));
             line.push_str(GAP);
         }

@@ -21,6 +21,7 @@ fn write(value: &Value, newline: &str, text: &mut String) {
     match value {
         Value::Object(fields) if is_block(value) => {
             let mut fields: Vec<_> = fields.iter().collect();
+            // The sort is stable, so all other keys keep their order behind the leading ones.
             fields.sort_by_key(|(key, _)| {
                 LEADING_KEYS
                     .iter()

@@ -124,6 +124,7 @@ impl Reader {
             return Ok(None);
         }
         let length = u32::from_le_bytes(self.array()?);
+        // The checksum comes last, so a corrupt length must be caught before memory is allocated for it.
         if length > MAX_ENVELOPE_BYTES {
             return Err(BackupError::Broken);
         }
@@ -136,6 +137,7 @@ impl Reader {
     pub(super) fn finish(mut self) -> Result<Summary, BackupError> {
         let computed: [u8; CHECKSUM_BYTES] = self.hash.finalize_reset().into();
         let stored: [u8; CHECKSUM_BYTES] = self.array()?;
+        // Bytes after the checksum are not covered by it, so the file must end here.
         if stored != computed || self.file.read(&mut [0])? != 0 {
             return Err(BackupError::Broken);
         }

@@ -87,6 +87,7 @@ pub async fn restore(
     let absolute = std::path::absolute(dir).map_err(disk)?;
     let parent = absolute.parent().unwrap_or(&absolute);
     fs::create_dir_all(parent).map_err(disk)?;
+    // The directory gets its name only when it is complete, so no node can start from half a restore.
     let temporary = absolute.with_added_extension(TEMPORARY_EXTENSION);
     let under_way = || RestoreError::UnderWay {
         dir: dir.to_owned(),
@@ -198,6 +199,7 @@ pub(crate) async fn populate_dir(
 
 /// Writes the journal, and builds the catalog from it.
 fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Failure> {
+    // No shutdown waits for this journal to close, so the guard needs no receiver.
     let (open, _) = mpsc::channel(1);
     let journal = Journal::open(&dir.join("journal"), open)?;
     let mut catalog = Catalog::default();
@@ -234,6 +236,7 @@ async fn create_purged_log(dir: &Path, voter: RaftId, last: LogId) -> io::Result
         log.purge(last).await
     };
     let written = written.await;
+    // The writer ends only when the log is dropped. It is joined after an error too, so that it closes its files.
     drop(log);
     if !writer.join().await {
         return Err(io::Error::other("the log writer has panicked"));

@@ -54,6 +54,7 @@ impl Backup {
     /// # Errors
     /// Any I/O error, also when the log was shut down. The parts returned before are then not a valid backup.
     pub fn next_part(&mut self) -> io::Result<Option<Bytes>> {
+        // After an error the state stays `Nothing`, so an incomplete backup never gets a checksum.
         let part = match std::mem::replace(&mut self.next, Next::Nothing) {
             Next::Head(head) => head,
             Next::Envelopes => self.envelopes()?,

@@ -66,6 +66,7 @@ impl<'a> Outline<'a> {
 fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> {
     let bytes = end - event.len()..end;
     let (number, mut value) = take_field(&mut event)?;
+    // The numbers are the fields of `Event`. The last one of each kind is its deletion.
     let (kind, is_deletion) = match number {
         1..=3 => (Some(ObjectKind::InboundTrunk), number == 3),
         4..=6 => (Some(ObjectKind::OutboundTrunk), number == 6),
@@ -77,6 +78,7 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
     };
     let object = match kind {
         None => None,
+        // A deletion contains only the id. Any other event contains the whole object.
         Some(kind) if is_deletion => Some((kind, value)),
         Some(kind) => match take_field(&mut value)? {
             (ID, id) => Some((kind, id)),
@@ -99,6 +101,7 @@ pub(crate) fn take_field<'a>(message: &mut &'a [u8]) -> Result<(usize, &'a [u8])
     const I32: usize = 5;
     let tag = decode_length_delimiter(&mut *message)?;
     let length = match tag & 0b111 {
+        // Each byte of a varint but the last has its highest bit set.
         VARINT => 1 + message.iter().take_while(|byte| **byte >= 0x80).count(),
         I64 => 8,
         I32 => 4,

@@ -105,6 +105,7 @@ impl Forwarding<'_> {
         };
         let decided = retry(time_limit, first, attempt).await?;
         if let Some(revision) = decided.revision {
+            // The client may read from this node next, and must then see its own write.
             let mut revisions = self.0.revisions();
             let applied = timeout(APPLY_TIMEOUT, revisions.wait_for(|at| *at >= revision)).await;
             if !matches!(applied, Ok(Ok(_))) {
@@ -134,6 +135,7 @@ async fn retry<T, F: Future<Output = Result<T, Undecided>>>(
             Ok(Err(undecided)) => undecided,
             Err(_) => Undecided::Unknown("the leader did not answer in time".to_owned()),
         };
+        // A later try that fails cleanly does not undo an earlier one that may have been recorded.
         may_be_recorded |= matches!(last, Undecided::Unknown(_));
         let next = Instant::now() + BACKOFF;
         if next >= deadline {

@@ -203,8 +203,10 @@ impl Consensus {
                 }
                 Ok(id)
             }
+            // A member that is away keeps the disk that it is known with.
             (Err(_), Some(known)) => Ok(known),
             (Err(PeerError::Refused(text)), None) => Err(not_admitted(NotAdmitted::Refuses(text))),
+            // The placeholder's disk id is random. In the scope, it follows the seed of a simulation.
             (Err(_), None) => Ok(context.scope.run(async { RaftId::placeholder(node) }).await),
         }
     }
@@ -290,9 +292,11 @@ impl Consensus {
         }
         let wanted = Membership::new(vec![members.voters], members.all);
         let wanted = wanted.map_err(|_| MembershipError::InProgress)?;
+        // The entry contains the whole membership, and would undo any change that was made since it was read.
         let unchanged = Precondition::LastMembershipLogId {
             last_membership_log_id: *present.log_id(),
         };
+        // One entry, without a joint configuration, which the loss of the leader could make permanent.
         let written = self
             .raft()
             .append_membership(wanted, EntryPayload::Blank, [unchanged]);

@@ -2,7 +2,7 @@
 //!
 //! An *envelope* holds the events of one change and has one revision. The *log* is Raft's: it replicates envelopes and
 //! is purged after snapshots. The *journal* keeps every applied envelope, for history and backups. The *catalog* is the
-//! resulting state: trunks, rules, country routes and webhooks.
+//! resulting state: trunks, rules, accounts, country routes and webhooks.
 
 mod forward;
 mod membership;
@@ -126,6 +126,7 @@ impl Consensus {
                 return Err(error);
             }
         };
+        // Only now: a full disk must fail the start, not make it hang.
         context.space.allow_waiting(true);
         let (submissions, receiver) = mpsc::channel(SUBMISSION_QUEUE);
         let consensus = Self {
@@ -143,6 +144,7 @@ impl Consensus {
             tokio::spawn(abstain_while_full(Arc::clone(&context))),
             tokio::spawn(watermark.keep_synced()),
         ];
+        // These tasks concern other members, which a cluster of one does not have.
         if start == Start::Member {
             tasks.extend([
                 tokio::spawn(bridge_speed_up(Arc::clone(&context))),
@@ -195,6 +197,7 @@ impl Consensus {
         F: FnOnce(&Catalog) -> Result<Envelope, R> + Send + 'static,
         R: fmt::Debug + fmt::Display + Send + 'static,
     {
+        // Every node knows the recorded ids, so a repeat needs neither the leader nor a quorum.
         if let Some(revision) = self.published.recorded(&event_id) {
             let journal = Arc::clone(&self.context.journal);
             let recorded = recorded(&self.published, journal, revision).await;
@@ -244,6 +247,7 @@ impl Consensus {
         let (proposal, answer) = proposal(event_id, span.clone(), decide);
         let sent = self.submissions.send(proposal).await;
         sent.map_err(|_| SubmitError::NotApplied(NotApplied::Stopped))?;
+        // The decider may have handed the change to Raft before it was dropped.
         let stopped = |_| Err(SubmitError::Unknown(Unknown::Stopped));
         let recorded = answer.await.unwrap_or_else(stopped);
         if let Ok(Recorded { revision, envelope }) = &recorded {
@@ -452,6 +456,7 @@ impl ConsensusOwner {
     pub async fn snapshot(&self) {
         let mut metrics = self.raft.metrics();
         let applied = metrics.borrow_watched().last_applied;
+        // Without the flag, the state machine declines a snapshot that is not due.
         self.published
             .snapshot_wanted
             .store(true, Ordering::Release);
@@ -471,6 +476,7 @@ impl ConsensusOwner {
     /// Stops the decider and closes the log. Afterwards another process may open the log. Drop all other handles
     /// before; their submissions fail with `Stopped`.
     pub async fn shutdown(self) {
+        // First, because a write that waits for a full disk would block the shutdown.
         self.space.allow_waiting(false);
         let Self {
             raft,
@@ -487,6 +493,7 @@ impl ConsensusOwner {
             // The task was aborted or has ended; the result is irrelevant.
             let _ = task.await;
         }
+        // The writer ends only when Raft's log is dropped.
         drop(raft);
         if !writer.join().await {
             tracing::error!("the log writer did not stop cleanly");

@@ -48,6 +48,7 @@ pub(crate) async fn order(
     let told = tell(context, membership, keep, repair_of(keep)).await;
     told.map_err(|cause| MembershipError::CannotKeep { node: keep, cause })?;
     let mut ordered = RepairOrdered::default();
+    // A node that founds a new log restarts first, because the others get their log from it.
     ordered.restart.extend(repair_of(keep).map(|_| keep));
     let others = membership
         .nodes()

@@ -1,4 +1,4 @@
-//! The leader's watch over the members: it compares their journals with its own, admits those with a new disk as
+//! The leader supervises the members: it compares their journals with its own, admits those with a new disk as
 //! learners, and hands over to the region that should lead.
 
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ const MAX_HANDOVER_LAG: u64 = 100;
 
 pub(crate) struct Supervisor {
     consensus: Consensus,
-    /// For each voter that wants the lead, the number of rounds since when.
+    /// For each voter that wants the lead, the number of rounds in a row in which it has wanted it.
     wanting_lead: BTreeMap<NodeId, u32>,
 }
 
@@ -77,15 +77,18 @@ impl Supervisor {
     async fn round(&mut self) {
         let answers = self.ask_members().await;
         let context = self.context();
+        // Asking may take seconds, and another node may lead by now.
         if context.leader() != Some(context.id) {
             return;
         }
         let findings = answers.iter().map(|answer| answer.finding(context));
+        // A leader without other members has no journal from which its own could differ.
         let findings = findings.chain((!answers.is_empty()).then(|| own_finding(context)));
         let findings =
             findings.inspect(|finding| log_change(&context.findings.of(finding.node_id), finding));
         let findings =
             findings.filter(|finding| finding.journal_differs || !finding.notice.is_empty());
+        // Before disks are admitted, because that step reads the findings.
         context.findings.set(self.report(findings.collect()));
         for answer in &answers {
             self.admit_new_disk(answer).await;
@@ -210,7 +213,7 @@ impl Answer {
                 let notice = NotAdmitted::Refuses(text.clone()).to_string();
                 return Finding { notice, ..known };
             }
-            // Silence mends nothing. The node's failure detector reports it.
+            // A silent member keeps its last finding. The failure detector reports the silence.
             Err(_) => return known,
         };
         let agrees = description

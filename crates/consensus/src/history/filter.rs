@@ -1,3 +1,5 @@
+//! Selects the objects of a history query by kind and id.
+
 use std::ops::RangeInclusive;
 
 use super::{ObjectKey, ObjectKind};

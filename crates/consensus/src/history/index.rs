@@ -1,3 +1,5 @@
+//! Keeps a segment for each file of the journal, and builds them in the background.
+
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -31,6 +33,7 @@ impl Index {
             let index = Arc::clone(&self);
             let files = Arc::clone(&journal);
             let step = move || match index.segments().add_finished(&files, FILES_A_STEP) {
+                // Not a fault: fetching the missing revisions wakes this task again.
                 Err(JournalError::Missing { .. }) => Ok(0),
                 added => added.map_err(io::Error::other),
             };
@@ -78,6 +81,7 @@ impl Index {
 impl Segments {
     /// Adds at most `limit` finished files, and returns their number.
     fn add_finished(&mut self, journal: &Journal, limit: usize) -> Result<usize, JournalError> {
+        // A file is taken to end where the next one begins, which is wrong across a gap.
         if let Some(gap) = journal.gaps().borrow().first() {
             return Err(missing(gap));
         }
@@ -85,6 +89,7 @@ impl Segments {
         for pair in files_of(journal.dir())?.windows(2).skip(known).take(limit) {
             let segment = Segment::finished(journal.dir(), pair[0], pair[1] - 1)?;
             self.finished.push(Arc::new(segment));
+            // The segment in memory belonged to a file that is finished now.
             self.current = None;
         }
         Ok(self.finished.len() - known)

@@ -1,3 +1,5 @@
+//! The sort key of objects in the index.
+
 use std::fmt;
 use std::ops::RangeInclusive;
 

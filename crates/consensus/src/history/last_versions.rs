@@ -1,3 +1,5 @@
+//! A k-way merge of the segments' tables, for queries over many objects.
+
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::io;

@@ -1,3 +1,5 @@
+//! Queries of the history: revisions, objects at a past revision, and the changes between two revisions.
+
 use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::sync::Arc;
@@ -75,6 +77,7 @@ impl History {
         let tables = self.segments.iter().map(|segment| &segment.revisions);
         let mut rows = tables.flat_map(|table| table.range(|row| row.time, later..=u64::MAX));
         let before = rows.next().transpose()?.map(|row| row.revision - 1);
+        // The segments may already reach beyond the revision of this history.
         Ok(self.revision().min(Revision(before.unwrap_or(u64::MAX))))
     }
 
@@ -125,6 +128,7 @@ impl History {
             match event.object {
                 Some((kind, id)) if filter.selects(kind, id) => {
                     let key = ObjectKey::new(kind, id);
+                    // Objects beyond the limit are still counted, for `left_out`.
                     if seen.insert(key) && seen.len() <= limit {
                         let before = self.object_at(key, revision.0 - 1)?;
                         let after = self.object_at(key, revision.0)?;

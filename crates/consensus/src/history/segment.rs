@@ -1,3 +1,5 @@
+//! Builds, stores and opens the two tables of one journal file.
+
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
@@ -106,6 +108,7 @@ impl Segment {
                 envelope: Extent::new(offset, &envelope),
             });
         }
+        // The sort must be stable, because the first of equal rows is kept.
         versions.sort_by_key(|version| (version.key, version.revision));
         versions.dedup_by_key(|version| (version.key, version.revision));
         Ok(Self {

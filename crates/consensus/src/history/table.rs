@@ -56,6 +56,7 @@ impl<R: Row> Table<R> {
         let pages = count.div_ceil(PAGE_ROWS);
         let length =
             HEAD_BYTES + block_bytes::<R>(pages) + count * R::BYTES + pages * CHECKSUM_BYTES;
+        // The count has no checksum, so it is checked against the file before memory is allocated for it.
         if file.metadata()?.len() != length as u64 {
             return Err(corrupt());
         }

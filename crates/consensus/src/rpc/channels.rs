@@ -94,6 +94,7 @@ impl Channels {
 
 fn connector() -> HttpConnector {
     let mut connector = HttpConnector::new();
+    // The connector would refuse `https` addresses, for which tonic adds TLS on top of it.
     connector.enforce_http(false);
     connector.set_nodelay(true);
     connector.set_connect_timeout(Some(CONNECT_TIMEOUT));

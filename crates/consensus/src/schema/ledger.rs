@@ -1,3 +1,5 @@
+//! Reads `ledger.txt`, and checks whether an encoded message uses only the fields of a schema level.
+//!
 //! ```text
 //! line = type, key, name, content
 //! key = the number of a field, or the number or text of an enumerated value

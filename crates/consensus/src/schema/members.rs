@@ -1,3 +1,5 @@
+//! The schema levels of the other members, which decide what the leader may record.
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -62,6 +64,7 @@ impl MemberLevels {
         envelope: &[u8],
     ) -> Result<(), NotApplied> {
         match members.map(|node| (self.of(node), node)).min() {
+            // Envelopes are parsed only during an upgrade, while some member knows less than this node.
             Some((level, node)) if level < SchemaLevel::own() => LEDGER
                 .check("Envelope", envelope, level)
                 .map_err(|field| NotApplied::UpgradeNeeded { node, field }),

@@ -56,6 +56,7 @@ pub(crate) type OpenGuard = mpsc::Sender<Infallible>;
 impl Durable {
     /// Opens or creates the database. Only one process can have it open.
     pub(super) fn open(dir: &Path, cache_bytes: u64, open: OpenGuard) -> io::Result<Self> {
+        // sled needs no timer for flushes, because the writer syncs after every write.
         let config = sled::Config::new()
             .path(dir)
             .cache_capacity(cache_bytes)
@@ -64,6 +65,7 @@ impl Durable {
         await_close(dir)?;
         remove_unfinished_snapshots(dir)?;
         let db = config.open()?;
+        // A second handle to sled's file, for `sync_data`, which sled does not call.
         let file = File::open(dir.join("db"))?;
         sync_new_files(dir)?;
         Ok(Self {

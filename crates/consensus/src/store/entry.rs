@@ -151,6 +151,7 @@ pub(crate) fn membership_from_wire(membership: wire::Membership) -> io::Result<M
     let configurations = configurations
         .map(|one| one.voters.iter().map(server).collect())
         .collect::<io::Result<Vec<BTreeSet<_>>>>()?;
+    // A node that belongs to no cluster yet has an empty membership.
     if configurations.is_empty() && nodes.is_empty() {
         return Ok(Membership::default());
     }
@@ -196,6 +197,7 @@ fn member_from_wire(node: wire::Node) -> (RaftId, Member) {
 fn decode<M: Message + Default>(bytes: Bytes) -> io::Result<M> {
     let length = bytes.len();
     let message = M::decode(bytes).map_err(other)?;
+    // prost drops unknown fields silently, so they show only as a difference in length.
     if message.encoded_len() != length {
         return Err(unsupported(
             "a record with fields that this release does not know",

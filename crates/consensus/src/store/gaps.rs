@@ -31,6 +31,7 @@ impl Gaps {
             Err(error) => return Err(error),
         };
         let lines = text.strip_prefix(HEADER).map(str::lines);
+        // The skipped line is the empty rest of the header.
         let gaps = lines.and_then(|lines| lines.skip(1).map(parse).collect::<Option<_>>());
         gaps.map(Self).ok_or_else(|| broken("it is malformed"))
     }

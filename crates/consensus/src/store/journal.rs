@@ -98,6 +98,7 @@ impl End {
         };
         if path_of(dir, first).exists() {
             let mut records = Records::open(dir, first)?;
+            // An error is expected here: a power cut may have left an incomplete last record.
             while let Ok(Some((revision, _))) = records.next()
                 && revision == end.last + 1
             {
@@ -211,6 +212,7 @@ impl Journal {
         if is_full {
             self.file_finished.notify_one();
         }
+        // On a full disk, the partial write is cut off and the records return to the buffer, ahead of newer ones.
         if written.as_ref().is_err_and(lacks_room) && current.file.set_len(current.bytes).is_ok() {
             let mut newer = self.pending();
             newer.bytes.splice(..0, pending.bytes);
@@ -236,6 +238,7 @@ impl Journal {
             first,
             last: revision.0,
         });
+        // The gap is stored before the next file exists, so that a crash cannot leave a hole that is never fetched.
         gaps.write(&self.dir)?;
         let emptied = mem::replace(&mut *current, CurrentFile::open(&self.dir, revision.0 + 1)?);
         self.gaps.send_replace(gaps);
@@ -423,6 +426,7 @@ impl Records {
     /// The next record; `None` at the end, an error if the record is incomplete or corrupt.
     pub(crate) fn next(&mut self) -> io::Result<Option<(u64, Bytes)>> {
         let mut head = [0; HEAD_BYTES];
+        // The first byte is read alone, to tell the end of the file from an incomplete record.
         match self.file.read(&mut head[..1])? {
             0 => return Ok(None),
             _ => self.file.read_exact(&mut head[1..])?,
@@ -430,6 +434,7 @@ impl Records {
         let (length, rest) = head.split_at(4);
         let (stored, revision) = rest.split_at(4);
         let length = number(length) as u32;
+        // The checksum is not verified yet, and a corrupt length must not allocate gigabytes.
         if length > MAX_ENVELOPE_BYTES {
             return Err(broken());
         }

@@ -59,6 +59,7 @@ impl Shared {
 
     /// Recovers the database as a restart does, because sled refuses all writes after a failed one.
     fn reopen(&self) -> io::Result<()> {
+        // The old database must release its file lock before the new one can open.
         self.durable.store(None);
         self.durable
             .store(Some(recover(&self.dir, self.open.clone())?));
@@ -116,6 +117,7 @@ impl Log {
         simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     ) -> io::Result<(Self, WriterHandle)> {
         let (durable, tail) = open_checked(dir, &watermark, open.clone())?;
+        // Purged entries are deleted in steps, and the last process may have ended before the last step.
         let first = ENTRIES.first(durable.tree())?;
         let purge_upto = tail.purged.map(|purged| purged.index);
         let purge_upto = purge_upto.filter(|upto| first.is_some_and(|first| first <= *upto));
@@ -380,6 +382,7 @@ impl RaftLogStorage<TypeConfig> for Log {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
+        // openraft requires that entries can be read when this returns, which is before they are on disk.
         self.shared.tail().append(&entries);
         self.send(Op::Append { entries, flushed }).await
     }
@@ -392,6 +395,7 @@ impl RaftLogStorage<TypeConfig> for Log {
     }
 
     async fn purge(&mut self, upto: LogId) -> io::Result<()> {
+        // Readers must stop using these entries before the writer begins to delete them.
         self.shared.tail().purge(upto);
         self.ask(|done| Op::Purge { upto, done }).await
     }

@@ -127,6 +127,7 @@ impl Iterator for Values {
             },
         };
         let number = number_of(&key);
+        // Only the last piece of a value is short, so there is nothing to join.
         if first.len() < PIECE_BYTES {
             return Some(Ok((number, Bytes::copy_from_slice(&first))));
         }

@@ -61,6 +61,7 @@ impl DiskSpace {
         self.waiting.send_modify(|waiting| *waiting += 1);
         loop {
             std::thread::sleep(RETRY_INTERVAL);
+            // The probe comes first, because repeating a write may be costly: the log opens its database again.
             result = self.probe().and_then(|()| write());
             if !self.must_wait(&result) {
                 break;

@@ -79,6 +79,7 @@ impl Tail {
                 WRITTEN_BYTES_KEPT
             };
             let fits = self.entries.len() <= WRITTEN_ENTRIES_KEPT && self.bytes <= max_bytes;
+            // Entries that are not on disk yet stay regardless of the limits, because readers find them nowhere else.
             if fits || first >= self.unwritten_from {
                 break;
             }

@@ -126,6 +126,7 @@ impl Watermark {
         let mut marks = self.written.subscribe();
         while marks.changed().await.is_ok() {
             sleep(SYNC_DELAY).await;
+            // This sync also covers the marks that were written during the delay.
             marks.mark_unchanged();
             if let Err(error) = self.sync_in_background().await {
                 tracing::warn!(%error, "the watermark could not be synced");

@@ -25,7 +25,7 @@ impl ControlPlane {
         self.consensus().leader()
     }
 
-    /// Waits until this node, as leader, has the catalog of its own term.
+    /// Waits until this node, as leader, has applied the log up to its own term, so that its catalog is current.
     ///
     /// # Errors
     /// [`NotApplied`] if another node leads, or this one has no majority.
@@ -33,7 +33,7 @@ impl ControlPlane {
         self.consensus().lead().await
     }
 
-    /// Takes writes to the leader.
+    /// The handle that forwards writes to the leader, and retries them until one node decides.
     #[must_use]
     pub fn forwarding(&self) -> Forwarding<'_> {
         self.consensus().forwarding()
@@ -52,7 +52,7 @@ impl ControlPlane {
         self.consensus().is_slow()
     }
 
-    /// Keeps the lead from coming to this node for its region while it is drained.
+    /// While this node is drained, it does not become the leader merely because it is in the preferred region.
     pub fn decline_lead(&self, is_drained: bool) {
         self.consensus().decline_lead(is_drained);
     }

@@ -1,4 +1,4 @@
-//! Has commands decided and recorded.
+//! Submits commands to the log, which decides and records them, and turns the outcome into a receipt.
 
 mod log;
 
@@ -99,6 +99,7 @@ impl ControlPlane {
             let view = Arc::clone(&self.inner.view);
             move |catalog: &Catalog| {
                 is_decided.store(true, Ordering::Relaxed);
+                // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
                 let facts = Facts {
                     event_id,
                     random: rand::random(),
@@ -113,11 +114,13 @@ impl ControlPlane {
                 Ok(envelope)
             }
         };
+        // The repeat of a recorded request skips this check: this node can answer it from its own log.
         if let Some(leader) = self
             .older_leader()
             .filter(|_| !self.has_recorded(&event_id))
         {
-            // That leader cannot tell which changes are too new for it.
+            // A leader with an older release would silently drop the settings that it does not know. So the command is
+            // decided here as a trial, which records nothing, to see whether that leader can read the result.
             let envelope = decide(&self.catalog()).ok();
             let too_new = envelope
                 .and_then(|envelope| self.consensus().check_readable(leader, &envelope).err());

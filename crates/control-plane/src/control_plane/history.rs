@@ -39,7 +39,8 @@ impl ControlPlane {
         &self,
         event_id: Option<&EventId>,
     ) -> Result<Arc<Catalog>, JournalError> {
-        // In this order, because the event may be applied in between.
+        // The catalog is read first. In the other order, the event could be applied between the two reads, and the
+        // repeat would get a catalog that already contains it.
         let latest = self.catalog();
         match event_id.and_then(|id| self.consensus().recorded_at(id)) {
             Some(revision) => self.catalog_at(Revision(revision.0 - 1)).await,

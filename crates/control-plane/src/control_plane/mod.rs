@@ -196,6 +196,7 @@ impl ControlPlane {
     /// # Errors
     /// [`Behind`] if the revision is not applied within `max_wait`.
     pub async fn wait_for(&self, wanted: Revision, max_wait: Duration) -> Result<(), Behind> {
+        // The view publishes a revision after its matcher, so calls are routed by that revision when the wait ends.
         let mut revision = self.inner.view.revision();
         let reached = timeout(max_wait, revision.wait_for(|at| *at >= wanted)).await;
         if matches!(reached, Ok(Ok(_))) {

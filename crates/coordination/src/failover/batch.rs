@@ -1,3 +1,5 @@
+//! The copy of a call, and the batches in which changes of copies are stored and sent.
+
 use std::collections::HashMap;
 
 use bytes::Bytes;

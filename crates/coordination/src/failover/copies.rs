@@ -1,3 +1,5 @@
+//! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
+
 use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::Thread;
@@ -12,7 +14,7 @@ use super::own::{OwnCopies, Place};
 use super::take_overs::{TakeOver, TakeOvers};
 use super::{Orphan, Process};
 
-/// The largest facts of a call, so that each batch fits into a gRPC message.
+/// The maximum size of a call's saved state (its facts), so that each batch fits into a gRPC message.
 const MAX_FACTS_OCTETS: usize = 1 << 20;
 
 /// The copies of this node's calls, and those that it holds for other nodes. No method waits for I/O.

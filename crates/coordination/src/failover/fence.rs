@@ -33,6 +33,7 @@ pub(super) async fn run(
         let now = Instant::now();
         let mut superseded = Vec::new();
         let mut is_complete = true;
+        // A lapsed lease means that this node may have been paused for long enough to lose calls.
         if now >= lease.min(next_survey) {
             next_survey = now + SURVEY_INTERVAL;
             let epochs = epochs(replication.copies().own().copies());

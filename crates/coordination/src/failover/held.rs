@@ -1,3 +1,5 @@
+//! The standby's side of replication: copies of other nodes' calls, in memory.
+
 use std::time::{Duration, Instant};
 
 use tandem_model::CallId;
@@ -32,6 +34,7 @@ impl HeldCopies {
         batch: Batch,
         now: Instant,
     ) -> Result<(), StaleTerm> {
+        // Only a first batch can begin a term, because the others build on the batches before them.
         if batch.is_first && term > self.term_of(owner) {
             self.release(owner, term);
             self.0.push(Replica {

@@ -1,3 +1,5 @@
+//! Keeps the copies of calls on disk, so that a restarted node can continue them. Unrelated to the log's journal.
+
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -10,7 +12,7 @@ use super::batch::{Batch, CopyMap};
 use super::own::Place;
 use super::{CallCopies, from_wire, to_wire};
 
-/// The file is written anew when it exceeds twice its first length by this many octets.
+/// The file is compacted when it has grown to twice its length after the last compaction, plus this many octets.
 const COMPACTION_SLACK: usize = 4 << 20;
 
 /// The file with the copies of this node's calls: encrypted batches, each after its length in four octets.
@@ -80,6 +82,7 @@ impl Journal {
     }
 
     fn replace(&mut self, copies: &CallCopies) -> io::Result<()> {
+        // The lock is released before any I/O, because the gateway takes it to save calls.
         let batches: Vec<Batch> = {
             let mut own = copies.own();
             own.restart(Place::Disk);

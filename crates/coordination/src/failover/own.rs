@@ -1,3 +1,5 @@
+//! The owner's side of replication: the copies of this process's calls, and the changes still to be stored.
+
 use std::collections::VecDeque;
 
 use bytes::Bytes;
@@ -71,6 +73,7 @@ impl OwnCopies {
             && let Some(id) = backlog.pop_front()
         {
             octets += id.as_str().len();
+            // The backlog has only ids, so a batch always carries the newest state of a call.
             match self.copies.get(&id) {
                 Some(copy) => {
                     octets += copy.facts.len();
@@ -79,6 +82,7 @@ impl OwnCopies {
                 None => batch.ended.push(id),
             }
         }
+        // A first batch is needed even without calls, because it clears the earlier copies.
         (batch.is_first || octets > 0).then_some(batch)
     }
 

@@ -1,3 +1,5 @@
+//! Surveys: a node asks all others about an owner and its calls, before it takes calls over or keeps its own.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -110,6 +112,7 @@ impl Replication {
         };
         for (id, epoch) in epochs {
             let take_over = standby.take_overs.after(&id, epoch);
+            // A take-over counts only after the peer has responded, so a standby that is cut off takes nothing away.
             if take_over.is_some_and(|take_over| take_over.rival.is_none()) {
                 report.superseded.push(id.clone());
             }

@@ -1,3 +1,6 @@
+//! Chooses this node's standby and keeps it up to date. Each change of the standby begins a new *term*, which is
+//! unrelated to Raft's.
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};

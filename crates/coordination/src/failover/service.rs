@@ -1,3 +1,5 @@
+//! The gRPC service through which other nodes store copies of calls here, release them, and send surveys.
+
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 

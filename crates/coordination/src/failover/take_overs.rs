@@ -1,3 +1,5 @@
+//! Remembers the calls that this process has taken over, so that it can tell their former owners.
+
 use std::collections::{HashMap, VecDeque};
 
 use tandem_model::CallId;

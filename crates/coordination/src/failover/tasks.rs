@@ -1,3 +1,5 @@
+//! The start and shutdown of failover, and the recovery of the last process's calls.
+
 use std::collections::HashSet;
 use std::io;
 use std::sync::Arc;
@@ -92,6 +94,7 @@ impl Failover {
     /// Sends the last changes to the disk and the standby. Call it after the calls have ended: other processes continue
     /// the remaining ones.
     pub async fn shutdown(mut self) {
+        // Take-overs stop first, so that no call is adopted after the last copies were written.
         self.watching.shutdown().await;
         self.stop_copying();
         std::mem::take(&mut self.copying).join_all().await;

@@ -1,3 +1,5 @@
+//! Decides when a standby takes over the calls of another gateway.
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -126,6 +128,7 @@ impl Watchdog {
         // Held until the calls are adopted, so that a survey finds each of them either held or taken over.
         let mut standby = self.replication.copies().standby();
         let mut copies = standby.held.close(suspect.owner, suspect.term);
+        // Another node has already continued these calls.
         for id in reports.iter().flat_map(|report| &report.superseded) {
             copies.remove(id);
         }
@@ -147,6 +150,7 @@ pub(super) fn has_failed(
     timeout: Duration,
     now: Instant,
 ) -> bool {
+    // A stored batch is a sign of life too, so the timeout runs from the later of the two.
     liveness.has_ended(replica.owner.incarnation)
         || matches!(liveness.state, NodeState::Silent { since } if now >= since.max(replica.refreshed_at) + timeout)
 }

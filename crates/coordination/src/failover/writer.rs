@@ -25,6 +25,7 @@ pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Recei
         let is_stopping = is_stopped();
         let written_at = Instant::now();
         let result = journal.write(copies);
+        // Reported once, because the write is tried again every second.
         if let Err(error) = &result
             && !has_failed
         {
@@ -39,6 +40,7 @@ pub(super) fn run(copies: &CallCopies, mut journal: Journal, stop: &watch::Recei
         }
         while !is_stopped() && (has_failed || copies.own().is_up_to_date(Place::Disk)) {
             match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
+                // Without calls, the age of the file does not matter, and it needs no refresh.
                 _ if !has_failed && calls == 0 => park(),
                 Some(left) => park_timeout(left),
                 None => break,

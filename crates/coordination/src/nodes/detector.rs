@@ -41,6 +41,7 @@ impl Nodes {
                 .iter()
                 .map(|(node, address)| self.watch_member(*node, address));
             tokio::select! {
+                // Without other members, `join_all` would resolve at once and the loop would spin.
                 _ = join_all(watches), if !others.is_empty() => {}
                 () = self.members_changed(&others) => {}
             }
@@ -98,6 +99,7 @@ impl Nodes {
     async fn next_pulse(&self, node: NodeId, address: &str, mut hold: Duration) -> Pulse {
         let mut pause = FIRST_RETRY;
         loop {
+            // Only the first request is held. After a failure, the member should answer at once.
             let request = self.request_pulse(node, address, std::mem::take(&mut hold));
             if let Ok(Some(pulse)) = timeout(HEARTBEAT_EXPIRY, request).await {
                 return pulse;

@@ -8,7 +8,7 @@ use tokio::sync::watch;
 use super::{Incarnation, Links, Liveness, NodeState, Pulse};
 use crate::lock;
 
-/// What this node has heard from the other members.
+/// The last heartbeat, the liveness and the link of each other member.
 #[derive(Default)]
 pub(super) struct Members {
     heartbeats: Mutex<HashMap<NodeId, LastHeartbeat>>,

@@ -213,6 +213,7 @@ impl Nodes {
 
     fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {
         let Some((pulse, since)) = self.pulse_of(node) else {
+            // Without a heartbeat, only the membership says that the node is a gateway.
             let member = member.filter(|member| member.roles.gateway)?;
             return Some(GatewayView {
                 node,

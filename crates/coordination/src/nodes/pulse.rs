@@ -1,3 +1,5 @@
+//! The content of a heartbeat, which the code calls a *pulse*. These are not Raft's heartbeats.
+
 use std::time::Duration;
 
 use tandem_consensus::SchemaLevel;

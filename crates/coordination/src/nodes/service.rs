@@ -1,3 +1,5 @@
+//! Answers requests for this node's heartbeat. It holds each request, so that the end of this process breaks one.
+
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 

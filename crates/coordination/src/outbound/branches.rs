@@ -16,6 +16,7 @@ pub(super) fn branches(
     registry: &PhoneRegistry,
     mut request: OutboundRequest,
 ) -> Vec<(OutboundRequest, Option<NodeId>)> {
+    // The ring needs the answer of every branch, even if the requester does not wait for it.
     request.wait_until_answered = true;
     request.role.get_or_insert(BranchRole::Standby);
     let Some(phones) = request.dial.phones.take() else {

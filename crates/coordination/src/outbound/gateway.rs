@@ -104,6 +104,7 @@ impl SharedCall {
     /// abandoned.
     pub(crate) async fn wait(self) -> Result<(), CallFailed> {
         self.waiting.fetch_add(1, Ordering::Relaxed);
+        // A guard, because a requester that disconnects drops this future in the middle of the wait.
         let waiter = Waiter { shared: &self };
         waiter.shared.answer.clone().await
     }
@@ -275,6 +276,7 @@ impl RecentCalls {
         self.forget(now);
         let call = request.call.clone();
         let before = self.calls.get(&call);
+        // A request that was not taken has sent no INVITE, so its repeat may begin the call.
         if let Some(before) = before.filter(|begun| !matches!(begun.peek(), Some(Err(_)))) {
             return before.clone();
         }

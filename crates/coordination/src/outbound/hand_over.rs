@@ -98,6 +98,7 @@ impl GatewayStream {
             // The stream was closed before `go` was sent.
             return Ok(Err(gateway_unreachable("the connection was lost")));
         }
+        // From here on the INVITE may be out. Only the gateway's own refusal allows trying another one.
         let call = match self.next(PLACED_TIMEOUT).await {
             Some(FromGateway::Placed(placed)) => from_wire::placed(placed),
             Some(FromGateway::NotTaken(why)) => return Ok(Err(from_wire::not_taken(&why))),

@@ -107,6 +107,7 @@ impl Outbound {
             && let Some(node) = self.find_placed(&request.call).await
         {
             tracing::debug!(call = %request.call, node, "repeated request joins its call");
+            // A repeat is not counted in the metrics, because its first request was.
             return match self.offer(node, request).await? {
                 Ok(call) => Ok(call),
                 // That gateway has placed the call before, so no other one may be tried.
@@ -138,6 +139,7 @@ impl Outbound {
         loop {
             let placed = self.decide_placement(&wanted, &tried);
             *metric = CallPlaced::of(&placed);
+            // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
             let node = match preferred.take() {
                 Some(node) => node,
                 None => placed.outcome.inspect_err(|unplaced| {
@@ -222,6 +224,7 @@ tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for
         if self.gateway.has_placed(call) {
             return Some(self.nodes.plane().node_id());
         }
+        // A gateway that is away is not asked, because each request would wait for its timeout.
         let others = self
             .nodes
             .gateways()

@@ -1,3 +1,5 @@
+//! Types for moving a live call to another room.
+
 use tandem_model::{Attributes, CallId, RoomName};
 
 /// A request to move the participant of a call on this node to another room.

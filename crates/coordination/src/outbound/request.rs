@@ -1,3 +1,5 @@
+//! The request for an outbound call and its results, as they pass between the API and a gateway.
+
 use std::time::Duration;
 
 use tandem_dispatch::account_attributes;
@@ -180,6 +182,7 @@ impl OutboundRequest {
         let media: MediaConfig = options.media.as_deref().cloned().unwrap_or_default();
         dial.trunk.media = Some(media.overlaid(dial.trunk.media.take().unwrap_or_default()));
         let participant = &mut self.participant;
+        // The account's identity, name and attributes could reveal the callee.
         if participant.hide_phone_number {
             return self;
         }
@@ -197,6 +200,7 @@ impl OutboundRequest {
                 field.clone_from(value);
             }
         }
+        // The request's attributes are added last, so that they override the account's.
         let own = std::mem::replace(&mut participant.attributes, account_attributes(account));
         participant.attributes.extend(own);
         self

@@ -83,6 +83,7 @@ impl<'a> Ring<'a> {
             self.place(step);
             if let Some(winner) = self.first_answer(&mut failure).await {
                 tracing::debug!(call = %winner.id, node = winner.node, "branch answered first");
+                // Reported first, so that the caller does not wait until the other branches have ended.
                 report(Ok(winner));
                 return self.end_branches(ReasonCode::AnsweredElsewhere).await;
             }
@@ -112,7 +113,7 @@ impl<'a> Ring<'a> {
         }
     }
 
-    /// Connects the first branch that is answered. `failure` keeps the most telling failure.
+    /// Connects the first branch that is answered. `failure` keeps the most informative failure.
     async fn first_answer(&mut self, failure: &mut PlaceError) -> Option<Branch> {
         while !self.is_stopped {
             let event = tokio::select! {
@@ -131,6 +132,7 @@ impl<'a> Ring<'a> {
                     is_lead,
                     result: Ok(ringing),
                 } => self.await_outcome(id, is_lead, ringing),
+                // If this branch cannot be connected, it stays unsettled and the others ring on.
                 Event::Outcome(branch, Ok(())) => {
                     if let Some(call) = self
                         .outbound
@@ -185,6 +187,7 @@ impl<'a> Ring<'a> {
                     .await
             }))
             .await;
+            // A branch that is placed only now would ring on, so it is ended in the next round.
             match self.events.next().await {
                 Some(Event::Placed {
                     id,

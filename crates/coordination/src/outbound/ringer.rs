@@ -1,3 +1,5 @@
+//! Runs each ring of `ring.rs` as a task, so that SIP threads and API requests can start and stop it.
+
 use std::sync::{Arc, Mutex};
 
 use futures::FutureExt as _;
@@ -33,6 +35,7 @@ impl RingHandle {
         let (sender, detached) = oneshot::channel();
         let stop = async move {
             match detached.await {
+                // The handle was detached, so nothing can stop the ringing through it any more.
                 Ok(()) => std::future::pending().await,
                 Err(_) => reason,
             }

@@ -1,4 +1,4 @@
-//! Copies the records of the other nodes, and sweeps the own ones.
+//! Copies the phone records of the other nodes, and sweeps this node's location service.
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -35,6 +35,7 @@ impl PhoneRegistry {
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut shards = (0..SHARDS).cycle();
+        // This node counts as followed, so that it never asks itself.
         let mut followed = HashSet::from([self.plane.node_id()]);
         let mut followers = FuturesUnordered::new();
         loop {
@@ -71,6 +72,7 @@ impl PhoneRegistry {
             else {
                 if !std::mem::replace(&mut is_lost, true) {
                     tracing::debug!(node, "lost contact to the phones of a member");
+                    // One shard at a time, because SIP threads wait for the lock.
                     for shard in 0..SHARDS {
                         self.with_locations(|locations| locations.handle_node_lost(node, shard));
                         yield_now().await;

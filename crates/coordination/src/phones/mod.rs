@@ -78,7 +78,7 @@ impl PhoneRegistry {
         });
     }
 
-    /// Sets the counts that an account's phones show. They last as long as any node runs.
+    /// Sets the counts of waiting messages that an account's phones show. They last as long as any node runs.
     pub fn set_messages(&self, account: &AccountId, messages: MessageSummary) {
         let revision = self.plane.catalog().revision();
         self.with_locations(|locations| locations.set_messages(account, revision, messages, now()));

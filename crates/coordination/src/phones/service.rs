@@ -1,3 +1,5 @@
+//! Serves this node's changes of phone records to the other nodes, by long polling.
+
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -32,6 +34,7 @@ impl Phones for PhonesService {
         &self,
         request: Request<wire::PhoneCursor>,
     ) -> Result<Response<wire::PhoneChanges>, Status> {
+        // Upgraded for each use, so that a waiting request does not delay the shutdown.
         let registry = || {
             self.registry
                 .upgrade()

@@ -1,3 +1,5 @@
+//! The owners of quotas, and the quotas that a call counts for.
+
 use std::fmt;
 
 use tandem_model::{

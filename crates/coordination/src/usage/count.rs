@@ -1,3 +1,5 @@
+//! The counters of one quota owner at one node, and their sum over all nodes.
+
 use tandem_model::ReasonCode;
 
 use super::{Budget, Denied};
@@ -27,6 +29,7 @@ pub(super) struct Count {
 impl Count {
     /// The count at a later time. A clock that is set back does not begin the day again.
     pub(super) fn at(mut self, now: u64) -> Self {
+        // A count more than a day ahead comes from a wrong clock, and would otherwise last until that day.
         if self.day < now / DAY_MS || self.day > now / DAY_MS + 1 {
             self.day = now / DAY_MS;
             self.calls = 0;
@@ -95,6 +98,7 @@ impl Totals {
             ),
         ];
         for (reason, limit, needed) in limits {
+            // A limit of 0 means unlimited.
             if limit > 0 && needed > u64::from(limit) {
                 let field = reason.code().replace('-', "_");
                 let text = format!("{owner} has reached its limit {field} = {limit}");

@@ -105,6 +105,7 @@ impl Usage {
         self.admit(call, budgets)?;
         let began = tokio::time::Instant::now();
         let mut outcome = self.confirm(call, budgets).await;
+        // The first exchange has measured the round trip. Competing calls must pause for longer to miss each other.
         let longest_pause = RETRY_PAUSE + 2 * began.elapsed();
         for _ in 0..MAX_RETRIES {
             if outcome.is_ok() {
@@ -134,6 +135,7 @@ impl Usage {
         let report = self.ledger().own_report(owners, now_ms());
         self.exchange(report).await;
         self.change(|ledger, now| {
+            // The totals already contain this call.
             ledger
                 .check(budgets, 0, now)
                 .inspect_err(|_| ledger.cancel(call, now))
@@ -150,6 +152,7 @@ impl Usage {
             .keys()
             .copied()
             .collect();
+        // A node without a recent heartbeat is left out, because each call would wait for its timeout.
         others.retain(|node| {
             *node != self.nodes.plane().node_id()
                 && self
@@ -182,7 +185,7 @@ impl Usage {
     /// Adds the talk time since the last tick. Returns the calls whose minutes are used up.
     fn count_talk_time(&self) -> Vec<CallId> {
         let catalog = self.nodes.plane().catalog();
-        // An operator who raises the limit of a trunk or account saves its live calls.
+        // Limits are read from the present catalog, so that raising one keeps live calls from being cut off.
         let limit = |budget: &Budget| {
             if let QuotaOwner::Account(id) = &budget.owner
                 && let Some(account) = catalog.accounts().by_id(id.as_str())

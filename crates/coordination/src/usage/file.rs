@@ -102,6 +102,7 @@ impl Usage {
                     has_failed = true;
                 }
             }
+            // Also after a failure, so that calls do not wait for a disk that is broken.
             self.file.attempted.send_replace(changes);
         }
     }

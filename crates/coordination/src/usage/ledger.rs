@@ -1,3 +1,5 @@
+//! The bookkeeping of quotas. Each node changes only its own counts, and keeps the newest version of the others'.
+
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use tandem_consensus::NodeId;
@@ -75,6 +77,7 @@ impl Ledger {
 
     pub(super) fn resume(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
         if !self.calls.contains_key(call) {
+            // The process that admitted the call has already counted it for the day.
             self.add_call(call, budgets, 0, now);
             self.answer(call, now);
         }
@@ -189,6 +192,7 @@ impl Ledger {
                 .entry(node)
                 .or_default();
             if count.version > known.version {
+                // The time of arrival replaces the sender's time, so that expiry does not depend on its clock.
                 *known = Count {
                     updated_at: now,
                     ..count
@@ -240,7 +244,7 @@ impl Ledger {
         (!report.counts.is_empty() || !report.destinations.is_empty()).then_some(report)
     }
 
-    /// Has everything sent again, for nodes that have missed a report.
+    /// Marks all counts and destinations as unsent, for nodes that have missed a report.
     pub(super) fn resend(&mut self) {
         self.unsent = self.own_owners();
         self.has_unsent_destinations = true;

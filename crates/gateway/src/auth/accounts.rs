@@ -82,6 +82,7 @@ impl Authenticator {
         let plane = &self.services.plane;
         let catalog = plane.catalog();
         let user = std::str::from_utf8(credentials.username()).ok()?;
+        // An unknown user is checked against another account, so that the time taken does not show which users exist.
         let account = catalog.accounts().by_user_or_decoy(user)?;
         let Ok(password) = plane.vault().open(account.spec.password.as_ref()?) else {
             tracing::error!(

@@ -171,6 +171,7 @@ impl Authenticator {
         let now = Instant::now();
         let is_right = !self.is_locked_out(source, user, now) && is_right;
         let mut nonces = self.shared.nonces(principal);
+        // A wrong password uses up no nonce count, so a forged request cannot spoil the next one of the real peer.
         let nonce = if is_right {
             nonces.accept(credentials, source, unix_s)
         } else {
@@ -181,6 +182,8 @@ impl Authenticator {
             self.count_credentials(source, user, is_right, edge, now);
         }
         match (is_right, nonce) {
+            // Without a fresh nonce the attempt was not counted, so the result must not show whether the password is
+            // right.
             (_, Nonce::Stale) => CredentialCheck::Stale,
             (_, Nonce::Foreign) => CredentialCheck::Missing,
             (false, Nonce::Fresh) => CredentialCheck::Wrong,

@@ -156,6 +156,7 @@ pub(super) fn is_listed(call: &LiveCall, source: IpAddr, services: &Services) ->
         }
         Side::Outbound(_) => {
             let matcher = services.plane.matcher();
+            // The numbers are swapped, to find the trunk that would admit a call from the callee back to us.
             let decision = matcher.evaluate(&Attempt {
                 called: &call.facts.caller,
                 caller: &call.facts.called,

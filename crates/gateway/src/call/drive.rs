@@ -43,6 +43,7 @@ impl LiveCall {
     }
 
     pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
+        // The table has already removed the deadline that was due. `drive` sets the next one.
         self.deadline = None;
         self.state_machine.handle_timeout(cx.now);
         if self.announcement.handle_timeout(cx.now) {
@@ -62,11 +63,13 @@ impl LiveCall {
 
     /// Carries out the outputs of the call until there are none, then sets its timer.
     pub(super) fn drive(&mut self, cx: &mut CallContext<'_>) {
+        // Without a lease, another node may have taken the call over. The outputs stay queued until that is known.
         if self.is_finished || cx.failover.awaits_lease(self, cx.services, cx.now) {
             return;
         }
         resume::advance(self, cx);
         while !self.is_finished {
+            // Outputs come first: the state machine must be drained before it gets the next response of a callee.
             if let Some(output) = self.state_machine.poll_output() {
                 if let Some(input) = self.carry_out(output, cx) {
                     self.handle_input(input, cx.now);
@@ -87,6 +90,7 @@ impl LiveCall {
         sender::find_peer_addresses(self, cx);
         cx.failover.save_soon(self, cx.services, cx.now);
         self.follow_hold(cx);
+        // A released call only waits for the last report of its media leg, and needs no timer.
         let next = self.poll_timeout().filter(|_| self.closing.is_none());
         cx.calls.set_deadline(self, next);
     }
@@ -210,9 +214,11 @@ impl LiveCall {
         }
         self.depart(reason, cx.services);
         self.closing = Some(reason);
+        // Without a leg no statistics will arrive, so the record is complete now.
         if !self.media.close(cx.services) {
             self.finish(None, cx);
         }
+        // The referrer must get a final NOTIFY even if this call has ended without a final response.
         if let Some((referrer, status)) = referrer {
             cx.with_call(referrer, |referrer, cx| {
                 referrer.notify_referrer(status, cx)
@@ -243,6 +249,7 @@ impl LiveCall {
         let complete =
             |entry: &mut _| record::ended(entry, self.final_status, reason, report.as_ref());
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
+        // A call that was taken over goes on at the other node, so its end is not reported here.
         if reason == ReasonCode::TakenOver {
             calls.hand_over(&self.id);
         } else if is_flood {

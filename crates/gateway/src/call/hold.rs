@@ -49,6 +49,7 @@ impl Peer {
 
     /// The state after a negotiation. `direction` is ours.
     fn after(self, direction: Direction) -> Self {
+        // A peer holds a call by refusing our audio, with `sendonly` or `inactive` (RFC 3264 §8.4).
         if direction.sends() {
             Self::Listening
         } else if direction.receives() && matches!(self, Self::Unanswered | Self::SendOnly) {

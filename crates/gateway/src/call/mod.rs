@@ -160,9 +160,9 @@ pub(crate) struct CallContext<'a> {
 }
 
 impl CallContext<'_> {
-    /// Lets a call work. Returns `None` if the call is gone, as it may be for any late event.
+    /// Runs `work` on a call. Returns `None` if the call is gone, as it may be for any late event.
     ///
-    /// The call is out of the table meanwhile, so it can reach a second call in the same way, but not itself.
+    /// The call is out of the table meanwhile, so `work` can reach a second call in the same way, but not this one.
     fn try_with_call<T>(
         &mut self,
         slot: Slot,
@@ -174,12 +174,12 @@ impl CallContext<'_> {
         Some(result)
     }
 
-    /// Lets the call in this slot work, unless it is gone.
+    /// Runs `work` on the call in this slot, unless it is gone.
     pub(crate) fn with_call(&mut self, slot: Slot, work: impl FnOnce(&mut LiveCall, &mut Self)) {
         self.try_with_call(slot, work);
     }
 
-    /// Lets the call with this id work, unless it has ended.
+    /// Runs `work` on the call with this id, unless it has ended.
     pub(crate) fn with_call_by_id(
         &mut self,
         id: &CallId,
@@ -190,7 +190,7 @@ impl CallContext<'_> {
         }
     }
 
-    /// Lets the call work that has received this INVITE, unless the INVITE has its ACK.
+    /// Runs `work` on the call that has received this INVITE, unless the INVITE has its ACK.
     pub(crate) fn with_invited_call(
         &mut self,
         invite: ServerTx,
@@ -201,7 +201,7 @@ impl CallContext<'_> {
         }
     }
 
-    /// Adds a call to the table, and lets it do its first work.
+    /// Adds a call to the table, and runs `begin` on it.
     fn add_call(&mut self, call: NewCall, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
         let slot = self.calls.insert(|slot| LiveCall::new(slot, call));
         self.shared.add_call();
@@ -214,6 +214,7 @@ impl CallContext<'_> {
 
     /// The id of a new call of this thread.
     fn new_call_id(&self) -> CallId {
+        // Ids are drawn until one maps to this thread, so that requests find the call without a shared table.
         self.command_sender
             .draw_tag(|| CallId::from_random(rand::random()))
     }
@@ -224,6 +225,7 @@ impl CallContext<'_> {
         if self.is_draining {
             return Some(ReasonCode::Draining);
         }
+        // Without a log the catalog is empty, and the matcher would refuse every call for good.
         (!self.services.plane.has_log()).then_some(ReasonCode::NotReady)
     }
 }

@@ -98,8 +98,8 @@ impl LiveCall {
         }
     }
 
-    /// The owner of calls that the peer requests by REFER. Otherwise the holder of a limited key could call an
-    /// accomplice, who refers the call anywhere.
+    /// The owner of calls that the peer requests by REFER, which inherit the limits of this call. Otherwise the holder
+    /// of a limited key could call an accomplice, who refers the call anywhere.
     pub(super) fn call_owner(&self) -> CallOwner {
         match &self.side {
             Side::Outbound(outbound) => outbound.request().owner.clone(),
@@ -113,7 +113,8 @@ impl LiveCall {
         }
     }
 
-    /// `None` for an outbound call: it has the credentials of its trunk from the start, or must not use any.
+    /// The trunk and address that select the credentials for challenges to our requests. `None` for an outbound call:
+    /// it has the credentials of its trunk from the start, or must not use any.
     pub(super) fn origin(&self) -> Option<Origin> {
         match &self.side {
             Side::Inbound(inbound) => Some(Origin::new(inbound.trunk.clone(), self.flow.peer.ip())),

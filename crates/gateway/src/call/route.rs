@@ -1,4 +1,4 @@
-//! Finds the call of an event that needs an answer or a clean-up even if the call is gone.
+//! Passes events to their calls. These are the events that need a response or a clean-up even if their call is gone.
 
 use std::net::SocketAddr;
 

@@ -139,6 +139,7 @@ impl SessionRefresh {
 
 fn fields(agreed: SessionExpires) -> Vec<(&'static str, String)> {
     let mut fields = vec![("Session-Expires", agreed.value())];
+    // A 2xx that leaves the refreshes to the peer must require the extension (RFC 4028 §9).
     if agreed.refresher == Some(Refresher::Uac) {
         fields.push(("Require", "timer".to_owned()));
     }

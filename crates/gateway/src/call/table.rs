@@ -63,7 +63,7 @@ impl CallTable {
         self.calls.remove(slot);
     }
 
-    /// `None` also for the call that is working.
+    /// `None` also for a call that is lent out.
     pub(super) fn get(&self, slot: Slot) -> Option<&LiveCall> {
         self.calls.get(slot)?.as_deref()
     }

@@ -62,7 +62,7 @@ impl Load {
         count * self.of_node / self.of_thread.max(1)
     }
 
-    /// The share with which the unconfirmed calls of its owner leave one free call for each `ratio` of them.
+    /// The most unconfirmed calls of one holder: `ratio` times the free capacity, so that it shrinks as the node fills.
     fn share(self, ratio: usize) -> usize {
         let free = self.capacity.saturating_sub(self.of_node);
         (ratio * free).max(self.capacity / 4).max(MIN_SHARE)
@@ -172,6 +172,7 @@ impl CallShares {
         if wasted.is_some_and(|wasted| !wasted.wait(WASTED_BY_SOURCE, now).is_zero()) {
             return Admission::Refuse;
         }
+        // A source at its limit can only replace one of its own calls, so it takes nothing from others.
         if load.scale(self.strangers.count(call.source)) >= load.share(1).min(self.max_unconfirmed)
         {
             let oldest = self.strangers.oldest_of(call.source).filter(is_overdue);
@@ -185,6 +186,8 @@ impl CallShares {
         if has_room && self.wasted_by_all.wait(WASTED_BY_ALL, now).is_zero() {
             return Admission::Admit;
         }
+        // Strangers have used up their common share, perhaps with forged sources. A few calls still get in, at the
+        // expense of the source with the most calls, or else of the oldest call.
         let of_largest = self.strangers.largest().map(|(_, oldest)| oldest);
         let overdue = of_largest
             .into_iter()
@@ -196,6 +199,8 @@ impl CallShares {
             overdue.map(|(_, slot)| Admission::Replace(slot))
         };
         let key = self.hasher.hash_one((call.source, call.sip_call_id));
+        // A forger cannot open a connection, and a flood rarely retransmits. Callers that do either get a larger
+        // budget.
         let is_persistent = call.has_connection || self.ignored.get(&key).is_some();
         self.ignored.entry(key);
         let exception = exception.filter(|_| {
@@ -205,6 +210,7 @@ impl CallShares {
                 self.exceptions_of_all.take(EXCEPTIONS, now)
             }
         });
+        // Nothing is retransmitted over a connection (RFC 3261 §17.1.1.2), so silence would only make that caller wait.
         exception.unwrap_or(if call.has_connection {
             Admission::Refuse
         } else {

@@ -95,6 +95,7 @@ impl Edge {
             .filter(|other| other.thread() != own)
         {
             if other.post(GatewayCommand::Verified(peer)).is_err() {
+                // That thread's queue is full, so the next verification announces the source again.
                 *announced_at = None;
             }
         }
@@ -105,14 +106,16 @@ impl Edge {
         *self.verified.entry(peer.into()) = Some(now);
     }
 
-    /// Whether responses may be larger and more than their requests. A stranger may have forged the address of a victim.
+    /// Whether responses may be larger or more numerous than the requests. A stranger may have forged the address of a
+    /// victim.
     pub(crate) fn may_amplify(&self, flow: Flow) -> bool {
         self.config.has_detailed_refusals
             || flow.transport.is_reliable()
             || self.is_known(flow.peer.ip())
     }
 
-    /// Whether a peer gets the uniform refusal in place of this reason. A call to an open trunk earns no details.
+    /// Whether a peer gets the uniform refusal in place of this reason. Having reached an open trunk does not entitle a
+    /// peer to the reason.
     pub(crate) fn hides_reason(
         &self,
         reason: ReasonCode,

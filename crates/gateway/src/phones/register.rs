@@ -31,6 +31,7 @@ impl Phones {
             message: request,
             flow,
         } = incoming;
+        // Before authentication, because a retransmission has a used nonce count and would be challenged again.
         let fingerprint = self.accepted.fingerprint(request, flow.peer);
         if self.accepted.contains(fingerprint, now)
             && let Some(headers) = self.repeat_registration(request, flow)
@@ -77,6 +78,7 @@ impl Phones {
             return Err(Refusal::OTHER_ACCOUNT);
         }
         let request = Register::parse(request, flow, &self.config.registrar.policy)?;
+        // A phone may still remove its bindings at a draining gateway.
         if self.is_draining && request.adds_bindings() {
             return Err(Refusal::UNAVAILABLE);
         }

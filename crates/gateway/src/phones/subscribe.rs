@@ -42,6 +42,7 @@ impl Phones {
             message: request,
             flow,
         } = incoming;
+        // A To tag marks the refresh of a subscription, whose first SUBSCRIBE has authenticated.
         let outcome = if request.to().is_ok_and(|to| to.tag().is_some()) {
             self.subscriptions
                 .notifier
@@ -107,6 +108,7 @@ impl Phones {
                     own.notifier.handle_change(account)
                 });
             });
+        // Makes every subscription due for the NOTIFY that sends its phone to another gateway.
         if self.is_draining {
             own.notifier.handle_change_of_all();
         }

@@ -101,6 +101,7 @@ pub(crate) fn account_media(mut media: MediaConfig, account: Option<&Account>) -
         .as_deref()
         .cloned()
         .unwrap_or_default();
+    // An account cannot switch off the encryption that the trunk or the rule requires.
     own.encryption.take_if(|_| is_required);
     // Phones that are set to SRTP need no setting here.
     media.encryption = media

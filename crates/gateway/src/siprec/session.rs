@@ -257,6 +257,7 @@ impl RecordingSession {
                         .sdp
                         .take_answer(&answered.message.session_description().unwrap_or_default());
                     self.stage = Stage::Recording(Box::new(answered.dialog));
+                    // The 200 has created a dialog although no stream is usable, so it needs a BYE.
                     if streams == [None, None] {
                         self.close(endpoint, now);
                         return Some(Outcome::BadMedia);

@@ -81,6 +81,7 @@ impl<'a> TollPolicy<'a> {
         let number = international(number, international_prefix(self.options));
         let dialled = DialledNumber::new(&number, self.home);
         self.check_lists(&dialled)?;
+        // The provider may read a national number by the caller's country, where it may be a premium-rate number.
         if self
             .caller_country
             .is_some_and(|country| Some(country) != self.home)

@@ -129,6 +129,7 @@ impl TrunkMonitor {
         let Some(monitored) = trunk.and_then(|id| self.trunks.get(id)) else {
             return;
         };
+        // The sort is stable, so the order from DNS is kept within both groups.
         targets.sort_by_key(|flow| {
             let probe = monitored
                 .probes
@@ -294,6 +295,8 @@ impl TrunkMonitor {
             Some(registrant) => wanted.as_ref() == Some(registrant.binding()),
             None => false,
         };
+        // A changed binding may belong to another account at the provider, so the old one is removed and not just
+        // replaced.
         if !is_wanted && let Some(owner) = current {
             self.update_task(owner, now, |work| work.remove_registration(endpoint, now));
             // The response to its removal must not change the state of the trunk.
@@ -336,6 +339,7 @@ impl TrunkMonitor {
         for owner in probes {
             self.end_probe(owner, endpoint, now);
         }
+        // A registered trunk stays in the table until the removal of its binding is over.
         match registrant {
             Some(owner) => {
                 self.update_task(owner, now, |work| work.remove_registration(endpoint, now))

@@ -138,6 +138,7 @@ impl PlannerTask {
             })
         };
         let monitored = catalog.outbound_trunks().filter(needs_tasks);
+        // One more than the limit, to notice that it is exceeded.
         self.trunks = monitored.take(MAX_TRUNKS + 1).cloned().collect();
         if self.trunks.len() > MAX_TRUNKS {
             tracing::warn!(
@@ -208,6 +209,7 @@ impl PlannerTask {
                 .iter()
                 .zip(&self.sent)
                 .all(|(one, other)| one.is_same_as(other));
+        // If the queue is full, `sent` stays as it is, and the next tick tries again.
         if !is_known
             && self
                 .command_sender
@@ -262,6 +264,8 @@ fn tasks(
         .as_ref()
         .is_some_and(|options| options.health_interval.is_some());
     let here = gateways.iter().find(|gateway| gateway.node == own);
+    // Every gateway that may call over the trunk probes it, because one may reach what another cannot. Only one
+    // registers, and all nodes with the same view choose the same one.
     let probes = has_interval && here.is_some_and(|here| may_serve(catalog, country, here));
     let registers = registration(spec).is_some()
         && registrar_of(catalog, country, trunk.id.as_str(), gateways) == Some(own);

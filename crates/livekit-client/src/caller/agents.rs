@@ -88,6 +88,7 @@ impl Agents {
             self.supervisor = supervisor(caller);
             return self.start(self.api.clone().keep_only(caller.agents().first().cloned()));
         }
+        // A probe only counts once the server has received it, or a bad connection would look like a dead agent.
         self.supervise(|supervisor| supervisor.handle_timeout(connection.is_data_delivered(), now));
         while let Some(action) = self.supervisor.as_mut().and_then(Supervisor::poll_action) {
             let api = self.api.clone();
@@ -183,6 +184,8 @@ impl RoomApi {
     }
 
     async fn replace(&self, id: &DispatchId, fault: &JobFault) -> Result<(), ServerError> {
+        // The deletion is the lock: every caller in the room supervises its agents, and only the one whose deletion
+        // succeeds creates the new dispatch.
         let Some(agent) = self.delete(id).await? else {
             return Ok(());
         };

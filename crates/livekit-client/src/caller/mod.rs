@@ -74,7 +74,8 @@ impl TrackSink for AudioSender {
 }
 
 impl Caller {
-    /// Takes over the leg. The task never changes it, because the call may be in its next room by then.
+    /// Connects the leg to this caller's mix. The task never changes the leg afterwards, because the call may be in its
+    /// next room by then.
     pub(crate) fn new(
         shared: Arc<Shared>,
         join: Join,
@@ -224,6 +225,7 @@ impl Caller {
 
     /// Takes the server's view of the caller, which API clients may have changed.
     pub(crate) fn update(&mut self, own: wire::ParticipantInfo) {
+        // An empty value is a removal, which the server confirms by leaving the attribute out.
         self.unconfirmed
             .retain(|name, value| own.attributes.get(name).map_or("", String::as_str) != value);
         let mut attributes = from_wire::attributes(own.attributes);

@@ -5,8 +5,7 @@
 //! `MediaSectionsRequirement`.
 //!
 //! A caller is *heard* once the room has an audio track or another phone or, if the caller has a wait policy, an
-//! attendant. An attendant publishes audio, and is not a phone
-//! that rings or has a wait policy.
+//! attendant. An attendant publishes audio, and is not a phone that rings or has a wait policy.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -48,7 +47,7 @@ pub(crate) struct Session<'a> {
     roster: Roster,
     track: SentTrack,
     agents: Agents,
-    /// Whether only an attendant hears the caller, and not every audible participant.
+    /// Whether the caller has a wait policy, so that only an attendant counts as company.
     needs_attendant: bool,
     /// When the session fails for lack of media; `None` while media flows.
     media_deadline: Option<Instant>,
@@ -101,6 +100,7 @@ impl<'a> Session<'a> {
                 change = self.caller.link.changes.recv() => self.handle_change(change)?,
                 _ = ticks.tick() => self.tick(Instant::now())?,
             }
+            // The handlers above only queue their packets.
             self.connection.flush().await;
         }
     }

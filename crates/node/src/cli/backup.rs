@@ -23,6 +23,7 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), F
     let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
     let outcome = fetch(&client, &partial).and_then(|summary| {
         fs::rename(&partial, &args.file)
+            // A rename survives a power failure only once its folder is synced.
             .and_then(|()| sync_folder(&args.file))
             .map_err(|error| file_error(&args.file, &error))?;
         Ok(summary)
@@ -57,6 +58,7 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let summary = restored.map_err(|error| file_error(&args.file, &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
     show(&args.output, &summary_json(&summary), out, record)?;
+    // The remarks below are for people, and would break JSON or YAML.
     if !args.output.is_text() {
         return Ok(());
     }

@@ -10,7 +10,7 @@ use tandem_cli::Fault;
 use super::Cli;
 
 pub(super) fn run(shell: Shell, out: &mut dyn Write) -> Result<(), Fault> {
-    // The generator panics if it cannot write, as to a closed pipe.
+    // The script goes to a buffer first, because the generator panics if a write fails, for example to a closed pipe.
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Cli::command(), "tandem", &mut script);
     out.write_all(&script)?;

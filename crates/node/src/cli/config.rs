@@ -23,6 +23,7 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fa
     match command {
         ConfigCommand::Check { file, output } => {
             let config = load(file)?;
+            // `load` opens no other file, but a bad certificate or sound would also keep the node from starting.
             sip_tls(&config).map_err(|error| Fault::Input(format!("sip.tls: {error}")))?;
             load_sounds(&config)
                 .and_then(|_| load_recording_announcement(&config))

@@ -126,7 +126,7 @@ impl DevArgs {
             calls_without_trunk: CallsWithoutTrunk::FromLoopback,
             ..Sip::default()
         };
-        // This machine sees the reasons of refusals, and no other does.
+        // Only callers on this machine are told why a call is refused.
         if self.bind.iter().all(IpAddr::is_loopback) {
             sip.refusals = Refusals::Detailed;
         } else {

@@ -12,6 +12,7 @@ use super::{Cli, Command, help};
 /// Parses the arguments, passes the command to `run`, and reports a failure in the requested format.
 pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {
     let arguments: Vec<OsString> = std::env::args_os().collect();
+    // Looked up before parsing, so that an error in the arguments also comes in the requested format.
     let output = Output::find_in(&arguments);
     match parse(&arguments) {
         Ok((command, name)) => {
@@ -56,6 +57,7 @@ fn report_usage(error: &clap::Error, output: &Output) -> Exit {
         };
     }
     let text = error.to_string();
+    // clap's first paragraph is the error. The rest are tips and the usage.
     let (message, remedy) = text.split_once("\n\n").unwrap_or((&text, "add --help"));
     let fault = Fault::new(message.trim_start_matches("error: "), remedy.trim());
     output.report(&fault, "tandem")

@@ -91,6 +91,7 @@ fn tcp_listeners(config: &Config) -> Vec<Binding> {
         bindings.push(Binding::new("cluster.listen", cluster.listen));
     }
     bindings.extend(sip_listeners(&config.sip, |transport| {
+        // WebSocket listeners bind TCP ports too.
         transport != Transport::Udp
     }));
     if let Some(address) = config.metrics.listen {
@@ -134,6 +135,7 @@ fn check_port_conflicts(bindings: &[Binding], mistakes: &mut Mistakes<'_>) {
 
 fn check_calls(config: &Config, mistakes: &mut Mistakes<'_>) {
     let pairs = config.rtp.ports.pairs();
+    // `check_ports` already reports a range without any pair.
     if pairs > 0 && config.limits.calls > pairs {
         let text = format!(
             "limits.calls is {}, but rtp.ports {} has ports for {pairs} calls: lower limits.calls, or widen rtp.ports",

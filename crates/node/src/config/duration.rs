@@ -85,6 +85,7 @@ pub(super) fn parse_duration(text: &str) -> Result<Duration, String> {
     let unsigned = text.strip_prefix('+').unwrap_or(text);
     let is_digit = |letter: char| letter.is_ascii_digit();
     let mut units = unsigned.split(is_digit).filter(|unit| !unit.is_empty());
+    // A number without a unit is refused. `humantime` would accept a bare `0`.
     if unsigned.ends_with(is_digit) || !units.all(|unit| UNITS.contains(&unit)) {
         return Err(fault());
     }

@@ -22,6 +22,7 @@ pub(super) fn read(source: &str, mistakes: &mut Mistakes<'_>) -> Option<Config> 
     for error in &errors {
         mistakes.at(error.span().unwrap_or_default(), error.message().to_owned());
     }
+    // After a syntax error, parts of the file may be missing, and further mistakes could be false ones.
     if !errors.is_empty() {
         return None;
     }
@@ -104,6 +105,7 @@ impl Reader<'_, '_> {
             return Ok(DeValue::Array(accepted.collect()));
         }
         schema
+            // The schema knows types and ranges. Only `Deserialize` knows the syntax inside a string.
             .check(value)
             .and_then(|()| deserialize(path.file_with(value.clone())))
             .map_err(|fault| format!("{path}: {fault}"))?;

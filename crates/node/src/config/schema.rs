@@ -172,6 +172,7 @@ impl Schema {
     }
 
     fn check_type(&self, value: &DeValue<'_>) -> Result<(), String> {
+        // The schema of a derived enum has no type of its own, and all its variants are strings.
         let types = if self.one_of.is_empty() {
             self.types()
         } else {

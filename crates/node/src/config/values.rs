@@ -24,6 +24,7 @@ impl PortRange {
     /// Number of calls that the range can carry: each takes an even port and the next one.
     #[must_use]
     pub fn pairs(self) -> usize {
+        // RTP takes an even port, and RTCP the odd one after it (RFC 3550 §11).
         let first = usize::from(self.first).next_multiple_of(2);
         (usize::from(self.last) + 1).saturating_sub(first) / 2
     }

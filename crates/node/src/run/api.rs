@@ -30,6 +30,7 @@ pub(super) fn api_config(
     Ok(ApiConfig {
         http: config.http.listen,
         grpc: config.grpc.listen,
+        // These are the protocols offered by ALPN. gRPC runs only over HTTP/2.
         http_tls: server(config.http.tls, &[b"h2", b"http/1.1"])?,
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
         keys: Keys::new(config.api.keys.iter().map(revealed)),
@@ -53,13 +54,15 @@ pub(super) fn api_config(
             agents: config.webrtc.relay_agents,
         },
         ice_servers: webrtc.and_then(|webrtc| webrtc.ice_servers(config)),
+        // `start_test_phone` sets the address once the phone has bound its port.
         test_phone: None,
         sounds: config.sounds.keys().cloned().collect(),
         refused: refused_networks(config),
     })
 }
 
-/// Starts the phone of the page for calls, if the node accepts the key that the page contains.
+/// Starts the phone behind the page for test calls. The page has the API key of `tandem dev` built in, so a node
+/// without that key needs no phone.
 pub(super) fn start_test_phone(
     config: &Config,
     media: &Media,

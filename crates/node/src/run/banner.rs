@@ -48,6 +48,7 @@ pub(super) fn print(config: &Config, node: &Node) {
         ));
     }
     text.push_str(&format!("export LIVEKIT_URL={url}\n"));
+    // Only the well-known keys of `tandem dev` are printed, never an operator's own secret.
     if let Some((key, secret)) = config
         .api
         .keys

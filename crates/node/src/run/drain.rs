@@ -7,19 +7,20 @@ use tandem_gateway::GatewayCommand;
 use tandem_rooms::Cluster;
 use tandem_sip_io::CommandSender;
 
-/// Passes each change on to the gateway and the rooms, until it is dropped. Other nodes, and the registrations of
-/// trunks, follow the node's heartbeat.
+/// Passes each Drain and Undrain on to the gateway and the rooms, until the future is dropped. Other nodes, and the
+/// registrations of trunks, follow the node's heartbeat instead.
 pub(super) async fn follow_admission(
     coordination: &Coordination,
     rooms: &Cluster,
     gateway: CommandSender<GatewayCommand>,
 ) {
     let mut admission = coordination.nodes().watch_admission();
-    // The API is up before the gateway.
+    // The API starts before the gateway, so a Drain may have arrived already.
     admission.mark_changed();
     while admission.changed().await.is_ok() {
         let is_draining = coordination.nodes().is_draining();
         rooms.set_draining(is_draining);
+        // Otherwise the leadership could come back to a drained node because of its region.
         coordination.plane().decline_lead(is_draining);
         for thread in gateway.to_each() {
             if thread
@@ -49,6 +50,7 @@ pub(super) async fn transfer_leadership(coordination: &Coordination) {
         let heard = coordination.nodes().pulse_of(id);
         heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
     };
+    // Readiness is only a preference: if no voter is ready, the most current one is still tried.
     let Some((next, _)) = voters.max_by_key(|(id, member)| (is_ready(**id), member.matched_index))
     else {
         return;

@@ -11,6 +11,7 @@ use tandem_sip_proto::{OwnPort, RefusedNetworks, Transport};
 /// Returns the targets that are never called: refused networks, and this node's configured ports.
 pub(super) fn refused_networks(config: &Config) -> RefusedNetworks {
     let sip = sip_listeners(config).into_iter().flat_map(|listener| {
+        // Behind a NAT, the advertised address leads back to the same listener.
         let advertised = config.sip.advertised_ip;
         let advertised = advertised.map(|ip| SocketAddr::new(ip, listener.address.port()));
         let all = [Some(listener.address), advertised].into_iter().flatten();

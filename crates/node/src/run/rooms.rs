@@ -17,7 +17,7 @@ use tandem_turn::{Turn, TurnConfig, TurnOwner};
 use super::{SHUTDOWN_TIMEOUT, livekit};
 use crate::peers::{Credentials, relay_config};
 
-/// The rooms of this node, the way to those of all nodes, and the servers that carry their media.
+/// The rooms of this node, access to the rooms of all nodes, and the servers that carry their media.
 pub(super) struct RoomHost {
     here: Rooms,
     all: Cluster,
@@ -111,7 +111,7 @@ pub(super) struct WebRtc {
 }
 
 impl WebRtc {
-    /// Binds the ports; `None` without the role `rooms`, or if an external server has them.
+    /// Binds the ports; `None` without the role `rooms`, or if an external server hosts the rooms.
     async fn start(config: &Config, tls: Option<&Tls>) -> Result<Option<Self>> {
         if !config.node.has_role(Role::Rooms) || config.rooms.livekit.is_some() {
             return Ok(None);
@@ -150,7 +150,8 @@ impl WebRtc {
     }
 }
 
-/// Binds a port. Several nodes may run on one machine for a test; they take other ports, which clients learn from them.
+/// Binds a port. In a test, several nodes may share a machine, so a port in use is replaced by a free one. Clients
+/// learn the actual port from the node.
 fn bind<T>(
     config: &Config,
     key: &str,

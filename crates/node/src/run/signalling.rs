@@ -52,6 +52,7 @@ impl Signalling {
         mut failover: Option<Failover>,
     ) -> Result<Self> {
         let coordination = services.coordination.clone();
+        // All nodes derive the same key, so a caller can answer one gateway's digest challenge at another.
         let nonce_key = services.plane.vault().digest_nonce_key();
         let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
         let resolver_config = resolver_config(config, services.refused.clone());
@@ -94,12 +95,14 @@ impl Signalling {
         let has_no_calls = || coordination.plane().calls().live() == 0;
         let has_no_registrations = || coordination.trunk_states().list().is_empty();
         wait_until(grace, has_no_calls).await;
+        // A draining gateway removes the registrations of its trunks. That needs time even if `grace` is zero.
         wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
         if !has_no_calls() && self.post_to_each(|| GatewayCommand::HangUpAll) {
             tracing::debug!("hanging up the remaining calls");
             wait_until(SHUTDOWN_TIMEOUT, has_no_calls).await;
         }
         self.wait_for_byes().await;
+        // Failover stops last, so that it still records the end of each call and no node resumes an ended one.
         if let Some(failover) = self.failover.take() {
             failover.shutdown().await;
         }
@@ -120,8 +123,10 @@ impl Signalling {
         is_received
     }
 
-    /// Waits until the peers have answered every BYE. A challenged one must be sent again, or the peer keeps the call.
+    /// Waits until the peers have answered every BYE. A peer may challenge a BYE, and keeps the call unless the BYE is
+    /// sent again with credentials.
     async fn wait_for_byes(&self) {
+        // One deadline for all threads, so that more threads do not prolong the shutdown.
         let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
         for thread in self.io.command_sender().to_each() {
             let (done, is_done) = oneshot::channel();
@@ -237,6 +242,8 @@ fn sip_config(
                 header_lines: limits.header_lines,
             },
             max_transactions: limits.transactions,
+            // Branches and tags contain the seed, and must be unique across nodes and restarts (RFC 3261 §8.1.1.7,
+            // §19.3).
             seed: rand::random(),
             refused,
             ..EndpointConfig::default()

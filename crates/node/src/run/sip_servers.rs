@@ -31,6 +31,7 @@ fn host(config: &Sip, bound: IpAddr) -> String {
         .filter(|ip| ip.is_ipv4() == bound.is_ipv4());
     match (&config.advertised_host, advertised.unwrap_or(bound)) {
         (Some(name), _) => name.clone(),
+        // The node does not know which of its addresses phones reach. `tandem account` then shows the API's host.
         (None, ip) if ip.is_unspecified() => String::new(),
         (None, IpAddr::V4(ip)) => ip.to_string(),
         (None, IpAddr::V6(ip)) => format!("[{ip}]"),

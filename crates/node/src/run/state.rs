@@ -45,8 +45,8 @@ impl State {
         &self.coordination
     }
 
-    /// Waits until the node has caught up with the leader. An earlier call would match the trunks and rules of an older
-    /// revision. An isolated node admits calls by its own state after the timeout.
+    /// Waits until the node has caught up with the leader, so that no SIP call is matched to outdated trunks and rules.
+    /// An isolated node gives up after the timeout, and admits calls by the state that it has.
     pub(super) async fn wait_for_recovery(&self) {
         if !self.plane.recovered(CONTACT_TIMEOUT).await {
             tracing::warn!("no leader responds: calls may be matched to outdated trunks and rules");
@@ -88,6 +88,7 @@ async fn open_log(
         None => ControlPlane::open(log, vault).await,
     };
     let (plane, owner) = opened.context("the log")?;
+    // The key can only be checked now, because the check tries it on the secrets in the catalog.
     if let Err(error) = tandem_node::secrets::check_key(config, &plane) {
         drop(plane);
         owner.shutdown().await;

@@ -31,9 +31,9 @@ use wire::worker_message::Message as WorkerMessage;
 
 /// How often the timeouts of jobs are checked.
 const TICK: Duration = Duration::from_millis(250);
-/// The most workers of a cluster.
+/// The maximum number of workers in a cluster.
 const MAX_WORKERS: usize = 4_096;
-/// The characters of a worker's error that are kept.
+/// A worker's error text is cut to this many characters.
 const MAX_ERROR_LEN: usize = 1_024;
 
 /// The workers of all nodes, and the jobs of this node's rooms. A clone is another handle to them.
@@ -148,6 +148,7 @@ impl Agents {
         if request.agent_name.is_empty() {
             self.rooms.changed().include_all();
         }
+        // Rooms that exist already may have jobs for the new worker.
         self.rooms.mark_all_changed();
         Some(RegisteredWorker {
             agents: self.clone(),
@@ -234,7 +235,7 @@ impl State {
 }
 
 impl RegisteredWorker {
-    /// Takes a message of the worker. Messages about jobs of other nodes are ignored.
+    /// Handles a message from the worker. Messages about jobs of other nodes are ignored.
     pub(crate) fn handle(&self, message: WorkerMessage) {
         let id = &self.registration.id;
         let agents = &self.agents;
@@ -244,6 +245,7 @@ impl RegisteredWorker {
                 let status = WorkerStatus {
                     is_full: update.draining
                         || update.status() == wire::update_worker_status::Status::WsFull,
+                    // The comparison is also false for NaN, which `clamp` would let through.
                     load: if update.load >= 0.0 {
                         update.load.min(1.0)
                     } else {
@@ -267,6 +269,7 @@ impl RegisteredWorker {
                     agents.change(|state, _| state.dispatcher.claim(id, job));
                 }
             }
+            // The node with the worker's WebSocket answers these, in `worker.rs`.
             WorkerMessage::Register(_) | WorkerMessage::Ping(_) => {}
         }
     }
@@ -293,7 +296,8 @@ impl RegisteredWorker {
                 token,
             })
         });
-        // Only now has an earlier agent with the same identity been removed.
+        // Sent in a second change: the outputs of the first one remove an earlier agent with the same identity, and
+        // that must happen before the new agent joins.
         if let Some(assignment) = assignment {
             self.agents
                 .change(|state, _| state.send(id, Message::Assignment(assignment)));

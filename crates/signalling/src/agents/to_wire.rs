@@ -80,6 +80,7 @@ pub(super) fn claims<'a>(
         name: response.participant_name,
         metadata: response.participant_metadata,
         attributes,
+        // This kind keeps the token from registering a worker, although it has the grant `agent`.
         kind: "agent",
         tandem_room_sids: BTreeMap::from([(job.room.name.as_str(), job.room.sid.as_str())]),
         tandem_job: JobClaim {

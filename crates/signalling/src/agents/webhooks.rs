@@ -17,7 +17,7 @@ struct JobFields {
     job: Value,
 }
 
-/// The event for a job that has entered a new phase, with the end that a stop of the node would cause.
+/// The event for a job that has entered a new phase, and the final event to send if this node stops first.
 pub(super) fn report(job: &Job) -> Report {
     let event = |name, shown: &wire::Job| {
         let fields = JobFields {

@@ -1,4 +1,5 @@
-//! What a client may cause on this node. Budgets belong to its identity and its room, and so survive a rejoin.
+//! Limits on the work that a client causes on this node. Budgets belong to its identity and its room, and so survive a
+//! rejoin.
 
 use std::hash::Hash;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -8,7 +9,8 @@ use tandem_limits::RecentMap;
 use tandem_model::RoomName;
 use tandem_rooms::Budget;
 
-/// The most identities, and the most rooms, whose budgets are remembered. Sessions keep their own beyond that.
+/// The most identities, and the most rooms, whose budgets are remembered. A running session keeps its budgets even if
+/// the table has forgotten them.
 const CAPACITY: usize = 32_768;
 /// While a room is beyond its budget, everything counts this many times for the identity that causes it. So the largest
 /// users meet their own limit, and the others notice nothing.
@@ -97,6 +99,7 @@ impl Budgets {
         now: Instant,
     ) -> Result<Allowance, Duration> {
         let allowance = self.allowance(room, identity, now);
+        // A debt for signalling also delays a join, because the request to join is itself signalling.
         let waits = [Resource::Joins, Resource::Signalling]
             .map(|resource| allowance.overdrawn_until(resource, now));
         if let Some(until) = waits.into_iter().flatten().max() {
@@ -134,6 +137,7 @@ impl<K: Eq + Hash> Table<K> {
 impl Allowance {
     /// Counts work that has been done.
     pub(super) fn spend(&self, resource: Resource, amount: usize, now: Instant) {
+        // A room beyond its budget refuses nobody: a hard limit would let one guest lock the others out.
         let room_has_it = locked(&self.room.0)[resource as usize].try_spend(amount, now);
         // One large request of an ordinary client must not stop its pings for long, only because others crowd its room.
         let max_surcharge = resource.limit().of_identity as usize;

@@ -1,3 +1,5 @@
+//! The signalling connection of a client: a WebSocket, or a gRPC stream from the node that has the WebSocket.
+
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
@@ -41,6 +43,7 @@ impl Transport {
                     Ok(Frame::Binary(octets)) => return Some(octets),
                     // No current client sends JSON. These frames count against the budget, and mean nothing.
                     Ok(Frame::Text(text)) => return Some(filler(text.len())),
+                    // Returned as empty messages, so that a flood of control frames counts against the budget too.
                     Ok(Frame::Ping(_) | Frame::Pong(_)) => return Some(Bytes::new()),
                     Ok(Frame::Close(_)) => return None,
                     Err(error) => {
@@ -199,13 +202,15 @@ impl Connection {
                 .allowance
                 .overdrawn_until(Resource::Signalling, Instant::now())
             {
-                // The wait ends early only with the transport.
+                // `fill_backlog` returns before the time is up only if the transport has ended.
                 if timeout_at(until.into(), self.fill_backlog()).await.is_ok() {
                     return None;
                 }
             }
             let octets = self.next_frame().await?;
+            // Charged before decoding, so that malformed frames cost as much as valid ones.
             self.charge(cost(&octets));
+            // A ping or pong of the WebSocket.
             if octets.is_empty() {
                 continue;
             }
@@ -243,6 +248,7 @@ impl Connection {
             return Some(octets);
         }
         let Some(transport) = &mut self.transport else {
+            // The end has been reported once. The session's loop would spin if this returned again.
             return std::future::pending().await;
         };
         let octets = transport.receive().await;

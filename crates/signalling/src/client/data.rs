@@ -16,6 +16,7 @@ pub(super) fn from_client(
     last_sequence: &mut u32,
 ) -> Option<Data> {
     let mut packet = wire::DataPacket::decode_bounded(octets).ok()?;
+    // A client that resumes may send reliable packets again. The sequence 0 means that it does not number them.
     if is_reliable && packet.sequence > 0 {
         if packet.sequence <= *last_sequence {
             return None;
@@ -24,6 +25,7 @@ pub(super) fn from_client(
     }
     // The channel decides, as some clients state the wrong kind.
     packet.kind = i32::from(!is_reliable);
+    // Overwritten, so that a client cannot pose as another participant.
     packet.participant_sid = from.sid.to_string();
     // Agents publish transcripts in the name of the speaker.
     let is_text = matches!(

@@ -1,3 +1,5 @@
+//! The queue through which the room and the media reach the task of a session.
+
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -71,6 +73,7 @@ impl ParticipantSink for EventSink {
     fn room_event(&self, event: RoomEvent) {
         if let RoomEvent::Removed(reason) = event {
             self.post(Event::Removed(reason));
+            // The queue may be full, or the session may be stuck in sending to a client that does not read.
             self.removal.notify_one();
         }
     }

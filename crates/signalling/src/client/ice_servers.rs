@@ -1,3 +1,5 @@
+//! The TURN addresses and credentials that a client gets when it joins or resumes.
+
 use std::net::IpAddr;
 
 use tandem_turn::{Lease, Turn};

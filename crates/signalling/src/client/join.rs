@@ -200,7 +200,7 @@ pub(crate) fn join_request(parameter: &str) -> Result<wire::JoinRequest, Refusal
     if parameter.is_empty() {
         return Err(wrong("is required"));
     }
-    // Both alphabets are in use.
+    // Clients use both the standard and the URL-safe alphabet (RFC 4648 §4 and §5).
     let parameter = parameter.replace('+', "-").replace('/', "_");
     let wrapped = BASE64
         .decode(parameter)
@@ -210,6 +210,7 @@ pub(crate) fn join_request(parameter: &str) -> Result<wire::JoinRequest, Refusal
     let mut request = wrapped.join_request;
     if wrapped.compression == i32::from(wire::wrapped_join_request::Compression::Gzip) {
         let mut inflated = Vec::new();
+        // The limit stops a compression bomb. One more octet is read, so that the check below sees the excess.
         let mut decoder = GzDecoder::new(&*request).take(MAX_REQUEST_LEN + 1);
         decoder
             .read_to_end(&mut inflated)

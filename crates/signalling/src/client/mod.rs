@@ -173,10 +173,12 @@ impl Signal {
         let joiner = parsed.joiner(claims)?;
         let now = Instant::now();
         let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
+            // Rounded up, so that a client which waits this long is admitted.
             let seconds = wait.as_secs() + 1;
             let text = format!("this identity has joined too often, or has sent too much: try again in {seconds} s");
             (StatusCode::TOO_MANY_REQUESTS, text)
         })?;
+        // Decoded only after the admission, because inflating up to 1 MiB is work that the budget must limit.
         let request = request()?;
         allowance.spend(Resource::Signalling, request.message.encoded_len(), now);
         joiner.check(&request.message)?;
@@ -209,6 +211,7 @@ impl Signal {
             Origin::Client => (false, None),
             Origin::Node(media_node) => (true, media_node),
         };
+        // A session of this node resumes here, and a forwarded request is never forwarded again.
         let is_elsewhere = !is_known && !is_forwarded && !self.rooms.hosts(&joiner.room);
         if is_elsewhere
             && let Some(node) = OtherNode::connect(self, joiner, request, client).await?
@@ -282,6 +285,7 @@ impl Signal {
         let peers = Peers::open(&rtc, request.has_two_connections, open)
             .map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
         let request = request.message;
+        // Set before the join, so that the room's first data packets already bypass the event queue.
         sink.receiving
             .get_or_init(|| (rtc.clone(), peers.receiving()));
         let tokens = TokenRenewal::new(self.keys.clone(), &joiner.claims);
@@ -299,6 +303,7 @@ impl Signal {
                 Ok((joined, own))
             });
         let (joined, own) = joined.map_err(|text| {
+            // No `Session` exists yet whose drop would close the connections.
             peers.close(&rtc);
             (StatusCode::SERVICE_UNAVAILABLE, text)
         })?;
@@ -388,11 +393,13 @@ impl Signal {
         })
     }
 
-    /// Gives a new connection to the session that it belongs to. Without one, the client has to join again.
+    /// Gives a new connection to the session that it belongs to. If that session has ended, the client has to join
+    /// again.
     async fn resume(&self, sid: &str, joiner: &Joiner, transport: Transport) {
         let events = {
             let sessions = self.sessions();
             let session = sessions.get(sid);
+            // Other participants know the sid too, so the token must name the same identity and room.
             let session = session.filter(|session| {
                 session.identity == joiner.identity && session.room == joiner.room
             });
@@ -460,12 +467,13 @@ fn join(
 }
 
 impl SignalOwner {
-    /// Runs all sessions until `stopped` is set, and then until their clients know.
+    /// Runs all sessions until `stopped` is set, and then waits while they tell their clients to leave.
     pub(crate) async fn run(mut self, mut stopped: watch::Receiver<bool>) {
         let mut sessions = JoinSet::new();
         loop {
             let started = tokio::select! {
                 started = self.0.recv() => started,
+                // A `JoinSet` keeps finished tasks until they are joined.
                 Some(_) = sessions.join_next() => continue,
                 _ = stopped.wait_for(|stopped| *stopped) => None,
             };

@@ -55,6 +55,7 @@ impl OtherNode {
         };
         let (to, frames) = mpsc::channel(MESSAGE_BOUND);
         let frame = Some(Frame::Join(join));
+        // Queued before the gRPC call: the other node responds only after it has read this first frame.
         to.send(SignalFrame { frame })
             .await
             .map_err(|error| unreachable(&error))?;
@@ -67,6 +68,7 @@ impl OtherNode {
     /// Relays messages until one side ends the connection.
     pub(super) async fn relay(self, client: Transport) {
         copy(client, self.to, self.from).await;
+        // The offer keeps the client's TURN credentials valid, so it must live as long as the relay.
         drop(self.offer);
     }
 }
@@ -103,6 +105,7 @@ impl Signal {
     ) -> Result<(), Status> {
         let malformed = |_| Status::invalid_argument("the request of the other node is malformed");
         self.check_cluster(&join.cluster)?;
+        // The client's node has verified the token, and this node trusts its claims.
         let claims: Map<String, Value> = serde_json::from_str(&join.claims)
             .map_err(|_| Status::invalid_argument("the claims are malformed"))?;
         let client = join.client.parse().map_err(malformed)?;

@@ -1,3 +1,5 @@
+//! Reads the query parameters with which clients connect, in the current and in the older form.
+
 use std::collections::BTreeMap;
 
 use base64::Engine as _;

@@ -65,6 +65,7 @@ async fn connect(
         return StatusCode::NOT_FOUND.into_response();
     };
 
+    // The client joins before the upgrade, so that a refusal can still be an HTTP status with a text.
     let accepted = async {
         let claims = signal.claims(&headers, &parameters)?;
         let request = || request(&path, &parameters);

@@ -1,3 +1,5 @@
+//! New tokens for clients that stay in a room.
+
 use jsonwebtoken::get_current_timestamp;
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -74,6 +76,7 @@ impl TokenRenewal {
             .and_then(Value::as_f64)
             .unwrap_or_default();
         let renewed = Renewed {
+            // A renewal never shortens the validity of the first token.
             exp: (now + VALIDITY_S).max(first as u64),
             nbf: now,
             name: &info.name,

@@ -1,3 +1,5 @@
+//! Matches the tracks that a client announces (`AddTrack`) with the media sections of its offers.
+
 use std::collections::HashMap;
 
 use tandem_model::TrackId;

@@ -1,3 +1,5 @@
+//! Decides when a silent agent is probed.
+
 use std::time::Duration;
 
 use tandem_rooms::PROBE_TIMEOUT;
@@ -34,6 +36,7 @@ impl Watchdog {
         match self.probes {
             Some((_, last)) => last + PROBE_INTERVAL,
             None if has_signalling => self.heard_at + SIGNAL_SILENCE,
+            // Without a WebSocket no ping can come, so the first probe is due at once.
             None => self.heard_at,
         }
     }

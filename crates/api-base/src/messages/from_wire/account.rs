@@ -96,7 +96,7 @@ impl Reader<'_> {
             .map(|sealed| self.0.open(sealed))
         {
             Some(Ok(text)) => password::check_differs(&text, spec),
-            // A missing password is refused with the command.
+            // A missing password is refused later, when the command is decided.
             Some(Err(_)) | None => Ok(()),
         }
     }

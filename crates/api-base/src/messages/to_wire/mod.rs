@@ -1,6 +1,6 @@
 //! Converts objects to responses.
 //!
-//! A trunk's `terms` are its settings that LiveKit's API does not have.
+//! A trunk's `options` are its settings that LiveKit's API does not have.
 
 pub mod account;
 

@@ -274,6 +274,7 @@ fn save<Req>(
 ) -> Result<(), Fault> {
     let client = write.client()?;
     let mut account = client.call_with_json(method, request)?;
+    // Responses hide the password, so the generated one is filled in here.
     if let Some(password) = generated {
         set_field!(account.password, Received::local(password));
     }

@@ -38,7 +38,7 @@ const COLUMNS: &[Column<Call>] = &[
     ("STARTED", |call| Cell::time(&call.started_at)),
 ];
 
-/// The room that the first columns need for most calls.
+/// Widths that fit the first columns of most calls, so that `--follow` rarely has to widen them and repeat the titles.
 const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
 
 const WIDE: &[Column<Call>] = &[
@@ -171,10 +171,12 @@ fn all_pages(
         let page = client.call(&methods::LIST_CALLS, &request)?;
         calls.extend(field!(page.calls).into_items());
         set_field!(all.next_page_token, field!(page.next_page_token));
+        // The result is incomplete if any page is.
         if page.unreachable_nodes != 0 {
             set_field!(all.unreachable_nodes, field!(page.unreachable_nodes));
         }
     }
+    // Pages are not in order of time: a node defers refused calls to later pages, so that a scan hides no real call.
     calls.sort_by_cached_key(|call| Reverse(time(&call.started_at)));
     set_field!(all.calls, calls.into_iter().collect());
     Ok(all)
@@ -213,7 +215,7 @@ fn follow(
             warn_if_partial(page.json());
         }
         known = page.calls.iter().map(key).collect();
-        // Polls also return the older calls that did not fit on the first page.
+        // The first poll also returns older calls that did not fit on the first page. They are not changes.
         not_before = began.filter(|_| !page.next_page_token.is_empty());
         request.since = page
             .listed_at

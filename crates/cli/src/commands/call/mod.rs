@@ -145,6 +145,7 @@ fn set_hold(
             "the call {id} is in no room: see tandem call list --state live"
         )));
     }
+    // The API has no method for hold. An attribute of the participant names the music, and an empty one ends the hold.
     let request = UpdateParticipantRequest {
         room: call.room_name.clone(),
         identity: call.participant_identity.clone(),

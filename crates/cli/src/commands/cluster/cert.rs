@@ -76,6 +76,7 @@ fn authority() -> CertificateParams {
     params
         .distinguished_name
         .push(DnType::CommonName, AUTHORITY);
+    // A path length of 0 allows no intermediate authorities (RFC 5280 §4.2.1.9).
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params
@@ -112,11 +113,13 @@ fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Fa
     params.distinguished_name.push(DnType::CommonName, name);
     params.use_authority_key_identifier_extension = true;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    // A node shows the same certificate as a server and as a client of other nodes.
     params.extended_key_usages = vec![
         ExtendedKeyUsagePurpose::ServerAuth,
         ExtendedKeyUsagePurpose::ClientAuth,
     ];
     let key = KeyPair::generate().map_err(creation_fault)?;
+    // `ca.pem` is not read: the authority's parameters are always the same, so its key is enough.
     let cert = params
         .signed_by(&key, &Issuer::new(authority(), ca))
         .map_err(creation_fault)?;

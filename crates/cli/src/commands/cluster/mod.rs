@@ -279,6 +279,7 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
     loop {
         let status = status_of(cluster)?;
         let member = status.members.iter().find(|member| member.node_id == id);
+        // Such a member needs the operator, so waiting longer would not help.
         if let Some(finding) = member.and_then(finding) {
             return Err(Fault::Input(finding.trim_end().to_owned()));
         }

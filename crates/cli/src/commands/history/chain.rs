@@ -20,7 +20,7 @@ const HASH_DIGITS: usize = 64;
 const BEFORE_RECORD: &[u8] = br#"","record":"#;
 const AFTER_RECORD: &[u8] = b"}\n";
 
-/// The size of the largest response that the client accepts.
+/// No line is longer than the largest response that the client accepts.
 const MAX_LINE_BYTES: u64 = 1 << 30;
 
 /// A chain up to one revision.
@@ -91,6 +91,7 @@ impl Chain {
                 return Err(ChainError::Truncated { intact });
             }
             let record = record_of(&line).unwrap_or_default();
+            // The whole line is rebuilt and compared, so that a change outside the record is found too.
             let (head, expected) = chain.link(record);
             if line == expected && record == LAST {
                 return next_line()?

@@ -1,4 +1,4 @@
-//! `tandem diff`.
+//! `tandem diff`: the changes of objects between two revisions.
 
 use std::io::Write;
 
@@ -38,6 +38,7 @@ pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), Fault> {
         ..DiffRequest::default()
     };
     let mut count = 0;
+    // Text is printed page by page. JSON and YAML are one document, and so need all pages first.
     if output.is_text() {
         let last = pages::each(connection, request, 0, |changes| {
             count += changes.len();

@@ -1,4 +1,4 @@
-//! `tandem events` and `tandem watch`.
+//! `tandem events` and `tandem watch`: one row for each change of an object, oldest first.
 
 use std::io::Write;
 use std::thread::sleep;
@@ -19,7 +19,7 @@ use crate::style::Style;
 
 /// The number of past revisions to show by default.
 const RECENT: usize = 20;
-/// A node that restarts has a minute to come back.
+/// Retries after a lost connection. They give a restarting node a minute to come back.
 const MAX_RETRIES: u32 = 60;
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
@@ -99,6 +99,7 @@ pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
         out,
     };
     let after = match (args.from, &args.since) {
+        // `--from` includes its revision, whereas the API's `after` excludes it.
         (Some(from), _) => from.saturating_sub(1).to_string(),
         (None, Some(since)) => since.clone(),
         (None, None) => feed.before_recent()?.to_string(),
@@ -151,6 +152,7 @@ impl Feed<'_> {
             let seen = self.seen.to_string();
             match self.wait().and_then(|()| self.print_after(&seen)) {
                 Ok(()) => failures = 0,
+                // The wait has expired without a new revision, which is not a failure.
                 Err(Fault::Client(ClientError::Refused { meta, .. }))
                     if meta.contains_key("wait_revision") =>
                 {

@@ -42,6 +42,7 @@ pub(super) enum ExportCommand {
 pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Fault> {
     match command {
         ExportCommand::Export { file, common } if file.as_os_str() == "-" => {
+            // Standard output carries the chain itself, so its head goes to standard error.
             Style::Dim.report("head", export(&common.connection, out)?.head);
             Ok(())
         }
@@ -106,6 +107,7 @@ fn verify(
     output: &Output,
     out: &mut dyn Write,
 ) -> Result<(), Fault> {
+    // A known head may be that of an earlier export, so it is compared with the hash of every revision.
     let mut confirmed = None;
     let visit = |chain: &Chain| {
         if known.is_some_and(|known| known.eq_ignore_ascii_case(&chain.head)) {

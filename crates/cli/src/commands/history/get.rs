@@ -1,4 +1,4 @@
-//! `tandem get`.
+//! `tandem get`: the objects of the catalog, now or at a past revision.
 
 use std::io::Write;
 
@@ -122,6 +122,7 @@ fn rows(objects: Received<Vec<Object>>) -> Vec<Value> {
         let mut row = Value::Object(fields);
         row["kind"] = section.kind.into();
         row["updated_at"] = object.json()[section.kind]["updated_at"].clone();
+        // A country route has no id. Its key is its country.
         if section.id.is_none() {
             row["id"] = row["country"].take();
         }

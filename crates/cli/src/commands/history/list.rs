@@ -1,4 +1,4 @@
-//! `tandem history`.
+//! `tandem history`: revisions with their author, comment and changes.
 
 use std::io::Write;
 

@@ -1,4 +1,4 @@
-//! `tandem rollback`.
+//! `tandem rollback`: restores earlier settings by recording a new revision.
 
 use std::io::Write;
 
@@ -63,7 +63,7 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault>
     let revision = answer.revision;
     let is_pending = args.dry_run && !answer.changes.is_empty();
     let outcome = if is_pending {
-        // An age such as 2h would mean another time in the next run.
+        // The hint names the exact time, because an age such as 2h would mean another time in the next run.
         let to = args
             .to
             .as_ref()

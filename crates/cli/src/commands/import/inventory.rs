@@ -60,19 +60,21 @@ impl Inventory {
                 self.note_dropped(section, original, &field);
             }
         }
+        // The source has withheld the password. The placeholder becomes a reference that the user must fill in.
         if is_set(&fields["auth_username"]) && !is_set(&fields["auth_password"]) {
             fields["auth_password"] = WITHHELD.into();
         }
         match serde_json::from_value(files::message(section, fields)) {
             Ok(object) if is_valid => self.objects.push(object),
             Ok(object) => self.left_out.push(object),
-            // The error may quote a secret.
+            // The error is not shown, because it may quote a secret.
             Err(_) => {
                 self.note(
                     section,
                     original,
                     "left out, as it is unreadable: create it by hand",
                 );
+                // An empty object keeps the count in the report right.
                 self.left_out.push(Object::default());
             }
         }
@@ -122,7 +124,8 @@ impl Inventory {
         }
     }
 
-    /// Rules outlive their trunks. A rule never loses its last trunk here, as it would then apply to all trunks.
+    /// Removes missing trunks from the rules that still name them. A rule never loses its last trunk here, as it would
+    /// then apply to all trunks.
     fn drop_missing_trunks(&mut self) {
         let trunks = self.objects.iter().filter_map(|object| match &object.kind {
             Some(Kind::InboundTrunk(trunk)) => Some((false, trunk.sip_trunk_id.clone())),

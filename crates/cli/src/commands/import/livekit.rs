@@ -22,6 +22,7 @@ pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
     for (id, mut trunk) in list(client, "ListSIPOutboundTrunk", "sip_trunk_id")? {
         // A trunk of LiveKit's first API is in both lists.
         if inbound.contains_key(&id) {
+            // Without an address it cannot place calls, so it is only an inbound trunk.
             if !is_set(&trunk["address"]) {
                 continue;
             }

@@ -101,7 +101,7 @@ pub(crate) fn run(
     if let Some(path) = args.target.dir.as_ref().map(|dir| dir.join(REPORT)) {
         fs::write(&path, yaml::to_string(&report)).map_err(|error| unwritable(&path, &error))?;
     }
-    // Standard output may be the file for `apply`.
+    // The report goes to standard error, because standard output may be the file for `apply`.
     show(&args.output, &report, &mut io::stderr(), |_| {
         for finding in &findings {
             Style::Warn.report("warning", finding.replace(char::is_control, " "));
@@ -141,6 +141,7 @@ impl ImportArgs {
                         videosdk::token(&key, &secret)?
                     }
                 };
+                // The paths of the requests already begin with `/v2`.
                 let url = self.from.trim_end_matches('/').trim_end_matches("/v2");
                 videosdk::read(&Client::with_authorization(url, token)?)
             }

@@ -89,6 +89,7 @@ pub(super) fn token(key: &str, secret: &str) -> Result<String, Fault> {
 pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
     let mut inventory = Inventory::default();
     let mut trunks = Trunks::new();
+    // Gateways come first, because the rules find their trunks by number.
     for (path, section) in [
         ("inbound-gateways", Section::INBOUND_TRUNKS),
         ("outbound-gateways", Section::OUTBOUND_TRUNKS),
@@ -133,7 +134,7 @@ fn list(client: &Client, name: &str) -> Result<Vec<Conversion>, Fault> {
                 .filter(|item| !is_set(&item["deleted"]))
                 .map(Conversion::new),
         );
-        // The forms that VideoSDK's own SDKs accept.
+        // VideoSDK's own SDKs look for the number of pages in all these places.
         let last = [
             "/pageInfo/lastPage",
             "/pageInfo/totalPages",
@@ -188,6 +189,7 @@ impl Conversion {
         }
         self.fields["metadata"] = self.take_json("metadata");
         if is_outbound {
+            // TLS is the default transport in VideoSDK's API.
             self.fields["transport"] = self.take("transport").unwrap_or_else(|| "tls".into());
             self.rename(&[
                 ("noiseCancellation", "terms.noise_suppression"),
@@ -206,7 +208,7 @@ impl Conversion {
         }
     }
 
-    /// Returns findings.
+    /// Converts a routing rule, and returns the findings for the report.
     fn rule(&mut self, trunks: &Trunks) -> Vec<String> {
         let mut findings = Vec::new();
         self.rename(&RULE_FIELDS);
@@ -225,6 +227,7 @@ impl Conversion {
             .as_str()
             .is_some_and(|word| word.eq_ignore_ascii_case("outbound"));
         self.fields["terms"]["outbound"] = is_outbound.into();
+        // VideoSDK's rules name numbers, whereas Tandem's name the trunks that have these numbers.
         let mut ids = BTreeSet::new();
         for number in self.numbers() {
             match trunks.get(&(is_outbound, number.clone())) {

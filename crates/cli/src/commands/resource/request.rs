@@ -81,7 +81,8 @@ impl Resource {
         }
     }
 
-    /// A file may be named after its object, as in `ST_x.yaml`, and an id from `tandem apply` needs no prefix.
+    /// Tells an id from a file name. The prefix alone cannot: a file may be named after its object, as in `ST_x.yaml`,
+    /// and an id from `tandem apply` needs no prefix.
     fn is_id(&self, argument: &str) -> bool {
         let is_plain = argument != "-" && !argument.contains(['.', '/', '{']);
         is_plain
@@ -89,6 +90,7 @@ impl Resource {
     }
 
     fn update_from_file(&self, mut file: Document, is_patch: bool) -> Result<Value, Fault> {
+        // Such a file is a whole update request, and not an object.
         if has_key(&file, "replace") || has_key(&file, "update") {
             return Ok(from_file(file, &format!("livekit.Update{}Request", self.stem))?.into());
         }
@@ -108,7 +110,7 @@ impl Resource {
     fn object(&self, file: Document) -> Result<Fields, Fault> {
         let info = schema::descriptor(&self.info_message());
         let is_field = |key: &String| info.get_field_by_name(&snake(key)).is_some();
-        // A mistyped wrapper is compared with the keys of the request, which has the nearest match.
+        // A mistyped wrapper counts as one too, so that the error suggests the right key of the request.
         let is_wrapper = |(key, value): (&String, &Value)| {
             value.is_object()
                 && !is_field(key)

@@ -1,4 +1,4 @@
-//! `tandem trunk health`.
+//! `tandem trunk health`: the targets and registrations of outbound trunks, as each gateway sees them.
 
 use std::io::Write;
 

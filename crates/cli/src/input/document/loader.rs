@@ -94,6 +94,7 @@ impl<'a> Loader<'a> {
         if pointer.matches('/').count() > MAX_DEPTH {
             return Err(self.mistake("", "values are nested too deeply", SYNTAX_REMEDY));
         }
+        // A field already has the line of its key. Items of lists get theirs here.
         self.document
             .lines
             .entry(snake(pointer))
@@ -140,6 +141,7 @@ impl<'a> Loader<'a> {
                 let remedy = "remove one, or separate two objects by a line with ---";
                 return Err(self.mistake(&pointer, "this key appears twice", remedy));
             }
+            // A mistake is reported at the line of the key, even if the value begins below it.
             self.document.lines.insert(snake(&pointer), self.line);
             let event = self.next()?;
             fields.insert(key.into_owned(), self.value(event, &pointer)?);
@@ -186,6 +188,8 @@ fn unquoted(text: &str) -> Value {
         "true" | "True" | "TRUE" => true.into(),
         "false" | "False" | "FALSE" => false.into(),
         _ => {
+            // A number that would be written differently stays a text, so that `+4930` and the PIN `0123` are not
+            // altered.
             let number = text
                 .parse::<Number>()
                 .ok()

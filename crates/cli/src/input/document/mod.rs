@@ -42,6 +42,7 @@ impl Document {
     /// An unquoted value is a number only if it reads the same when it is written again, so `+4930` and `0123` keep
     /// all their characters.
     pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<Self>, Fault> {
+        // Some editors on Windows begin a file with a byte order mark.
         loader::load(name, text.trim_start_matches('\u{feff}'))
             .map_err(|mistake| Fault::Mistakes(vec![mistake]))
     }
@@ -68,6 +69,7 @@ impl Document {
         Mistake {
             file: self.name.clone(),
             line: self.line(pointer),
+            // In this order, or `~01` would become `/` instead of `~1` (RFC 6901 §4).
             field: field.replace("~1", "/").replace("~0", "~"),
             problem: problem.into(),
             remedy: remedy.into(),

@@ -52,6 +52,7 @@ impl Cursor {
     }
 
     fn next_envelope(&mut self, journal: &Journal) -> io::Result<Option<Bytes>> {
+        // Taken out, so that after an error the file is opened anew and not read from the middle of a record.
         let mut at = self.file.take();
         loop {
             let (first, mut records) = match at {
@@ -70,6 +71,7 @@ impl Cursor {
                     return Ok(Some(envelope));
                 }
             }
+            // The file has ended. If no later file can have the revision, the journal lacks it.
             if file_of(journal, self.next)? == Some(first) {
                 return Ok(None);
             }

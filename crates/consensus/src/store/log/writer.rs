@@ -132,6 +132,7 @@ impl Writer {
             for op in ops {
                 self.answer(op, &written);
             }
+            // Only after the answers, so that each operation of the batch learns of the error.
             written?;
             self.flush_journal();
         }
@@ -144,6 +145,7 @@ impl Writer {
         let mut has_failed = false;
         shared.space.retry(|| {
             catch_panic(|| {
+                // sled refuses all writes after a failed one, so each retry opens it again.
                 if std::mem::replace(&mut has_failed, true) {
                     shared.reopen()?;
                 }
@@ -199,6 +201,7 @@ impl Writer {
             self.shared.durable()?.apply_in_order(changes)?;
         }
         self.shared.durable()?.sync()?;
+        // A step of the purge follows each write, so that it also advances while the log is never idle.
         self.delete_purged()
     }
 
@@ -262,6 +265,7 @@ impl Writer {
             }
             Op::Purge { upto, .. } => {
                 changes.insert(PURGED_KEY, entry::encode_log_id(upto));
+                // The entries are deleted later, in steps. Deleting them at once could delay heartbeats for too long.
                 self.purge_upto = Some(upto.index);
             }
         }

@@ -56,6 +56,8 @@ impl LiveCall {
     /// Adopts the CSeq and the connection of a request. Refuses it if it fits no dialog of the call, or does not come
     /// from the call's peer.
     fn accept_or_refuse(&mut self, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) -> bool {
+        // The sender is checked before `accept`, so that a forged request cannot advance the CSeq or move the
+        // connection.
         if self.dialog_of(request.message).is_some() && !sender::verify_or_refuse(self, request, cx)
         {
             return false;

@@ -15,6 +15,7 @@ pub(super) fn handle_response(
     response: &Message,
     cx: &mut CallContext<'_>,
 ) {
+    // An inbound call looks for credentials only when a request of ours is challenged.
     if call.requests.has_no_login()
         && let Some(origin) = call.origin()
         && let Some(login) = origin.login_for(response, cx.services, cx.shared)
@@ -37,7 +38,7 @@ pub(super) fn handle_response(
         Method::Refer => refer_out::handle_response(call, &message, cx),
         Method::Update | Method::Invite => refreshed(call, method, &message, cx),
         Method::Notify => refer_in::handle_notify_response(call, Some(message.status()), cx),
-        // Every status shows that the peer is there, except these two: the peer does not know the call.
+        // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
         Method::Options if matches!(message.status(), 408 | 481) => {
             call.handle_input(Input::MediaTimedOut, cx.now)
         }
@@ -94,6 +95,7 @@ fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &C
         {
             call.apply_stream(stream, cx.services);
         } else {
+            // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
             call.media.session_mut().withdraw();
         }
         if resume::handle_response(call, response, cx.now, cx.services) {

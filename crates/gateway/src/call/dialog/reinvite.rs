@@ -55,6 +55,7 @@ fn accept(
     if !call.state_machine.is_answered() || cx.calls.awaits_first_ack(call) {
         return Err(too_early(call));
     }
+    // Glare: our own re-INVITE is still pending (RFC 3261 §14.2).
     if call.requests.is_inviting() {
         return Err(Refused::new(491, ReasonCode::RequestPending));
     }
@@ -72,6 +73,7 @@ fn accept(
         cx.calls.await_ack(request.tx, call.slot);
     }
     if let Some(dialog) = call.dialog() {
+        // Both methods are target refresh requests (RFC 3261 §12.2.2, RFC 3311 §5.2).
         dialog.refresh(message);
         if dialog.move_to(request.flow) {
             call.flow = request.flow;

@@ -95,6 +95,7 @@ pub(super) fn verify_or_refuse(
     request: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
 ) -> bool {
+    // A REFER hands the call to somebody else, so an address that the dialog merely knows is not enough for it.
     let has_authority = if request.message.method() == Method::Refer {
         Claimant::in_dialog(cx.services, request.flow).controls(call)
     } else {

@@ -39,7 +39,8 @@ impl Failover {
     }
 }
 
-/// Follows a room only after a survey: this call must not displace its successor, which may be there already.
+/// Follows a room to its new node, but only after the other nodes have said that they have not taken the call over.
+/// Otherwise this call would displace its successor, which may be in the room already.
 pub(crate) fn room_moved(
     call: &mut LiveCall,
     checkpoint: Box<Checkpoint>,
@@ -62,6 +63,7 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
         });
     }
     cx.failover.lease = Some(lease);
+    // This lease has expired on its way here, so the calls keep waiting for the next one.
     if cx.now > lease {
         return;
     }

@@ -86,6 +86,7 @@ pub(super) fn restore(mut saved: SavedCall, flow: Flow, cx: &mut CallContext<'_>
         cx.edge.verify_source(flow.peer.ip(), cx.now);
         call.open_leg(cx);
         call.drive(cx);
+        // The account may have been disabled at a revision that this thread has already checked.
         cx.revocations.reset();
         if is_account_deleted {
             call.end(ReasonCode::AccountDisabled, cx);
@@ -133,6 +134,7 @@ fn restore_call(saved: SavedCall, side: Side, flow: Flow, cx: &CallContext<'_>) 
     let age = tandem_telemetry::now()
         .unix_nanos
         .saturating_sub(saved.record.times.started.unix_nanos);
+    // An `Instant` means nothing in another process, so the start is derived from the wall clock.
     let began = cx
         .now
         .checked_sub(Duration::from_nanos(age))

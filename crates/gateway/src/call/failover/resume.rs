@@ -42,6 +42,7 @@ pub(crate) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     };
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
     instruments::failover_call("failed");
+    // The former owner is only silent, and may still carry the call. A BYE would end it there too.
     if cx
         .services
         .coordination
@@ -66,6 +67,7 @@ fn complete_take_over(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let budgets = call.toll_policy(&call.call_owner(), cx.services).budgets();
     cx.services.coordination.usage().resume(&call.id, &budgets);
     cx.services.coordination.copies().confirm(&call.id);
+    // A caller without a room was dialling its PIN. Its digits were not saved, so it is asked again.
     if let (None, Call::Inbound(inbound)) = (&call.failover.entry, &mut call.state_machine) {
         inbound.ask_pin();
     } else if let Some(input) = call.enter(cx) {

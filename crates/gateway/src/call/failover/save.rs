@@ -17,6 +17,7 @@ const SAVE_DELAY: Duration = Duration::from_millis(20);
 
 impl Failover {
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        // Twice the delay, so that one wake-up saves all calls that have changed within one delay.
         self.unsaved
             .front()
             .map(|(changed_at, _)| *changed_at + 2 * SAVE_DELAY)

@@ -34,7 +34,7 @@ use crate::sip::request::{IncomingRequest, Refused};
 use crate::slot::Slot;
 use crate::{record, toll};
 
-/// The one refusal that strangers get.
+/// The status that strangers get in place of any refusal that would show which numbers and users exist.
 const UNIFORM_STATUS: u16 = 403;
 /// Proxies need a provisional response every minute (RFC 3261 §13.3.1.1).
 const MAX_RING_INTERVAL: Duration = Duration::from_secs(60);
@@ -66,10 +66,12 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
         return intake.refuse(None, &try_later(reason, cx.config), cx);
     }
     let decision = intake.decide(None, cx.services);
+    // Before the trunk's challenge, so that a phone is asked for its account's password and not for that of a trunk.
     if intake.needs_account(&decision, cx) {
         return intake.admit_account(&decision, cx);
     }
     match &decision.trunk {
+        // The matcher checks no passwords. It names the trunk, and is asked again once that trunk's password is proved.
         Some(trunk) if decision.verdict == Verdict::Challenge => {
             if intake.authenticate(Some(&decision), &trunk.spec.auth, Some(&trunk.id), cx) {
                 let decision = intake.decide(Some(&trunk.id), cx.services);
@@ -178,6 +180,7 @@ impl Intake<'_> {
             Verdict::Enter(rule) => (rule, false),
             Verdict::AskPin(rule) => (rule, true),
             Verdict::Refuse(refusal) => {
+                // A phone that has proved its account is no scanner, so it always gets a response.
                 let status = if cx.config.hide_unmatched && self.facts.account.is_none() {
                     Refused::NO_RESPONSE
                 } else {
@@ -192,6 +195,7 @@ impl Intake<'_> {
                 return self.refuse(Some(decision), &refused, cx);
             }
         };
+        // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
         if !self.check_share(decision, cx) {
             return;
         }
@@ -229,6 +233,7 @@ impl Intake<'_> {
             .media
             .reserve_for(bind, announced, stream.as_ref(), self.flow.peer.ip())
             .map_err(|_| {
+                // `admit_inbound` has already counted the call for the trunk's quota.
                 cx.services.coordination.usage().cancel(&self.id);
                 try_later(ReasonCode::NoPort, cx.config)
             })?;
@@ -329,6 +334,7 @@ impl Intake<'_> {
                 trace::begun(call, cx.services);
             }
             call.report_dialog(DialogState::Early, cx.services);
+            // Already before the answer, because CANCEL finds the call by the same entry.
             cx.calls.await_ack(self.tx, call.slot);
             call.drive(cx);
         });
@@ -467,6 +473,7 @@ fn end_unconfirmed(slot: Slot, cx: &mut CallContext<'_>) {
         let invite = call.invite();
         call.feed(Input::AckTimedOut, cx);
         if let Some(invite) = invite {
+            // Stops the retransmissions of the response, whose destination may be forged.
             cx.endpoint.abandon(invite);
         }
     });

@@ -84,6 +84,7 @@ impl LiveCall {
         }
         cx.endpoint.respond(invite, &reply, cx.now);
         self.final_status = 200;
+        // The unconfirmed calls of strangers are bounded by their shares, and all others by this list.
         if !cx.edge.shares().is_replaceable(self.slot) {
             cx.calls.unconfirmed().insert(invite, cx.now);
         }
@@ -185,14 +186,15 @@ impl LiveCall {
     /// own source proves nothing.
     pub(super) fn confirm_source(&self, cx: &mut CallContext<'_>) {
         let was_flood = cx.edge.shares().confirm(self.slot);
+        // The trace of a call in a flood was put off until its ACK.
         if was_flood {
             trace::begun(self, cx.services);
         }
         cx.edge.verify_source(self.flow.peer.ip(), cx.now);
     }
 
-    /// Takes the first media of an account's phone for its ACK. pyVoIP writes a random tag into that, so its calls would
-    /// end after 32 s. Other callers need the real ACK, which proves their address.
+    /// Treats the first media from an account's phone as its ACK. pyVoIP writes a random tag into its ACK, so its calls
+    /// would end after 32 s. Other callers need the real ACK, which proves their address.
     pub(super) fn confirm_by_media(&mut self, cx: &mut CallContext<'_>) {
         if self.facts.account.is_some()
             && self.final_status == 200
@@ -201,6 +203,7 @@ impl LiveCall {
             && cx.calls.awaits_first_ack(self)
         {
             self.media_confirmed(cx.services);
+            // Stops the retransmissions of the 200.
             cx.endpoint.abandon(invite);
             cx.calls.end_ack_wait(invite);
             self.confirm_source(cx);

@@ -83,7 +83,7 @@ pub(super) fn handle_key(
     call.feed(Input::Digit(key), cx);
 }
 
-/// Handles INFO, which carries a DTMF key (RFC 6086).
+/// Handles INFO (RFC 6086), whose body may have a DTMF key.
 pub(crate) fn handle_info(
     call: &mut LiveCall,
     info: IncomingRequest<'_>,

@@ -74,6 +74,7 @@ fn media_silent(call: &mut LiveCall, silence: Duration, cx: &mut CallContext<'_>
         return;
     }
     let stream = call.media.stream.as_ref();
+    // Silence is normal on hold and in a one-way call, so only a two-way call gets the notice.
     if stream.is_some_and(|stream| stream.direction == Direction::SendRecv) {
         cx.services.notice(&call.id, ReasonCode::NoMedia);
     }

@@ -225,6 +225,7 @@ impl CallMedia {
             host
         };
         let ip = match named {
+            // No media is sent to the unspecified address, which is the old way to hold a call (RFC 3264 §8.4).
             Some(ip) if ip.is_unspecified() => ip,
             Some(ip) if self.reaches(ip) && services.may_send(ip, flow) => ip,
             Some(ip) if self.reaches(ip) => unspecified(ip),
@@ -314,6 +315,7 @@ impl LiveCall {
             return;
         };
         let options = self.media_options();
+        // The stream of a WebRTC peer follows below, together with its ICE and DTLS settings.
         let config = LegConfig {
             stream: self
                 .media
@@ -337,6 +339,7 @@ impl LiveCall {
         }
         // An ICE restart leaves the stream as it is.
         self.media.update_webrtc(Some(stream), services);
+        // Session refreshes repeat the stream, and need no update of leg, trace or record.
         if self.media.stream.replace(stream) == Some(stream) {
             return;
         }

@@ -42,6 +42,7 @@ pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
     cx.shared
         .trunk_monitor()
         .prefer_up(request.dial.trunk_id.as_ref(), &mut targets);
+    // The `Gateways` reasons let the requester try another gateway, which is safe until the INVITE is sent.
     if cx.is_draining {
         return requester
             .report_refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
@@ -132,6 +133,7 @@ fn prepare(
         .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?;
     let replaced =
         referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
+    // Last, so that a call that fails above does not count for any quota.
     toll::admit_outbound(cx.services, request, replaced.is_some())
         .map_err(|denied| (denied.reason, denied.text))?;
     // The operator has chosen the address of the trunk.
@@ -219,6 +221,7 @@ pub(crate) fn cancel(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallConte
     if let Side::Outbound(outbound) = &mut call.side
         && let Some(uac) = outbound.invite()
     {
+        // With this `Reason`, the phone does not list a missed call (RFC 3326 §3.1).
         if reason == ReasonCode::AnsweredElsewhere {
             uac.mark_completed_elsewhere(cx.endpoint);
         }
@@ -227,6 +230,7 @@ pub(crate) fn cancel(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallConte
         }
         uac.cancel(cx.endpoint, cx.now);
         outbound.stage = Stage::Over;
+        // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
         call.final_status = 487;
     }
 }

@@ -43,6 +43,7 @@ impl Redirects {
             if self.visited.contains(&uri) || !policy.allows(&hop.host, trunk) {
                 continue;
             }
+            // A redirection must not downgrade a call from TLS.
             if trunk.transport == SipTransport::Tls {
                 hop.transport = Some(Transport::Tls);
                 hop.is_secure = true;

@@ -33,6 +33,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         }
         UacEvent::Answered(answered) => {
             let input = apply_answer(call, *answered, cx.now, cx.services);
+            // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
             reported = Some(if input == Input::Answered { 200 } else { 488 });
             vec![input]
         }
@@ -107,6 +108,7 @@ fn apply_answer(
     });
     call.final_status = message.status();
     if let Side::Outbound(outbound) = &mut call.side {
+        // The INVITE was forked, and the callee that has answered knows nothing of another callee's UPDATE.
         if let Some((tag, before)) = outbound.updated.take()
             && *tag != *dialog.remote_tag()
         {

@@ -94,6 +94,7 @@ impl Callees<'_> {
                 .map(|account| vec![self.account(account)])
                 .collect(),
             RingStrategy::One => {
+                // `false` sorts first: registered accounts are preferred, and among them those that are not busy.
                 let best = accounts.min_by_key(|account| {
                     let presence = self.cx.services.coordination.phones().presence(&account.id);
                     (!presence.is_registered(), presence.is_busy())
@@ -229,7 +230,7 @@ impl Callees<'_> {
         Some(request)
     }
 
-    /// A callee with the caller's identity would replace the caller in the room.
+    /// Changes the identity of a callee if it equals the caller's, because it would replace the caller in the room.
     pub(super) fn with_own_identity(&self, mut request: OutboundRequest) -> OutboundRequest {
         if request.participant.identity == self.identity {
             request.participant.identity = format!("{}_{}", self.identity, request.call).into();

@@ -123,6 +123,7 @@ impl Ringing {
         let is_alike = |other: &LiveCall| {
             other.facts.caller == call.facts.caller && other.facts.called == call.facts.called
         };
+        // `calls` does not return the call that is lent out, so that one is matched by its slot.
         let alike = self
             .callers
             .keys()
@@ -192,7 +193,8 @@ pub(super) fn ring_wait_fallback(
     true
 }
 
-/// A caller that was answered for its PIN gets no 180. A wait policy has its own sounds.
+/// Starts or stops ringback for a caller that was answered for its PIN, and so gets no 180. A wait policy has its own
+/// sounds.
 fn set_rule_ringback(call: &LiveCall, rings: bool, services: &Services) {
     if call.state_machine.is_answered() && call.wait_policy().is_none() {
         let music = rings.then(|| Music {
@@ -235,6 +237,7 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
                     handle_outcome(call, ring.purpose, result, cx)
                 });
             } else if let Ok(branch) = result {
+                // A phone has answered, but its caller has hung up or begun another ring.
                 cx.services.coordination.ringer().dismiss(branch);
             }
         }
@@ -276,6 +279,7 @@ fn handle_outcome(
             };
             call.feed(Input::Rung(outcome), cx);
         }
+        // A phone has answered, so the agents that the caller has waited for are withdrawn.
         (Purpose::WaitFallback, Ok(_)) => {
             call.replace_agents(None, cx.services);
         }

@@ -69,6 +69,7 @@ pub(crate) fn referred_by_phone(
         call.facts.account_id(),
         authority::replaced_call(refer, cx.services),
     ) {
+        // An attended transfer by a peer without an account takes the path of `refer_in.rs`.
         (None, Some(_)) => return None,
         (None, None) => callees.account(&*account_at(call, uri, cx)?),
         (Some(_), Some(replaced)) if replaced.times.answered.is_some() => {
@@ -172,7 +173,8 @@ pub(crate) fn ring_referred(
     handle.detach();
 }
 
-/// Begins a transfer to an account, and returns other orders. No REFER is sent: a provider cannot call an account.
+/// Begins a transfer to an account, and returns the order if it has any other target. No REFER is sent: a provider
+/// cannot call an account.
 pub(crate) fn take_order(
     call: &LiveCall,
     order: TransferOrder,

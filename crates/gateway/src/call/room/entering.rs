@@ -24,6 +24,7 @@ impl LiveCall {
         if let Some(policy) = self.wait_policy() {
             self.state_machine.set_wait_policy(&policy);
         }
+        // A resumed call has rung its callees before the take-over.
         if !self.failover.is_reentering() {
             self.apply_ring_policy();
         }
@@ -57,6 +58,7 @@ impl LiveCall {
             sink,
             at: tandem_telemetry::now(),
         };
+        // Kept so that `handle_refusal` can try again under another identity.
         if let (Side::Inbound(inbound), Replaces::SameOrigin(_)) = (&mut self.side, &join.replaces)
         {
             inbound.pending_join = Some(Box::new(join.clone()));
@@ -91,6 +93,7 @@ impl LiveCall {
         let Side::Inbound(inbound) = &self.side else {
             return None;
         };
+        // The rule's settings and agents are meant for the rule's room, and not for one that the call has moved to.
         if self.failover.has_moved() {
             return None;
         }
@@ -150,7 +153,7 @@ impl LiveCall {
         }
     }
 
-    /// The participant that the call removes if that has its identity.
+    /// Which participant the call may remove from the room, if both have the same identity.
     fn replaces(&self) -> Replaces {
         match &self.side {
             Side::Outbound(outbound) if outbound.request().participant.may_replace => {
@@ -163,8 +166,8 @@ impl LiveCall {
         }
     }
 
-    /// A room shows the number of a caller, and anybody can write it in From. So a call replaces only one that has come the
-    /// same way, as when a caller dials again after losing its network.
+    /// Describes how a call has come in. A room shows the number of a caller, and anybody can write it in From. So a
+    /// call replaces only one that has come the same way, as when a caller dials again after losing its network.
     fn way_in(&self, inbound: &Inbound) -> String {
         let trunk = inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str());
         let is_hidden = self.facts.is_private || inbound.rule.spec.hide_phone_number;

@@ -59,7 +59,8 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     }
 }
 
-/// The gateway plays this, because its music for a waiting caller would replace a sound from the room's node.
+/// Plays the recording announcement. The gateway does so, because its music for a waiting caller would replace a sound
+/// from the room's node.
 fn announce_recording(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if let Some(sound) = cx.config.recording_announcement.clone() {
         call.announcement.began(&sound, cx.now);

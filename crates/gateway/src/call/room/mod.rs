@@ -181,7 +181,7 @@ fn departure(reason: ReasonCode, is_reached: bool) -> Departure {
         | ReasonCode::TrunkUnresolved
         | ReasonCode::TrunkUntrusted
         | ReasonCode::TrunkTlsFailed => Departure::TrunkFailed,
-        // LiveKit's agents end their session by this reason, as one that has asked for the end expects.
+        // LiveKit's agents end their session on this reason, which an agent expects after it has requested the end.
         ReasonCode::EndRequested => Departure::Left,
         _ if is_reached => Departure::Left,
         _ => Departure::Unavailable,

@@ -71,6 +71,7 @@ impl EndCall {
             return Err(invalid("call already ended"));
         }
         call.requested_fields = Some(self.headers.into_iter().collect());
+        // The state machine delays the end, so that this reply arrives before the participant leaves.
         call.handle_input(Input::EndRequested(status), now);
         Ok("{}".to_owned())
     }

@@ -96,7 +96,9 @@ pub(crate) fn handle_refer(
         id: sequence.filter(|_| had_referral),
     }));
     tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
+    // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
     call.notify_referrer(100, cx);
+    // Only `referred_by_phone` sets a role. Its call rings as a branch, which another gateway may place.
     if request.role.is_some() {
         return ringing::transfer::ring_referred(call, request, cx);
     }
@@ -194,6 +196,7 @@ fn own_uri_if_replacing(
     cx: &CallContext<'_>,
 ) -> Option<Box<str>> {
     authority::replaced_call(refer_request, cx.services)?;
+    // This node opens no WebSockets, so it calls itself at another listener.
     let (transport, address) = if flow.transport.is_websocket() {
         cx.endpoint
             .refused_networks()
@@ -284,6 +287,7 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
         referral: Some(referred.referral),
     };
     placing::begin(order, cx);
+    // The call could not begin, so it will never report a status itself.
     if cx.calls.slot_of(id.as_str()).is_none() {
         cx.with_call(referrer, |referrer, cx| referrer.notify_referrer(503, cx));
     }

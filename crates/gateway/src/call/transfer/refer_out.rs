@@ -181,6 +181,7 @@ pub(crate) fn handle_notify(
 ) {
     let Ok(progress) = ReferProgress::of(notify.message) else {
         let event = notify.message.header_by_text(b"Event");
+        // `o` is the compact form of Event (RFC 6665 §8.2.1).
         let event = event.or_else(|| notify.message.header_by_text(b"o"));
         let is_refer = event.is_some_and(|event| event.starts_with(b"refer"));
         let (status, phrase) = match event {
@@ -251,8 +252,8 @@ pub(crate) fn end(call: &mut LiveCall, services: &Services) {
     }
 }
 
-/// Completes a Replaces that an application has made from the attributes of another call. That call must be in the
-/// same room, because the requester's grant is for one room, and the peer learns the secret.
+/// Adds our tag's secret to a Replaces that an application has made from the attributes of another call. That call must
+/// be in the same room, because the requester's grant is for one room, and the peer learns the secret.
 fn with_dialog_secret(request: &TransferRequest, services: &Services) -> TransferRequest {
     let room_of = |id: &str| live_record(services, id.as_bytes())?.room;
     let room = room_of(request.call.as_str());

@@ -63,7 +63,8 @@ fn replace_if_allowed(
     match prepare_replacement(call, intake, cx) {
         Ok(replacement) => {
             tracing::debug!(call = %call.id, is_transfer, "a new peer replaces that of a call");
-            // Any other new peer has proved to be the account, which so stays liable for the call.
+            // Outside an attended transfer, the new peer has proved to be the same account, which stays liable for the
+            // call.
             if is_transfer {
                 call.release_account(cx.services);
             }
@@ -79,6 +80,7 @@ fn find_replaced(invite: &Message, cx: &CallContext<'_>) -> Result<(Slot, Replac
     let mut fields = invite
         .all_headers()
         .filter(|(name, _)| name.eq_ignore_ascii_case(b"Replaces"));
+    // More than one Replaces field is an error (RFC 3891 §3).
     let field = fields.next();
     let more = fields.next();
     let value = field.filter(|_| more.is_none()).map(|(_, value)| value);
@@ -196,6 +198,7 @@ fn replace(
         .dialog
         .with_refused_networks(cx.endpoint.refused_networks());
     call.open_leg(cx);
+    // The BYE needs the dialog of the old peer, so it is sent before the call changes.
     call.send_bye(ReasonCode::Replaced, cx);
     cx.services.capture.end(call.sip_call_id());
     refer_out::end(call, cx.services);
@@ -237,6 +240,7 @@ fn replace(
         reply = reply.header(name, value);
     }
     cx.endpoint.respond(invite.tx, &reply, cx.now);
+    // The new peer has picked up an outbound call that was still ringing.
     if !was_answered {
         call.final_status = 200;
         call.handle_input(Input::Answered, cx.now);

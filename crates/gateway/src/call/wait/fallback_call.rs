@@ -33,7 +33,7 @@ enum FallbackRole {
 }
 
 impl FallbackCalls {
-    /// Lets two calls that talk end separately, once one of them has moved to another room.
+    /// Lets a caller and its answered callee end separately, once one of them has moved to another room.
     pub(crate) fn separate(&mut self, moved: &LiveCall, calls: &CallTable) {
         let other = match self.roles.get(moved.slot) {
             Some(&FallbackRole::Caller { callee })
@@ -146,7 +146,8 @@ pub(crate) fn begin(caller: Slot, order: CallOrder, cx: &mut CallContext<'_>) {
     roles.insert(callee, FallbackRole::Callee { caller });
 }
 
-/// The wait is over. The first of agent and callee has the caller, and the other one is no longer needed.
+/// Ends a fallback after the wait. If the callee has answered, the agents are withdrawn; otherwise its call is
+/// cancelled.
 pub(super) fn settle(caller: &LiveCall, cx: &mut CallContext<'_>) {
     if let Some(&FallbackRole::Caller { callee }) = cx.fallback_calls.roles.get(caller.slot)
         && cx.calls.get(callee).is_some_and(has_answered)

@@ -1,4 +1,5 @@
-//! Each function returns `None` for a message that is malformed, or that only later versions know.
+//! Reads the commands and events of a relayed connection. Each function returns `None` for a message that is malformed,
+//! or that only later versions know.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

@@ -95,6 +95,7 @@ impl Signal {
     pub(super) fn accept_media(&self, offer: wire::MediaNode) -> Option<MediaNode> {
         let ice_server = IceServer::decode(offer.ice_server).ok();
         Some(MediaNode {
+            // Not the HTTP/2 connection of the signalling, which clients can fill.
             channel: self.plane.webrtc_channel(offer.id)?,
             relay: self.rooms.relay()?.clone(),
             relay_address: offer.relay_address.parse().ok()?,
@@ -134,6 +135,7 @@ impl Signal {
                     "the node of a client's connection is lost"
                 );
             }
+            // Also after a clean end of the stream: the connection is gone in both cases.
             events.peer_event(PeerEvent::Failed);
         });
         Ok(peer)

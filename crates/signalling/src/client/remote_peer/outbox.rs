@@ -1,3 +1,5 @@
+//! The bounded queue of the stream between a client's node and its room's node.
+
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -54,6 +56,7 @@ impl<T: Message> Outbox<T> for StreamOutbox<T> {
             return webrtc_limited(WebrtcLimit::DataBuffer);
         }
         self.waiting.fetch_add(message.cost(), Ordering::Relaxed);
+        // After a lost message the two nodes would disagree about the connection. Dropping the sender ends the stream.
         sender.take_if(|sender| sender.try_send(message).is_err());
     }
 

@@ -1,3 +1,5 @@
+//! Converts the commands and events of a relayed connection to messages for the other node.
+
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 

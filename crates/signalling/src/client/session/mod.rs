@@ -173,6 +173,7 @@ impl Session {
         tracing::debug!(room = %self.room_sid, participant = %self.own.sid, "a client has joined");
         let mut connection = Connection::new(transport, self.allowance.clone());
         let sink = Arc::clone(&self.sink);
+        // A removed client that does not read blocks `serve` in a send. It must not keep its connections by that.
         let removed_long_ago = async {
             sink.removed().await;
             sleep(FAREWELL_TIMEOUT).await;
@@ -198,6 +199,7 @@ impl Session {
             End::Leave(_, Action::Reconnect) if !self.watchdog.has_waited() => Departure::Rejoining,
             End::Gone | End::Leave(..) => Departure::Lost,
         };
+        // The room learns it first, so that the others do not wait for a slow farewell.
         self.rooms.depart(&self.handle, departure);
         let farewell = async {
             if let End::Leave(reason, action) = end {
@@ -216,14 +218,16 @@ impl Session {
         let [mut pings, mut renewals] = [PING_INTERVAL, TOKEN_INTERVAL]
             .map(|period| interval_at(Instant::now() + period, period));
         let connects_by = Instant::now() + CONNECT_TIMEOUT;
+        // This first value is never used: it is set again when the connection is lost.
         let mut resumes_by = Instant::now();
         while !self.sink.has_lost_event() {
             let was_open = connection.is_open();
+            // Only agents are probed, because a caller waits in silence until a dead agent is replaced.
             let is_watched = self.has_connected && self.own.kind == ParticipantKind::Agent;
             tokio::select! {
                 request = connection.receive() => match request {
                     Some(request) => self.handle_request(request, connection).await?,
-                    // The media tells whether the client still exists.
+                    // Only the WebSocket is lost. The media continues, and the client may resume.
                     None if self.has_connected => {}
                     None => return Err(End::Gone),
                 },
@@ -271,13 +275,13 @@ impl Session {
         let deleted = End::Leave(DisconnectReason::RoomDeleted, Action::Disconnect);
         let info = self.rooms.room(&self.handle.room).ok_or(deleted)?;
         let response = wire::JoinResponse {
-            // The connection that the client waits for.
+            // With two connections, the client waits for the receiving one.
             subscriber_primary: self.peers.receiving.is_some(),
             ice_servers: self.ice_servers(),
             ..to_wire::join(&info, &self.own, &self.others())
         };
         self.shown.room = Some(info);
-        // Its arrival and its departure are both shown to the others.
+        // Twice the cost of an update, because the others are shown both its arrival and its departure.
         connection.charge(2 * self.cost_of_update() + response.encoded_len() / COPIES_PER_READ);
         connection.send(Message::Join(response)).await;
         let request = std::mem::take(&mut self.request);
@@ -299,6 +303,7 @@ impl Session {
         let mut all = self.others();
         all.push(ParticipantInfo::clone(&self.own));
         let departures = self.shown.departures.iter();
+        // A participant that has joined again must not be reported as gone.
         let gone =
             departures.filter(|(left, _)| all.iter().all(|one| one.identity != left.identity));
         let gone = gone.map(|(left, reason)| departed(left, *reason));
@@ -309,9 +314,11 @@ impl Session {
         for track in &self.shown.subscribed {
             connection.send(to_wire::subscribed(track)).await;
         }
+        // Makes `show_room` send the room even if it has not changed.
         self.shown.room = None;
         self.show_room(connection).await;
         if let Some(receiving) = self.peers.receiving {
+            // The client's address may have changed. On this connection Tandem offers, so Tandem has to restart ICE.
             self.rtc.command(receiving, PeerCommand::RestartIce);
         }
     }
@@ -403,6 +410,7 @@ impl Session {
 
     fn forward_data(&mut self, channel: Channel, octets: &[u8]) {
         let own = &self.own;
+        // The packets of a hidden participant must not reveal it.
         let (sid, identity) = if own.permissions.is_hidden {
             ("", "")
         } else {
@@ -440,7 +448,8 @@ impl Session {
         }
     }
 
-    /// The end after a description that cannot be used. A first one would fail again.
+    /// The end after a session description that cannot be used. A client that has never connected is not told to try
+    /// again, because it would send the same description.
     pub(super) fn rejected(&self, reason: &str) -> End {
         tracing::info!(reason, "a client's description was rejected");
         if self.has_connected {
@@ -450,7 +459,7 @@ impl Session {
         }
     }
 
-    /// The end without a connection for media.
+    /// The end after the connection for media has failed, or was not established in time.
     fn failed(&self) -> End {
         if self.has_connected {
             return End::Leave(DisconnectReason::ConnectionTimeout, Action::Reconnect);
@@ -471,7 +480,7 @@ impl Session {
                 }
                 to_wire::update(vec![participant(&info)])
             }
-            // The client has become hidden.
+            // The client has become hidden. To the others it has left, but it is still in the room.
             RoomUpdate::Left(info, _) if info.sid == self.own.sid => return Ok(()),
             RoomUpdate::Left(info, reason) => {
                 self.shown.note_departure(&info, reason);
@@ -505,6 +514,7 @@ impl Session {
                 })
             }
             RoomUpdate::Moved(destination) => return self.move_to(&destination, connection).await,
+            // `EventSink` sends data packets directly to the WebRTC connection.
             RoomUpdate::Data(_) => return Ok(()),
         };
         connection.send(message).await;

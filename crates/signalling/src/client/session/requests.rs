@@ -62,7 +62,8 @@ impl Session {
                     PeerCommand::Answer { id: answer.id, sdp },
                 );
             }
-            // The addresses of a client follow from its connectivity checks.
+            // Candidates are only counted: Tandem learns the addresses of a client from its connectivity checks (RFC
+            // 8445 §7.3.1.3).
             Request::Trickle(_) if self.candidates < MAX_CANDIDATES => self.candidates += 1,
             Request::Trickle(_) => webrtc_limited(WebrtcLimit::Candidates),
             Request::AddTrack(request) => {
@@ -190,6 +191,7 @@ impl Session {
                 track: header,
                 client_id,
             };
+            // The media thread must know the track before the room subscribes others to it.
             self.rtc.command(self.peers.publishing, command);
             // The permissions may have changed since the announcement.
             if let Err(error) = self.rooms.publish(&self.handle, track) {
@@ -201,6 +203,7 @@ impl Session {
 
     /// Returns whether the client has the track.
     fn set_muted(&mut self, request: &wire::MuteTrackRequest) -> bool {
+        // The room does not know a track that is only announced, so the flag is kept until it is published.
         if let Some(track) = self.tracks.pending(&request.sid) {
             track.is_muted = request.muted;
             return true;

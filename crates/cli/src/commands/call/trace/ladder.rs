@@ -118,6 +118,7 @@ impl Ladder {
             .position(|peer| *peer == entry.peer)
             .unwrap_or_default();
         let label = cut(&label(entry), MAX_LABEL_LEN);
+        // The arrow also crosses the lifelines of earlier peers, which take one column each.
         let width = SPAN * (column + 1) + column;
         // The arrowhead takes one column, and the spaces around the label two.
         let left = (width - 1 - label.chars().count() - 2) / 2;
@@ -194,7 +195,7 @@ fn tail(trace: &Trace) -> String {
     out
 }
 
-/// Also returns the readable part of a malformed message.
+/// Parses a traced message. Of a malformed one, it returns the readable part.
 fn parsed(entry: &TracedMessage) -> Option<Message> {
     // The node may have higher limits than the default ones.
     let limits = Limits {
@@ -241,6 +242,7 @@ fn notes(entry: &TracedMessage) -> Vec<String> {
             notes.push(format!("{name}: {}", String::from_utf8_lossy(value)));
         }
     }
+    // After a REFER, this line is the status line of the transfer (RFC 3515 §2.4.5).
     if message.is_request() && message.method() == Method::Notify {
         let first_line = message.body().split(|octet| *octet == b'\n').next();
         let first_line = String::from_utf8_lossy(first_line.unwrap_or_default());

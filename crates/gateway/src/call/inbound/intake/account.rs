@@ -75,6 +75,7 @@ impl Intake<'_> {
 
     /// Records a refusal that the challenge hides, so that operators can explain the calls of a new provider.
     fn remember_challenged(&self, decision: &Decision, cx: &mut CallContext<'_>) {
+        // The first INVITE of a phone is always challenged, which is no refusal worth a record.
         let is_phone = cx
             .services
             .plane
