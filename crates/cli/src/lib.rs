@@ -15,6 +15,7 @@ mod fault;
 mod files;
 mod input;
 mod output;
+mod private_file;
 mod private_files;
 mod progress;
 mod style;

@@ -1,8 +1,7 @@
 //! `tandem history export` and `tandem history verify`.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Write};
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
@@ -14,6 +13,7 @@ use crate::Fault;
 use crate::args::Common;
 use crate::client::Connection;
 use crate::output::{Output, show};
+use crate::private_file;
 use crate::progress::Progress;
 use crate::style::Style;
 
@@ -86,9 +86,7 @@ fn export_to(connection: &Connection, path: &Path) -> Result<Chain, Fault> {
             "choose a file in a folder that you may write to",
         )
     };
-    let mut options = OpenOptions::new();
-    options.write(true).create(true).truncate(true).mode(0o600);
-    let mut file = options.open(&partial).map_err(unwritable)?;
+    let mut file = private_file::create(&partial).map_err(unwritable)?;
     let exported = export(connection, &mut file).and_then(|chain| {
         file.sync_all()?;
         fs::rename(&partial, path).map_err(unwritable)?;

@@ -7,7 +7,6 @@ mod videosdk;
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{self, Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -21,6 +20,7 @@ use crate::client::contexts::variable;
 use crate::client::{Client, ClientError, Connection};
 use crate::files::{self, references};
 use crate::output::{Output, show, yaml};
+use crate::private_file;
 use crate::progress::Progress;
 use crate::style::Style;
 
@@ -170,7 +170,7 @@ fn unreadable(list: &str, cause: impl std::fmt::Display) -> Fault {
 /// Avoids the texts of [`ClientError`] that speak of nodes.
 fn request_failed(list: &str, error: &ClientError) -> Fault {
     // LiveKit's answer repeats the token.
-    if matches!(error, ClientError::NotTwirp { status: 401, .. }) {
+    if matches!(error, ClientError::Refused { code, .. } if code == "unauthenticated") {
         return unreadable(list, "the server does not accept the credentials");
     }
     if let ClientError::NotTwirp { url, status, start } = error {
@@ -187,9 +187,28 @@ fn save_secrets(dir: &Path, secrets: &[(String, String)]) -> io::Result<()> {
         .append(true)
         .open(dir.join(".gitignore"))?;
     ignored.write_all(b"\n/TANDEM_*\n")?;
-    let mut options = OpenOptions::new();
-    options.write(true).create(true).truncate(true).mode(0o600);
-    secrets
-        .iter()
-        .try_for_each(|(name, value)| options.open(dir.join(name))?.write_all(value.as_bytes()))
+    for (name, value) in secrets {
+        private_file::create(&dir.join(name))?.write_all(value.as_bytes())?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refused_token_is_not_repeated() {
+        let error = ClientError::Refused {
+            code: "unauthenticated".to_owned(),
+            message: "invalid token: eyJ.the.token".to_owned(),
+            is_conflict: false,
+            meta: [].into(),
+        };
+
+        let text = format!("{:?}", request_failed("trunks", &error));
+
+        assert!(text.contains("does not accept the credentials"), "{text}");
+        assert!(!text.contains("eyJ"), "{text}");
+    }
 }
