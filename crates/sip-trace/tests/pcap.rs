@@ -1,7 +1,5 @@
 //! tshark reads the files: all transports and IP families, and messages longer than a segment.
 
-#![expect(clippy::print_stdout, reason = "a skipped test says so")]
-
 use std::net::SocketAddr;
 use std::process::Command;
 use std::time::{Duration, SystemTime};

@@ -47,7 +47,7 @@ pub(crate) fn check(
 /// Refuses an outbound trunk with such an address, unless it is already stored with it.
 ///
 /// # Errors
-/// As [`check`].
+/// As `check`.
 pub fn check_object(
     object: &Object,
     catalog: &Catalog,

@@ -1,5 +1,7 @@
 //! Real nodes, real SIP and real audio, from the API request to the audible call.
 
+#![expect(clippy::print_stdout, reason = "a failed test shows this output")]
+
 mod addresses;
 mod agents;
 mod api_limits;

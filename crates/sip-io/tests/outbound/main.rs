@@ -1,7 +1,5 @@
 //! Outbound calls over real sockets: to a simple callee, to SIPp, and to targets from the DNS.
 
-#![expect(clippy::print_stdout, reason = "a skipped test says so")]
-
 mod calls;
 mod dns;
 mod lookups;
